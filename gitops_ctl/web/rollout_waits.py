@@ -6,7 +6,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.model.names import CAMPAIGN_UID
+from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
@@ -89,7 +89,7 @@ def _find_first_unmet(obj: JsonObject, item: JsonObject, snapshot: Snapshot) -> 
         upgrades=tuple(
             decode_upgrade(upgrade)
             for upgrade in snapshot.get_upgrades(namespace).values()
-            if get_str(upgrade, "metadata", "labels", CAMPAIGN_UID) == uid
+            if get_str(upgrade, "metadata", "labels", ROLLOUT_UID_KEY) == uid
         ),
     )
     return explain_rollout(inputs).first

@@ -21,8 +21,8 @@ from tests.support.api.upgrades import an_admission
 from tests.support.devices.nodes.harness import (
     DEVICES,
     LEASES,
-    LEAVES,
     NODES,
+    UPGRADES,
     Crash,
     DeviceHarness,
     with_device_harness,
@@ -67,9 +67,9 @@ class DeviceLifecycle:
         upgrade["metadata"] = {"name": "leaf-1", "namespace": NAMESPACE, "annotations": annotations}
         status = upgrade.pop("status", None)
         assert status is None or not status
-        made: Any = await admin.create(LEAVES, upgrade)
+        made: Any = await admin.create(UPGRADES, upgrade)
         admission = {"status": {"managerAdmission": an_admission(state="Granted")}}
-        await admin.patch_merge(f"{LEAVES}/leaf-1", admission, subresource="status")
+        await admin.patch_merge(f"{UPGRADES}/leaf-1", admission, subresource="status")
         self.uid = made["metadata"]["uid"]
         self.lease = await self._lease_name()
         asked = {
@@ -94,7 +94,7 @@ class DeviceLifecycle:
     async def _work(self) -> None:
         """End the upgrade and release the Lease."""
         end = {"phase": "Failed", "completionTime": "2026-02-01T00:30:00Z"}
-        await self.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": end}, subresource="status")
+        await self.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": end}, subresource="status")
         body = {"spec": {"holderIdentity": None, "leaseDurationSeconds": None}}
         await self.harness.admin.patch_merge(f"{LEASES}/{self.lease}", body)
 

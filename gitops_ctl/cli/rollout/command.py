@@ -21,7 +21,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.model.names import ROLLOUT_KIND, ROLLOUT_UID_KEY, UPGRADE_KIND
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.explain.spec_blocks import (
     ACTIVATION,
@@ -326,7 +326,7 @@ async def _read(target: ClusterTarget, namespace: str, name: str) -> LiveRollout
             message = f"there is no rollout {namespace}/{name} in the cluster"
             raise NotFound(message, subject=name, hint=f"see `gitops-ctl explain rollout {namespace}/{name}`")
         uid = get_str(obj, "metadata", "uid")
-        upgrades = (await client.list_all(UPGRADE.path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")).items
+        upgrades = (await client.list_all(UPGRADE.path(namespace), label_selector=f"{ROLLOUT_UID_KEY}={uid}")).items
         ordered = sorted(upgrades, key=lambda upgrade: get_str(upgrade, "metadata", "creationTimestamp"))
         return LiveRollout(obj, tuple(map(decode_upgrade, ordered)))
 

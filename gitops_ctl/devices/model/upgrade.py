@@ -59,7 +59,7 @@ class UpgradeBinding(Record, frozen=True):
     managed: Annotated[bool, lambda obj, name: obj.get(name) == "true"] = field(name=names.MANAGED)
     campaign_namespace: str = field(name=names.ROLLOUT_NAMESPACE_KEY)
     campaign_name: str = field(name=names.ROLLOUT_NAME_KEY)
-    campaign_uid: str = field(name=names.CAMPAIGN_UID)
+    campaign_uid: str = field(name=names.ROLLOUT_UID_KEY)
     plan_hash: str = field(name=names.PLAN_HASH)
     ledger_uid: str = field(name=names.LEDGER_UID)
     reservation_id: str = field(name=names.RESERVATION_ID)

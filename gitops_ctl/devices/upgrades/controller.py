@@ -108,7 +108,7 @@ class RolloutController(ManagedController):
         self.rollouts.cache.add_index(BY_DEVICE, _index_by_device)
         self.rollouts.cache.add_index(BY_SECRET, _index_by_secret)
         self.upgrades: Informer[NamespacedName] = Informer(
-            client, UPGRADE, trim=get_owning_rollout, selector=names.CAMPAIGN_UID, timing=options.timing
+            client, UPGRADE, trim=get_owning_rollout, selector=names.ROLLOUT_UID_KEY, timing=options.timing
         )
         self.proposals: Informer[JsonObject] = Informer(
             client, PROPOSAL, trim=strip_managed_fields, timing=options.timing

@@ -15,7 +15,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, service_account_username
+from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY, service_account_username
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, find_unplanned, select_stage
@@ -496,7 +496,7 @@ class RolloutPipeline:
 
     async def _list_upgrades(self) -> Mapping[str, Upgrade]:
         page = await self._deps.client.list_all(
-            UPGRADE.path(self._rollout.namespace), label_selector=f"{CAMPAIGN_UID}={self._rollout.uid}"
+            UPGRADE.path(self._rollout.namespace), label_selector=f"{ROLLOUT_UID_KEY}={self._rollout.uid}"
         )
         return {upgrade.name: upgrade for upgrade in map(decode_upgrade, page.items)}
 

@@ -12,7 +12,7 @@ from gitops_ctl.core.conditions import get_condition, truncate
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_FINALIZER, UPGRADE_FINALIZER
+from gitops_ctl.devices.model.names import ROLLOUT_FINALIZER, ROLLOUT_UID_KEY, UPGRADE_FINALIZER
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
@@ -300,7 +300,7 @@ class RolloutReconciler:
         """Return True if an existing device has an image that this rollout prepared, neither used nor invalidated."""
         namespace = get_str(obj, "metadata", "namespace")
         uid = get_str(obj, "metadata", "uid")
-        page = await self._client.list_all(UPGRADE.path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
+        page = await self._client.list_all(UPGRADE.path(namespace), label_selector=f"{ROLLOUT_UID_KEY}={uid}")
         for upgrade in find_retained(tuple(map(decode_upgrade, page.items))):
             # Without the device, no worker could respond to an invalidation.
             if await self._exists(DEVICE.path(namespace, upgrade.device_name), upgrade.binding.device_uid):

@@ -11,7 +11,7 @@ from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.model.names import ROLLOUT_KIND, ROLLOUT_UID_KEY, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.explain.progress import describe_device, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing, describe_next_step
 from gitops_ctl.documents.edit.location import list_documents
@@ -62,7 +62,7 @@ def combine_results(result: FollowResult, summaries: Iterable[JsonObject], *othe
 async def fetch_summary(client: "KubeClient", rollout: JsonObject) -> JsonObject:
     """Return a rollout's entry of `status`, with its standing and the next step."""
     path = UPGRADE.path(get_str(rollout, "metadata", "namespace"))
-    page = await client.list_all(path, label_selector=f"{CAMPAIGN_UID}={get_str(rollout, 'metadata', 'uid')}")
+    page = await client.list_all(path, label_selector=f"{ROLLOUT_UID_KEY}={get_str(rollout, 'metadata', 'uid')}")
     summary = rollout_summary(rollout, {get_str(item, "metadata", "name"): item for item in page.items})
     (summary,) = await add_pull_requests(client, [summary])
     return {**summary, "standing": decide_standing(summary).value, "nextStep": describe_next_step(summary)}

@@ -19,11 +19,11 @@ class Administrator:
     """Runs `rights` for a tenant whose ServiceAccount starts without permissions."""
 
     def __init__(self, harness, plane):
-        self._simulation, self._plane = harness, plane
+        self._harness, self._plane = harness, plane
         self.account = f"system:serviceaccount:{harness.namespace}:applier"
 
     async def rights(self, *arguments):
-        return await run_cli("rights", *arguments, "-n", self._simulation.namespace, kubeconfig=self._plane.kubeconfig)
+        return await run_cli("rights", *arguments, "-n", self._harness.namespace, kubeconfig=self._plane.kubeconfig)
 
     async def grant(self, *options):
         """`rights site | kubectl apply --server-side --force-conflicts -f -`."""

@@ -55,9 +55,9 @@ from tests.support.devices.upgrades.requests import (
     DELETE,
     DEVICE_STATUS,
     DEVICES,
-    LEAVES,
     ROLLOUTS,
     UPGRADE_STATUS,
+    UPGRADES,
     Row,
     a_deployment,
     a_token_secret,
@@ -129,26 +129,26 @@ REFUSED: dict[str, Row] = {
     ),
     # Upgrades.
     "a person makes a leaf": Row(
-        "person", LEAVES, new_upgrade, "rollout-leaves", "sign an IOSXESoftwareRollout into Git"
+        "person", UPGRADES, new_upgrade, "rollout-leaves", "sign an IOSXESoftwareRollout into Git"
     ),
-    "a Sync makes a leaf": Row("planner", LEAVES, new_upgrade, "rollout-leaves", "by the manager"),
-    "a worker makes a leaf": Row("unbound worker", LEAVES, new_upgrade, "rollout-leaves", "by the manager"),
+    "a Sync makes a leaf": Row("planner", UPGRADES, new_upgrade, "rollout-leaves", "by the manager"),
+    "a worker makes a leaf": Row("unbound worker", UPGRADES, new_upgrade, "rollout-leaves", "by the manager"),
     "the manager makes half a leaf": Row(
-        "manager", LEAVES, build_partial_upgrade, "rollout-leaves", "lacks topology.cisco.vk/ledger-uid"
+        "manager", UPGRADES, build_partial_upgrade, "rollout-leaves", "lacks topology.cisco.vk/ledger-uid"
     ),
     "a person rebinds a leaf": Row(
-        "person", f"{LEAVES}/bound", marks(network_worker_pod_uid="p"), "rollout-leaves", "by the manager"
+        "person", f"{UPGRADES}/bound", marks(network_worker_pod_uid="p"), "rollout-leaves", "by the manager"
     ),
     "a person decides on the halt of a leaf": Row(
-        "person", f"{LEAVES}/bound", marks(halted="false"), "rollout-leaves", "by the manager"
+        "person", f"{UPGRADES}/bound", marks(halted="false"), "rollout-leaves", "by the manager"
     ),
     "the manager rebinds a leaf to another device": Row(
-        "manager", f"{LEAVES}/bound", marks(device_uid="y"), "rollout-leaves", "topology.cisco.vk/device-uid"
+        "manager", f"{UPGRADES}/bound", marks(device_uid="y"), "rollout-leaves", "topology.cisco.vk/device-uid"
     ),
     "a label of a leaf changes": Row(
         "manager",
-        f"{LEAVES}/bound",
-        {"metadata": {"labels": {names.CAMPAIGN_UID: "y"}}},
+        f"{UPGRADES}/bound",
+        {"metadata": {"labels": {names.ROLLOUT_UID_KEY: "y"}}},
         "rollout-leaves",
         "campaign-uid",
     ),
@@ -161,11 +161,11 @@ REFUSED: dict[str, Row] = {
         "until the outcome is known",
     ),
     "a person frees a leaf": Row(
-        "person", f"{LEAVES}/bound", {"metadata": {"finalizers": []}}, "rollout-finalizers", "by the manager"
+        "person", f"{UPGRADES}/bound", {"metadata": {"finalizers": []}}, "rollout-finalizers", "by the manager"
     ),
     "the manager frees an open leaf": Row(
         "manager",
-        f"{LEAVES}/bound",
+        f"{UPGRADES}/bound",
         {"metadata": {"finalizers": []}},
         "rollout-finalizers",
         "until its admission is Settled",
@@ -178,17 +178,17 @@ REFUSED: dict[str, Row] = {
         "planner", f"{ROLLOUTS}/campaign/status", status(phase="Succeeded"), "rollout-status", "only"
     ),
     "a person writes a leaf's status": Row(
-        "person", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "network worker"
+        "person", f"{UPGRADES}/bound/status", UPGRADE_STATUS, "rollout-status", "network worker"
     ),
     "a person writes a device's status": Row(
         "person", f"{DEVICES}/free/status", DEVICE_STATUS, "rollout-status", "network worker"
     ),
     "the manager ends a leaf": Row(
-        "manager", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "phase is written by the network"
+        "manager", f"{UPGRADES}/bound/status", UPGRADE_STATUS, "rollout-status", "phase is written by the network"
     ),
     "the manager claims": Row(
         "manager",
-        f"{LEAVES}/bound/status",
+        f"{UPGRADES}/bound/status",
         status(managedMutationClaims=[a_claim()]),
         "rollout-status",
         "managedMutationClaims",
@@ -205,7 +205,7 @@ REFUSED: dict[str, Row] = {
     ),
     "the worker grants": Row(
         "network worker",
-        f"{LEAVES}/bound/status",
+        f"{UPGRADES}/bound/status",
         status(managerAdmission=an_admission("Granted")),
         "rollout-status",
         "managerAdmission is written by the manager only",
@@ -225,11 +225,11 @@ REFUSED: dict[str, Row] = {
         "topologyLock",
     ),
     "the account without a Pod writes a leaf": Row(
-        "unbound worker", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "is bound to no Pod"
+        "unbound worker", f"{UPGRADES}/bound/status", UPGRADE_STATUS, "rollout-status", "is bound to no Pod"
     ),
-    "the node worker writes a leaf": Row("app worker", f"{LEAVES}/bound/status", UPGRADE_STATUS, "", ""),
+    "the node worker writes a leaf": Row("app worker", f"{UPGRADES}/bound/status", UPGRADE_STATUS, "", ""),
     "another Pod writes a leaf": Row(
-        "second worker", f"{LEAVES}/bound/status", UPGRADE_STATUS, "rollout-status", "bound to another worker"
+        "second worker", f"{UPGRADES}/bound/status", UPGRADE_STATUS, "rollout-status", "bound to another worker"
     ),
     "another Pod reports in its name": Row(
         "second worker", f"{DEVICES}/free/status", report("network worker"), "rollout-status", "names another Pod"
@@ -406,7 +406,7 @@ def test_activation_and_invalidation_need_a_verb_of_their_own(harness: PolicyHar
 
 
 def test_an_upgrade_with_a_claim_is_observed_by_whichever_pod_is_there(harness: PolicyHarness) -> None:
-    path = f"{harness.path(LEAVES, 'claimed')}/status"
+    path = f"{harness.path(UPGRADES, 'claimed')}/status"
     claim = status(managedMutationClaims=[a_claim()])
     assert "bound to another worker" in harness["second worker"].merge(path, claim).message
     assert harness["network worker"].merge(path, claim).message == ""

@@ -194,7 +194,7 @@ class Image:
         """With an identity it leads by a Lease, else always."""
         self.dead = False
         self._awake_s = 0.0
-        self._simulation = harness
+        self._harness = harness
         self._tasks: list[asyncio.Task[Any]] = []
         self.client = self._make_client()
         git = SimulatedGit(
@@ -213,7 +213,7 @@ class Image:
         )
 
     def _make_client(self, *, component: str = "simulated", limits: KubeClientLimits | None = None) -> KubeClient:
-        harness = self._simulation
+        harness = self._harness
 
         def point(call: ApiRequest, side: str) -> None:
             if side == "before":
@@ -257,7 +257,7 @@ class Image:
         except Unavailable:
             self.die()  # the manager exits before it has begun, and is started again
         except Exception as error:
-            self._simulation.rules.broken.append(f"the process ended with {error!r}")
+            self._harness.rules.broken.append(f"the process ended with {error!r}")
 
     async def _lead(self, leader: LeaderElector) -> None:
         """Wait for the Lease, and work while it is held."""

@@ -48,13 +48,13 @@ class Explorer:
     async def _grown(self, snapshot: Snapshot) -> Snapshot:
         """The store after the first commit is applied and the controllers are idle."""
         with tempfile.TemporaryDirectory(dir=self.directory) as directory:
-            harness = self._simulation(snapshot, FaultPlan(), Path(directory), seed=10)
+            harness = self._build_simulation(snapshot, FaultPlan(), Path(directory), seed=10)
             await harness.start()
             await harness.rest(reached=lambda: True, quiet_s=LONG_QUIET_S)
             await harness.stop()
             return harness.api.snapshot()
 
-    def _simulation(self, snapshot: Snapshot, plan: FaultPlan, directory: Path, *, seed: int) -> SyncSimulation:
+    def _build_simulation(self, snapshot: Snapshot, plan: FaultPlan, directory: Path, *, seed: int) -> SyncSimulation:
         accepts = frozenset(self.signed_commits.commits[name] for name in self.scenario.accepts)
         tip = self.signed_commits.commits[self.scenario.begin or "root"]
         return new_simulation(
@@ -73,7 +73,7 @@ class Explorer:
 
     async def _play(self, plan: FaultPlan, base: Snapshot, reference: Reference | None) -> list[dict[str, Any]]:
         directory = Path(tempfile.mkdtemp(dir=self.directory))
-        harness = self._simulation(base, plan, directory, seed=20)
+        harness = self._build_simulation(base, plan, directory, seed=20)
         harness.leased = self.scenario.leased
         states: list[dict[str, Any]] = []
         try:

@@ -53,7 +53,7 @@ class Process(Generic[W]):
 
     def __init__(self, harness: W, *, name: str, clock: Clock | None = None) -> None:
         self.dead = False
-        self._simulation = harness
+        self._harness = harness
         self._name = name
         self._clock = clock or harness.clock
         self._tasks: list[asyncio.Task[Any]] = []
@@ -61,16 +61,16 @@ class Process(Generic[W]):
 
     def _make_client(self, *, component: str, limits: KubeClientLimits | None = None) -> KubeClient:
         client: Any = direct_client(
-            self._simulation.api, component=component, clock=self._clock, point=self.point, limits=limits
+            self._harness.api, component=component, clock=self._clock, point=self.point, limits=limits
         )
-        client._transport._streams = FaultyStreams(self._simulation.api, self._simulation.plan, late_s=LATE_S)
+        client._transport._streams = FaultyStreams(self._harness.api, self._harness.plan, late_s=LATE_S)
         client.create_dedicated = self._make_client
         made: KubeClient = client
         return made
 
     def point(self, call: ApiRequest, side: str) -> None:
         """Before or after the effect of a request."""
-        harness = self._simulation
+        harness = self._harness
         harness.rules.writer = "story"
         self.pass_by(call.subject, Side(side))
         if side == "before" and call.verb in WRITES:
@@ -82,7 +82,7 @@ class Process(Generic[W]):
         """One side of one I/O point; raises what happens there."""
         if self.dead:
             raise Crash(name)
-        harness = self._simulation
+        harness = self._harness
         if side is Side.BEFORE and harness.clock.boot_s() < harness.server_back_s:
             raise Unavailable("the server is away", subject=name)
         match harness.plan.pass_by(name, side, state=f"{self._name} {harness.api.store.version}"):
@@ -117,6 +117,6 @@ class Process(Generic[W]):
             except Crash:
                 self.dead = True
             except Exception as error:
-                self._simulation.rules.broken.append(f"{self._name} ended with {error!r}")
+                self._harness.rules.broken.append(f"{self._name} ended with {error!r}")
 
         self._tasks.append(asyncio.create_task(guarded(), name=self._name))

@@ -218,7 +218,7 @@ def pushes(name: str) -> Callable[[SyncSimulation], None]:
     return lambda harness: harness.push(name)
 
 
-def nothing(_simulation: SyncSimulation) -> None:
+def nothing(_harness: SyncSimulation) -> None:
     """The process starts; nothing else happens."""
 
 

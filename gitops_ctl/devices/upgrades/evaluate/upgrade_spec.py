@@ -131,7 +131,7 @@ class UpgradePlan:
             "metadata": {
                 "name": self.name,
                 "namespace": rollout.namespace,
-                "labels": {names.CAMPAIGN_UID: rollout.uid},
+                "labels": {names.ROLLOUT_UID_KEY: rollout.uid},
                 "annotations": {**inherited, **self.binding(), **worker_binding(device, node)},
                 "finalizers": [names.UPGRADE_FINALIZER],
                 "ownerReferences": [owner],
@@ -147,7 +147,7 @@ class UpgradePlan:
             names.MANAGED: "true",
             names.ROLLOUT_NAMESPACE_KEY: rollout.namespace,
             names.ROLLOUT_NAME_KEY: rollout.name,
-            names.CAMPAIGN_UID: rollout.uid,
+            names.ROLLOUT_UID_KEY: rollout.uid,
             names.PLAN_HASH: rollout.plan_hash,
             names.LEDGER_UID: rollout.frozen.ledger_uid,
             names.RESERVATION_ID: rollout.get_reservation_id(target),
@@ -209,8 +209,8 @@ class UpgradePlan:
         foreign = {key for key in annotations if key in _BINDING and key not in desired}
         differing = sorted(foreign | {key for key, value in desired.items() if annotations.get(key) != value})
         owners = [get_str(item, "uid") for item in get_objects(obj, "metadata", "ownerReferences")]
-        if get_str(obj, "metadata", "labels", names.CAMPAIGN_UID) != self.rollout.uid:
-            differing.append(f"label {names.CAMPAIGN_UID}")
+        if get_str(obj, "metadata", "labels", names.ROLLOUT_UID_KEY) != self.rollout.uid:
+            differing.append(f"label {names.ROLLOUT_UID_KEY}")
         is_orphaned = self.rollout.deleting and not owners
         if owners != [self.rollout.uid] and not is_orphaned:
             differing.append("ownerReferences")

@@ -11,7 +11,7 @@ from typing import Final
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import activation_child_name
-from gitops_ctl.devices.model.names import CAMPAIGN_UID
+from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
 
 KIND: Final = "IOSXESoftwareRollout"
 HEALTH_WAIT: Final = "PostMutationHealthGate"
@@ -120,7 +120,7 @@ def list_device_progress(rollout: JsonObject, upgrades: Mapping[str, JsonObject]
 
 def _get_upgrade_status(upgrades: Mapping[str, JsonObject], name: str, uid: str) -> JsonObject:
     upgrade = upgrades.get(name, {})
-    return get_object(upgrade, "status") if get_str(upgrade, "metadata", "labels", CAMPAIGN_UID) == uid else {}
+    return get_object(upgrade, "status") if get_str(upgrade, "metadata", "labels", ROLLOUT_UID_KEY) == uid else {}
 
 
 def _build_device_progress(

@@ -13,7 +13,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device, Preflight
-from gitops_ctl.devices.model.names import CAMPAIGN_UID
+from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import ENDED, FrozenRollout, parse_frozen_rollout
@@ -113,7 +113,7 @@ class ProposalWriter:
         upgrades: tuple[Upgrade, ...] = ()
         if rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in ENDED:
             page = await self._deps.client.list_all(
-                UPGRADE.path(rollout.namespace), label_selector=f"{CAMPAIGN_UID}={rollout.uid}"
+                UPGRADE.path(rollout.namespace), label_selector=f"{ROLLOUT_UID_KEY}={rollout.uid}"
             )
             upgrades = tuple(map(decode_upgrade, page.items))
         now = self._deps.client.clock.wall()

@@ -180,7 +180,7 @@ def _compare_upgrade(rollout: JsonObject, target: JsonObject, upgrade: JsonObjec
     annotations = get_str_map(upgrade, "metadata", "annotations")
     expected = {
         names.PLAN_HASH: get_str(rollout, "status", "frozenPlan", "hash"),
-        names.CAMPAIGN_UID: get_str(rollout, "metadata", "uid"),
+        names.ROLLOUT_UID_KEY: get_str(rollout, "metadata", "uid"),
         names.DEVICE_UID: get_str(target, "deviceUID"),
         names.DEVICE_GENERATION: str(get_int(target, "deviceGeneration")),
         names.NODE_UID: get_str(target, "nodeUID"),

@@ -274,7 +274,7 @@ def _verify_identity(obj: JsonObject, subject: str) -> Iterator[HashCheck]:
 def _verify_upgrade(obj: JsonObject) -> Iterator[HashCheck]:
     subject = format_subject(obj)
     annotations = get_str_map(obj, "metadata", "annotations")
-    rollout_uid = annotations.get(names.CAMPAIGN_UID, "")
+    rollout_uid = annotations.get(names.ROLLOUT_UID_KEY, "")
     device = annotations.get(names.DEVICE_UID, "")
     if not rollout_uid or not device:
         yield HashCheck(

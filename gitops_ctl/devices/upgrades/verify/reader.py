@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import activation_child_name
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, DEVICE_KIND, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.model.names import DEVICE_KIND, ROLLOUT_KIND, ROLLOUT_UID_KEY, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.verify.hashes import HashCheck, HashVerdict
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT, UPGRADE
 
@@ -72,7 +72,8 @@ async def _read_other_devices(client: "KubeClient", rollout: JsonObject, unread:
 def _belongs_to_rollout(obj: JsonObject, uid: str) -> bool:
     """Return True unless the object is an upgrade of another rollout than the one with this UID."""
     return (
-        get_str(obj, "kind") != UPGRADE_KIND or get_object(obj, "metadata", "annotations").get(CAMPAIGN_UID, uid) == uid
+        get_str(obj, "kind") != UPGRADE_KIND
+        or get_object(obj, "metadata", "annotations").get(ROLLOUT_UID_KEY, uid) == uid
     )
 
 

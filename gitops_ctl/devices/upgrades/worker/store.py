@@ -58,7 +58,7 @@ class UpgradeStore:
 
     async def list_siblings(self, upgrade: Upgrade) -> tuple[Upgrade, ...]:
         """Return all upgrades of the same rollout, including this one."""
-        selector = f"{names.CAMPAIGN_UID}={upgrade.binding.campaign_uid}"
+        selector = f"{names.ROLLOUT_UID_KEY}={upgrade.binding.campaign_uid}"
         page = await self._client.list_all(UPGRADE.path(upgrade.namespace), label_selector=selector)
         return tuple(map(decode_upgrade, page.items))
 

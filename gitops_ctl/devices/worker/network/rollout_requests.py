@@ -153,7 +153,7 @@ def list_preflight_requests(
 def _get_upgrade_key(upgrade: JsonObject) -> tuple[str, str, bool]:
     annotations = get_object(upgrade, "metadata", "annotations")
     is_activation = bool(get_str(annotations, names.PREPARED_UPGRADE_UID))
-    return get_str(annotations, names.CAMPAIGN_UID), get_str(annotations, names.DEVICE_UID), is_activation
+    return get_str(annotations, names.ROLLOUT_UID_KEY), get_str(annotations, names.DEVICE_UID), is_activation
 
 
 def _build_request(

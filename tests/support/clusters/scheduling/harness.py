@@ -70,10 +70,10 @@ class _ManagersClock(LoopClock):
     """The manager's clock, whose wall time may be wrong."""
 
     def __init__(self, harness: "SchedulingHarness") -> None:
-        self._simulation = harness
+        self._harness = harness
 
     def wall(self) -> datetime:
-        return super().wall() + timedelta(seconds=self._simulation.skew_s)
+        return super().wall() + timedelta(seconds=self._harness.skew_s)
 
 
 class Crash(BaseException):

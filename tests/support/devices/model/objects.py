@@ -278,7 +278,7 @@ def build_upgrade(device=None, **status):
                 names.MANAGED: "true",
                 names.ROLLOUT_NAMESPACE_KEY: "plant",
                 names.ROLLOUT_NAME_KEY: "campaign",
-                names.CAMPAIGN_UID: identity["campaignUID"],
+                names.ROLLOUT_UID_KEY: identity["campaignUID"],
                 names.PLAN_HASH: identity["planHash"],
                 names.LEDGER_UID: identity["ledgerUID"],
                 names.RESERVATION_ID: identity["reservationID"],

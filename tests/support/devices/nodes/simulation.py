@@ -238,11 +238,11 @@ class IdentityInvariants(RolloutInvariants):
         old_account: the UID of the network account at that time.
     """
 
-    _simulation: IdentitySimulation
+    _harness: IdentitySimulation
 
     def memory(self) -> Mapping[str, Any]:
         """The access objects are here because the fingerprint of a checkpoint does not cover them."""
-        store = self._simulation.api.store
+        store = self._harness.api.store
         access = [
             (key, obj["metadata"]["uid"], obj["metadata"].get("annotations"))
             for kind in _ACCESS
@@ -254,12 +254,12 @@ class IdentityInvariants(RolloutInvariants):
         super().remember(memory)
         self.action: str = memory.get("action", "")
         self.old_account: str = memory.get("old_account", "")
-        self._phase = self._simulation.phase
+        self._phase = self._harness.phase
 
     def before_request(self, request: Request) -> None:
         if request.method != "DELETE":
             return
-        harness, target, options = self._simulation, target_of(request.path), json.loads(request.body)
+        harness, target, options = self._harness, target_of(request.path), json.loads(request.body)
         self.require("uid" in options.get("preconditions", {}), f"{request.path} is deleted by name")
         self.require("gracePeriodSeconds" not in options, f"{request.path} is deleted by force")
         self.require(target.plural not in ("nodes", "pods", "persistentvolumeclaims"), f"{request.path} is deleted")
@@ -272,7 +272,7 @@ class IdentityInvariants(RolloutInvariants):
 
     def after_write(self, actor: str) -> None:
         super().after_write(actor)
-        harness, phases = self._simulation, list(HandoffPhase)
+        harness, phases = self._harness, list(HandoffPhase)
         self.require(harness.node["spec"].get("unschedulable"), "the foreign cordon is removed")
         for account in (NETWORK, APP):
             pod, uid = harness.stored(PODS, account), harness.get_uid(account)
@@ -291,7 +291,7 @@ class IdentityInvariants(RolloutInvariants):
             )
 
     def before_mutation(self, device: str, stages: set[str]) -> None:
-        self.require(not self._simulation.phase.is_released, "a released device is changed")
+        self.require(not self._harness.phase.is_released, "a released device is changed")
         super().before_mutation(device, stages)
 
     @property
@@ -299,7 +299,7 @@ class IdentityInvariants(RolloutInvariants):
         return bool(self._sent)
 
     def at_end(self) -> None:
-        harness = self._simulation
+        harness = self._harness
         if self.action == HANDOFF:
             marks, device = harness.node["metadata"]["annotations"], harness.stored(DEVICES, DEVICE)
             self.require(harness.phase is HandoffPhase.COMPLETE, f"the handoff ends in {harness.phase!r}")

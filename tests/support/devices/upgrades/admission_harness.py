@@ -60,7 +60,7 @@ from tests.support.kube.verbs import WRITE_VERBS
 SYSTEM = "topology-system"
 CONFIG_MAPS, NODES, PODS = ("", "configmaps"), ("", "nodes"), ("", "pods")
 DEVICES = ("cisco.vk", "ciscodevices")
-ROLLOUTS, LEAVES = ("ops.cisco.vk", "iosxesoftwarerollouts"), ("ops.cisco.vk", "iosxesoftwareupgrades")
+ROLLOUTS, UPGRADES = ("ops.cisco.vk", "iosxesoftwarerollouts"), ("ops.cisco.vk", "iosxesoftwareupgrades")
 ACCOUNTS = {
     "topology.cisco.vk/app-hosting-service-account": "app-hosting",
     "topology.cisco.vk/network-management-service-account": "network-management",
@@ -248,7 +248,7 @@ class AdmissionHarness:
             "effectiveState": "Ready",
             "updatedAt": ago(0),
         }
-        self.change(LEAVES, upgrade["metadata"]["name"], "status", "workerControl", to={**seen, **changes})
+        self.change(UPGRADES, upgrade["metadata"]["name"], "status", "workerControl", to={**seen, **changes})
 
     def claim(self, name: str = "edge-1", stage: str = "PrimaryInstall") -> None:
         """The worker claims a stage."""
@@ -262,7 +262,7 @@ class AdmissionHarness:
             "claimedAt": to_rfc3339(self.clock.wall()),
         }
         claims = [*upgrade["status"].get("managedMutationClaims", []), claim]
-        self.change(LEAVES, upgrade["metadata"]["name"], "status", "managedMutationClaims", to=claims)
+        self.change(UPGRADES, upgrade["metadata"]["name"], "status", "managedMutationClaims", to=claims)
 
     def finish(self, name: str = "edge-1", phase: str = "Succeeded", *, settled: bool = True) -> None:
         """The worker ends the upgrade."""
@@ -270,7 +270,7 @@ class AdmissionHarness:
         status = {**upgrade["status"], "phase": phase, "completionTime": to_rfc3339(self.clock.wall())}
         if settled:
             status["conditions"] = [_build_settled(self.clock)]
-        self.put(LEAVES, {**upgrade, "status": status})
+        self.put(UPGRADES, {**upgrade, "status": status})
 
     def heal(self, name: str = "edge-1") -> None:
         """New evidence of health, seen now."""
@@ -324,18 +324,21 @@ class AdmissionHarness:
         """Another process takes over: nothing is remembered, and nothing fails."""
         self.faults, self.memo = Faults(), FleetScanner()
 
-    def campaign(self, name: str = "spring") -> FrozenRollout:
+    def get_frozen_rollout(self, name: str = "spring") -> FrozenRollout:
         stored = self.api.store.get(ROLLOUTS, (NAMESPACE, name))
         result = None if stored is None else _parse_rollout(stored)
         assert result is not None
         return result
 
     def target(self, name: str = "edge-1") -> FrozenTarget:
-        return next(target for target in self.campaign().targets if target.device_name == name)
+        return next(target for target in self.get_frozen_rollout().targets if target.device_name == name)
 
     def plan(self, name: str = "edge-1", activation: Activation | None = None) -> UpgradePlan:
         return UpgradePlan(
-            self.campaign(), self.target(name), service_account_username(NAMESPACE, "network-management"), activation
+            self.get_frozen_rollout(),
+            self.target(name),
+            service_account_username(NAMESPACE, "network-management"),
+            activation,
         )
 
     # ---- what is there ----
@@ -351,7 +354,7 @@ class AdmissionHarness:
 
     def upgrade(self, name: str = "edge-1") -> Any:
         """The upgrade of a device as it is stored; None without one."""
-        return self.get_object(LEAVES, self.target(name).child_name)
+        return self.get_object(UPGRADES, self.target(name).child_name)
 
     def admission(self, name: str = "edge-1") -> Any:
         upgrade = self.upgrade(name)
@@ -375,14 +378,16 @@ def _build_settled(clock: JumpingClock) -> dict[str, str]:
 async def admitting(harness: AdmissionHarness, name: str = "edge-1", *, begun: FrozenRollout | None = None) -> Any:
     """One try to admit a target."""
     async with harness.client() as client:
-        return await admit(harness.ports(client), begun or harness.campaign(), harness.target(name))
+        return await admit(harness.ports(client), begun or harness.get_frozen_rollout(), harness.target(name))
 
 
 async def granting(harness: AdmissionHarness, name: str = "edge-1", *, begun: FrozenRollout | None = None) -> Any:
     """One try to grant an upgrade."""
     target = harness.target(name)
     async with harness.client() as client:
-        return await grant(harness.ports(client), begun or harness.campaign(), target, upgrade_name=target.child_name)
+        return await grant(
+            harness.ports(client), begun or harness.get_frozen_rollout(), target, upgrade_name=target.child_name
+        )
 
 
 async def granted(harness: AdmissionHarness, name: str = "edge-1") -> None:
@@ -401,7 +406,7 @@ def assert_consistent(harness: AdmissionHarness) -> None:
         lock = harness.lock(record.device_uid.removesuffix("-uid"))
         assert lock is not None
         assert (lock["reservationID"], lock["acquisitionID"]) == (record.id, record.topology_lock_id)
-    for _, upgrade in harness.api.store.all(LEAVES):
+    for _, upgrade in harness.api.store.all(UPGRADES):
         admission = upgrade.get("status", {}).get("managerAdmission", {})
         if admission.get("state") == "Granted":
             record = harness.ledger.get(admission["reservationID"])

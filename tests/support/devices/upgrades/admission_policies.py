@@ -275,7 +275,7 @@ def a_binding(harness: PolicyHarness, **members: str) -> dict[str, str]:
 def build_upgrade(harness: PolicyHarness, name: str, **members: str) -> dict[str, Any]:
     """An upgrade as the manager makes one."""
     obj = an_upgrade(name=name, namespace=harness.namespace)
-    labels = {names.CAMPAIGN_UID: "x"}
+    labels = {names.ROLLOUT_UID_KEY: "x"}
     metadata = {"annotations": a_binding(harness, **members), "labels": labels, "finalizers": [names.UPGRADE_FINALIZER]}
     return {**obj, "metadata": {**obj["metadata"], **metadata}}
 

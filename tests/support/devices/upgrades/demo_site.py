@@ -43,7 +43,7 @@ PREPARING = replace(
         "budgets": {"maxConcurrentTransfers": 1, "maxUnavailable": 1},
     },
 )
-LEAVES = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgrades"
+UPGRADES = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgrades"
 
 
 class Site:
@@ -126,7 +126,7 @@ class Site:
     async def list_leaks(self) -> list[str]:
         """The private keys and passwords of the namespace that an object, an Event or a log contains."""
         client, base = self.harness.client, f"/api/v1/namespaces/{NAMESPACE}"
-        paths = (DEVICE.path(NAMESPACE), LEAVES, LEAVES.replace("upgrades", "rollouts"), "/api/v1/events")
+        paths = (DEVICE.path(NAMESPACE), UPGRADES, UPGRADES.replace("upgrades", "rollouts"), "/api/v1/events")
         output = repr([(await client.list_all(path)).items for path in paths])
         output += "".join(file.read_text(errors="replace") for file in self.stage.home.rglob("*.log"))
         values = {
@@ -182,7 +182,7 @@ class Site:
         async def is_claimed() -> bool:
             return any(
                 (get_str(upgrade, "spec", "deviceRef", "name"), claim["stage"]) == (name, stage)
-                for upgrade in (await self.harness.client.list_all(LEAVES)).items
+                for upgrade in (await self.harness.client.list_all(UPGRADES)).items
                 for claim in get_objects(upgrade, "status", "managedMutationClaims")
             )
 
@@ -191,7 +191,7 @@ class Site:
     async def until_phases(self, rollout: str, upgrades: list[str]) -> None:
         async def is_so() -> bool:
             result = sorted(
-                get_str(upgrade, "status", "phase") for upgrade in (await self.harness.client.list_all(LEAVES)).items
+                get_str(upgrade, "status", "phase") for upgrade in (await self.harness.client.list_all(UPGRADES)).items
             )
             return (get_str(await self.harness.get_rollout_status(self.release.name), "phase"), result) == (
                 rollout,

@@ -25,7 +25,9 @@ class PipelineHarness:
         """One pass, and its status in the cluster."""
         async with self.harness.client() as client:
             authority = RolloutAuthorization(self.control, self.approval, self.recovery, holds=self.holds)
-            passed = await RolloutPipeline(self.harness.ports(client), self.harness.campaign(), authority).run()
+            passed = await RolloutPipeline(
+                self.harness.ports(client), self.harness.get_frozen_rollout(), authority
+            ).run()
         obj = self.harness.get_object(ROLLOUTS, "spring")
         merged = {**obj.get("status", {}), **passed.status}
         self.harness.put(
@@ -84,5 +86,5 @@ class PipelineHarness:
     def later(self, seconds: float) -> None:
         """Time passes, and every device goes on being healthy."""
         self.harness.clock.wall_offset += timedelta(seconds=seconds)
-        for target in self.harness.campaign().targets:
+        for target in self.harness.get_frozen_rollout().targets:
             self.harness.heal(target.device_name)

@@ -28,7 +28,7 @@ from tests.support.devices.upgrades.admission_policies import (
     build_upgrade,
 )
 
-ROLLOUTS, LEAVES, DEVICES = "iosxesoftwarerollouts", "iosxesoftwareupgrades", "ciscodevices"
+ROLLOUTS, UPGRADES, DEVICES = "iosxesoftwarerollouts", "iosxesoftwareupgrades", "ciscodevices"
 Body = dict[str, Any] | Callable[[PolicyHarness], dict[str, Any]] | None
 DELETE: Body = None
 
@@ -214,11 +214,11 @@ ALLOWED: dict[str, Row] = {
     "a person changes an address": Row("person", f"{DEVICES}/free", spec(address="192.0.2.9")),
     "a person changes a plain label of a locked device": Row("person", f"{DEVICES}/locked", labels(note="b")),
     # The manager.
-    "the manager makes a leaf": Row("manager", LEAVES, new_upgrade),
-    "the manager names another Pod of a leaf": Row("manager", f"{LEAVES}/bound", marks(network_worker_pod_uid="p")),
-    "the manager halts a leaf": Row("manager", f"{LEAVES}/bound", marks(halted="true")),
-    "the manager holds a reload back": Row("manager", f"{LEAVES}/bound", marks(over_budget="1 of 1 unavailable")),
-    "the manager grants": Row("manager", f"{LEAVES}/bound/status", status(managerAdmission=an_admission("Granted"))),
+    "the manager makes a leaf": Row("manager", UPGRADES, new_upgrade),
+    "the manager names another Pod of a leaf": Row("manager", f"{UPGRADES}/bound", marks(network_worker_pod_uid="p")),
+    "the manager halts a leaf": Row("manager", f"{UPGRADES}/bound", marks(halted="true")),
+    "the manager holds a reload back": Row("manager", f"{UPGRADES}/bound", marks(over_budget="1 of 1 unavailable")),
+    "the manager grants": Row("manager", f"{UPGRADES}/bound/status", status(managerAdmission=an_admission("Granted"))),
     "the manager publishes a plan": Row("manager", f"{ROLLOUTS}/going/status", status(frozenPlan=a_frozen_plan())),
     "the manager locks a device": Row("manager", f"{DEVICES}/free/status", status(topologyLock=a_lock())),
     "the manager makes a Node": Row("manager", "nodes", new_node),
@@ -230,7 +230,7 @@ ALLOWED: dict[str, Row] = {
     "the manager makes a Deployment of a worker": Row("manager", "deployments", a_deployment(NETWORK)),
     "the manager frees a rollout": Row("manager", f"{ROLLOUTS}/going", {"metadata": {"finalizers": []}}),
     # The workers.
-    "the network worker writes its leaf": Row("network worker", f"{LEAVES}/bound/status", UPGRADE_STATUS),
+    "the network worker writes its leaf": Row("network worker", f"{UPGRADES}/bound/status", UPGRADE_STATUS),
     "the network worker reports": Row("network worker", f"{DEVICES}/locked/status", report("network worker")),
     "the network worker samples": Row("network worker", f"{DEVICES}/locked/status", sample("network worker")),
     "the network worker checks": Row("network worker", f"{DEVICES}/free/status", preflight("network worker")),
@@ -268,7 +268,7 @@ ALLOWED: dict[str, Row] = {
     "break-glass removes the ledger": Row("keeper", f"configmaps/{LEDGER}", DELETE),
     "a restore writes both halves of a leaf": Row(
         "restorer",
-        f"{LEAVES}/bound/status",
+        f"{UPGRADES}/bound/status",
         {"status": {**UPGRADE_STATUS["status"], "managerControl": a_manager_control()}},
     ),
 }

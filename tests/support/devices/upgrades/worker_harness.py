@@ -26,7 +26,7 @@ from tests.doubles.apiserver.direct import Side, direct_client
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
 from tests.support.devices.model.ledger_harness import Faults
-from tests.support.devices.upgrades.admission_harness import LEAVES, NODES, AdmissionHarness, granted
+from tests.support.devices.upgrades.admission_harness import NODES, UPGRADES, AdmissionHarness, granted
 from tests.support.devices.upgrades.planning import NAMESPACE, REVISION
 from tests.support.kube.clocks import JumpingClock
 from tests.support.runner.hypothesis_profiles import is_full_size
@@ -269,4 +269,4 @@ class UpgradeHarness(AdmissionHarness):
 
     def set_upgrade(self, *path: str, to: Any, name: str = "edge-1") -> None:
         """Write the upgrade as another client."""
-        self.change(LEAVES, self.target(name).child_name, *path, to=to)
+        self.change(UPGRADES, self.target(name).child_name, *path, to=to)

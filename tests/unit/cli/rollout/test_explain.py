@@ -16,9 +16,9 @@ from gitops_ctl.devices.upgrades.pipeline import RolloutPipeline
 from tests.support.devices.upgrades.admission_harness import (
     CONFIG_MAPS,
     DEVICES,
-    LEAVES,
     ROLLOUTS,
     SYSTEM,
+    UPGRADES,
     AdmissionHarness,
     granted,
 )
@@ -37,7 +37,9 @@ async def passed(harness: AdmissionHarness) -> None:
     """Run one reconcile and store its status."""
     async with harness.client() as client:
         result = await RolloutPipeline(
-            harness.ports(client), harness.campaign(), RolloutAuthorization(GitBlock(), GitBlock(), GitBlock())
+            harness.ports(client),
+            harness.get_frozen_rollout(),
+            RolloutAuthorization(GitBlock(), GitBlock(), GitBlock()),
         ).run()
     obj = harness.get_object(ROLLOUTS, "spring")
     status = {key: value for key, value in {**obj["status"], **result.status}.items() if value is not None}
@@ -54,7 +56,7 @@ async def test_a_plan_that_nobody_approved_waits_for_its_exact_hash_and_says_how
     harness.change(ROLLOUTS, "spring", "status", "phase", to="AwaitingApproval")
     harness.change(DEVICES, "edge-2", "status", "preflight", to=None)
     first = (await explained(harness)).first
-    hash_ = harness.campaign().plan_hash
+    hash_ = harness.get_frozen_rollout().plan_hash
     assert first is not None
     assert first.reason == "ApprovalRequired"
     assert first.message == f"the plan {hash_} is not approved yet; the preflight is done on 2 of 3 devices"
@@ -63,7 +65,7 @@ async def test_a_plan_that_nobody_approved_waits_for_its_exact_hash_and_says_how
 
 async def test_an_approval_that_no_commit_has_is_named_as_such():
     harness = AdmissionHarness()
-    hash_ = harness.campaign().plan_hash
+    hash_ = harness.get_frozen_rollout().plan_hash
     harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": hash_})
     refused = {"planHash": hash_, "valid": False, "reason": "NotFromGit", "validatedAt": ago(0)}
     harness.change(ROLLOUTS, "spring", "status", "approval", to=refused)
@@ -94,7 +96,7 @@ async def test_a_full_budget_is_told_with_its_numbers_and_who_has_it():
 async def test_an_admission_that_is_under_way_is_no_full_budget():
     harness = AdmissionHarness()
     await granted(harness)
-    harness.api.store.remove(LEAVES, (NAMESPACE, harness.target().child_name))
+    harness.api.store.remove(UPGRADES, (NAMESPACE, harness.target().child_name))
     waits = target(await explained(harness), "edge-1")
     assert (waits.reason, waits.message) == ("NextPass", "it is reserved in the ledger; its upgrade is created next")
 
@@ -123,7 +125,7 @@ async def test_a_missing_preflight_and_a_failed_one_are_told_apart():
     assert "has not run yet" in target(await explained(harness), "edge-1").message
     failed = {
         "rolloutUID": "rollout-uid",
-        "planHash": harness.campaign().plan_hash,
+        "planHash": harness.get_frozen_rollout().plan_hash,
         "observedAt": ago(10),
         "workerPodUID": "pod-uid",
         "workerRevision": REVISION,
@@ -153,9 +155,9 @@ async def test_a_transfer_shows_its_bytes_and_claims():
     await passed(harness)
     harness.claim()
     name = harness.target().child_name
-    harness.change(LEAVES, name, "status", "phase", to="Transferring")
+    harness.change(UPGRADES, name, "status", "phase", to="Transferring")
     moved = {"bytesTransferred": 312 * 2**20, "totalBytes": 1249368115}
-    harness.change(LEAVES, name, "status", "transferProgress", to=moved)
+    harness.change(UPGRADES, name, "status", "transferProgress", to=moved)
     waits = target(await explained(harness), "edge-1")
     assert waits.reason == "Transferring"
     assert waits.message == "its worker is at Transferring; 312 MiB of 1.2 GiB sent; claimed PrimaryInstall"
@@ -174,7 +176,7 @@ async def test_the_window_of_the_upgrade_counts_because_an_activation_has_its_ow
     harness = AdmissionHarness(maintenanceWindow={"notBefore": ago(60), "notAfter": ago(-3600)})
     await granted(harness)
     own = {"notBefore": ago(60), "notAfter": ago(30)}
-    harness.change(LEAVES, harness.target().child_name, "spec", "maintenanceWindow", to=own)
+    harness.change(UPGRADES, harness.target().child_name, "spec", "maintenanceWindow", to=own)
     assert target(await explained(harness), "edge-1").reason == "MaintenanceWindowClosed"
 
 
@@ -254,7 +256,7 @@ async def test_a_failed_rollout_names_the_device_and_says_that_the_others_were_n
     await granted(harness)
     harness.claim()
     harness.finish("edge-1", "RolledBack")
-    harness.change(LEAVES, harness.target().child_name, "status", "message", to="came back with 17.15.4")
+    harness.change(UPGRADES, harness.target().child_name, "status", "message", to="came back with 17.15.4")
     harness.clock.wall_offset += timedelta(seconds=5)
     harness.heal()
     await passed(harness)

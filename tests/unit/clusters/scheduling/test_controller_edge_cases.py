@@ -78,7 +78,7 @@ def left_flavor(name: str) -> Tree:
 
 def test_the_setting_of_mixing_makes_flavors_again_once_their_queue_has_dropped_them() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
-        laws = QueueInvariants(harness.api)
+        invariants = QueueInvariants(harness.api)
         await hall(harness)
         await harness.workload("w1", count=2)
         await harness.until(lambda: harness.reserved("w1"), what="the Workload is admitted")
@@ -98,7 +98,7 @@ def test_the_setting_of_mixing_makes_flavors_again_once_their_queue_has_dropped_
         selector = (await harness.get(f"{FLAVORS}/{OLD}"))["spec"]["nodeLabels"]
         assert selector["feature.gpustack.ai/cpu-only"] == "true"
         await harness.until(lambda: harness.reserved("w1"), what="the Workload is admitted again")
-        assert laws.broken == []
+        assert invariants.broken == []
 
     with_harness(scenario)
 

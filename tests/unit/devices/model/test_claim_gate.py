@@ -95,7 +95,7 @@ def test_another_runtime_forbids_claims_and_not_to_look_after_an_accepted_one(na
         assert result == ClaimGate("Claimed", may_progress=True, message="a Secret changed")
 
 
-LEAVES = st.builds(
+UPGRADES = st.builds(
     make_upgrade,
     st.sampled_from(["Pending", "Granted", "Revoked", "Settled", ""]),
     pause=st.booleans(),
@@ -110,7 +110,7 @@ LEAVES = st.builds(
 
 @pytest.mark.property
 @settings(max_examples=60)
-@given(LEAVES, st.sampled_from(["", "other"]), st.sampled_from(["", "other"]))
+@given(UPGRADES, st.sampled_from(["", "other"]), st.sampled_from(["", "other"]))
 def test_only_a_granted_neutral_upgrade_that_has_not_ended_may_claim(seen, identity, runtime):
     result = evaluate_gate(seen, BindingProblems(identity, runtime))
     is_free = (

@@ -345,7 +345,7 @@ BOUND_BY = [
     names.MANAGED,
     names.ROLLOUT_NAMESPACE_KEY,
     names.ROLLOUT_NAME_KEY,
-    names.CAMPAIGN_UID,
+    names.ROLLOUT_UID_KEY,
     names.PLAN_HASH,
     names.LEDGER_UID,
     names.RESERVATION_ID,

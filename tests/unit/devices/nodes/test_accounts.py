@@ -19,9 +19,9 @@ from gitops_ctl.kube.runtime.leader_election import format_micro_time
 from tests.support.devices.nodes.harness import (
     DEPLOYMENTS,
     LEASES,
-    LEAVES,
     OPTIONS,
     SECRETS,
+    UPGRADES,
     DeviceHarness,
     with_device_harness,
 )
@@ -134,7 +134,7 @@ def test_the_network_account_waits_for_an_upgrade_but_the_node_account_does_not(
         assert f"{NAMESPACE}/leaf-1" in list_notes(harness, ErrorCode.ROTATION_PENDING)
         assert (await harness.get(f"{ACCOUNTS}/{NETWORK_ACCOUNT}"))["metadata"]["annotations"][ACCOUNT_EPOCH] == "first"
         settled = {"status": {"managerAdmission": {"state": "Settled"}}}
-        await harness.admin.patch_merge(f"{LEAVES}/leaf-1", settled, subresource="status")
+        await harness.admin.patch_merge(f"{UPGRADES}/leaf-1", settled, subresource="status")
         assert await list_replaced(harness, before) == {APP_ACCOUNT, NETWORK_ACCOUNT}
 
     with_device_harness(scenario)

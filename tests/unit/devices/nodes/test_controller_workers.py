@@ -9,7 +9,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.nodes.options import WorkerAccess
 from tests.support.api.rollouts import an_upgrade
 from tests.support.api.upgrades import a_claim, an_admission
-from tests.support.devices.nodes.harness import DEPLOYMENTS, LEAVES, OPTIONS, DeviceHarness, with_device_harness
+from tests.support.devices.nodes.harness import DEPLOYMENTS, OPTIONS, UPGRADES, DeviceHarness, with_device_harness
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE, NETWORK_ACCOUNT
 
 BINDINGS = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{NAMESPACE}/rolebindings"
@@ -33,9 +33,9 @@ async def claimed_leaf(harness: DeviceHarness) -> None:
     upgrade: Any = an_upgrade()
     annotations = {names.DEVICE_NAMESPACE: NAMESPACE, names.DEVICE_NAME: "access-1"}
     upgrade["metadata"] = {"name": "leaf-1", "namespace": NAMESPACE, "annotations": annotations}
-    await harness.admin.create(LEAVES, upgrade)
+    await harness.admin.create(UPGRADES, upgrade)
     for status in ({"managerAdmission": an_admission(state="Granted")}, {"managedMutationClaims": [a_claim()]}):
-        await harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": status}, subresource="status")
+        await harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": status}, subresource="status")
 
 
 @pytest.mark.slow
@@ -52,7 +52,7 @@ def test_another_template_of_the_network_plane_waits_for_an_unresolved_claim_and
         settled = {"type": names.MUTATION_SETTLED, "status": "True", "reason": "OutcomeVerified", "message": ""}
         settled["lastTransitionTime"] = "2026-02-01T00:00:00Z"
         body = {"status": {"conditions": [settled]}}
-        await harness.admin.patch_merge(f"{LEAVES}/leaf-1", body, subresource="status")
+        await harness.admin.patch_merge(f"{UPGRADES}/leaf-1", body, subresource="status")
 
         async def is_newer() -> bool:
             return await image(harness, NETWORK_ACCOUNT) == NEWER.worker_image
@@ -126,7 +126,7 @@ def test_no_template_waits_for_the_claim_on_a_retired_device() -> None:
         await begin(harness)
         await claimed_leaf(harness)
         settled = {"status": {"managerAdmission": {"state": "Settled"}}}
-        await harness.admin.patch_merge(f"{LEAVES}/leaf-1", settled, subresource="status")
+        await harness.admin.patch_merge(f"{UPGRADES}/leaf-1", settled, subresource="status")
         await harness.stop()
         await harness.start(NEWER)
 

@@ -18,7 +18,7 @@ from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.model import CURRENT
 from tests.support.api.rollouts import a_device
 from tests.support.devices.access.workers import WorkerHarness, in_planes
-from tests.support.devices.nodes.harness import DEVICES, LEASES, LEAVES, NODES, DeviceHarness, with_device_harness
+from tests.support.devices.nodes.harness import DEVICES, LEASES, NODES, UPGRADES, DeviceHarness, with_device_harness
 from tests.support.devices.nodes.objects import NAMESPACE, NETWORK_ACCOUNT
 from tests.support.devices.upgrades import planning
 from tests.unit.devices.nodes.test_accounts import PODS, RBAC, begin, hold_lease, read_uids
@@ -177,7 +177,7 @@ def test_a_request_for_another_node_changes_nothing_and_can_be_withdrawn() -> No
 def test_a_handoff_waits_for_an_upgrade_then_for_the_lease_then_for_a_pod() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await begin(harness)
-        admin, upgrade = harness.admin, f"{LEAVES}/leaf-1"
+        admin, upgrade = harness.admin, f"{UPGRADES}/leaf-1"
         await claimed_leaf(harness)
         bound = {names.DEVICE_UID: (await harness.seen())["metadata"]["uid"]}
         await admin.patch_merge(upgrade, {"metadata": {"annotations": bound}})

@@ -17,9 +17,9 @@ from tests.support.devices.access.workers import ROLLOUTS
 from tests.support.devices.nodes.harness import (
     DEPLOYMENTS,
     DEVICES,
-    LEAVES,
     NODES,
     OPTIONS,
+    UPGRADES,
     Crash,
     DeviceHarness,
     with_device_harness,
@@ -89,9 +89,9 @@ async def plan_rollout(harness: DeviceHarness) -> None:
 
 
 async def prepare_device(harness: DeviceHarness) -> None:
-    await harness.admin.create(LEAVES, an_upgrade(name="prepared", namespace=NAMESPACE))
+    await harness.admin.create(UPGRADES, an_upgrade(name="prepared", namespace=NAMESPACE))
     status: Any = {"phase": "Prepared", "preparedReceipt": a_receipt()}
-    await harness.admin.patch_merge(f"{LEAVES}/prepared", {"status": status}, subresource="status")
+    await harness.admin.patch_merge(f"{UPGRADES}/prepared", {"status": status}, subresource="status")
 
 
 @pytest.mark.slow

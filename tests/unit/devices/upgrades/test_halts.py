@@ -21,7 +21,7 @@ from tests.unit.devices.upgrades.test_pipeline_stops import another_policy, halt
 
 FREE = ClaimGate("Ready", may_progress=True, may_claim=True)
 ONLY_WHAT_IS_CLAIMED = ClaimGate("Claimed", may_progress=True)
-LEAVES = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgrades"
+UPGRADES = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgrades"
 
 
 @pytest.fixture
@@ -138,7 +138,7 @@ async def test_a_device_that_fails_during_a_halt_fails_the_rollout(rollout: Pipe
 async def test_a_halt_fences_nothing_of_a_rollout_that_lost_the_record_of_its_approval(
     rollout: PipelineHarness,
 ) -> None:
-    approval = {"planHash": rollout.harness.campaign().plan_hash}
+    approval = {"planHash": rollout.harness.get_frozen_rollout().plan_hash}
     rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
     rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to=approval)
     halted(rollout)
@@ -191,7 +191,7 @@ async def granted(harness: RolloutHarness) -> None:
 
 async def gates(harness: RolloutHarness) -> list[ClaimGate]:
     return [
-        evaluate_gate(decode_upgrade(obj), BindingProblems()) for obj in (await harness.admin.list_all(LEAVES)).items
+        evaluate_gate(decode_upgrade(obj), BindingProblems()) for obj in (await harness.admin.list_all(UPGRADES)).items
     ]
 
 

@@ -90,7 +90,7 @@ async def test_without_an_approval_nothing_is_admitted(rollout: PipelineHarness)
     rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
     await rollout.once()
     assert rollout.status["phase"] == "AwaitingApproval"
-    output = rollout.harness.campaign().plan_hash
+    output = rollout.harness.get_frozen_rollout().plan_hash
     rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": output})
     await rollout.once()
     assert rollout.status["approval"]["reason"] == "NotFromGit"

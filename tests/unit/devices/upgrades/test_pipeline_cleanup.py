@@ -11,7 +11,7 @@ from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.devices.upgrades.explain.spec_blocks import LiveRollout, build_cancel
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.worker.reconciler import find_queue_head
-from tests.support.devices.upgrades.admission_harness import DEVICES, LEAVES, AdmissionHarness
+from tests.support.devices.upgrades.admission_harness import DEVICES, UPGRADES, AdmissionHarness
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 from tests.support.devices.upgrades.planning import NAMESPACE, rollout
 from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
@@ -19,14 +19,14 @@ from tests.support.devices.upgrades.simulation.worker import NEW
 
 
 def build_upgrades(harness: AdmissionHarness) -> tuple[Upgrade, ...]:
-    return tuple(decode_upgrade(obj) for _, obj in harness.api.store.all(LEAVES))
+    return tuple(decode_upgrade(obj) for _, obj in harness.api.store.all(UPGRADES))
 
 
 async def next_rollout(harness: AdmissionHarness, device: str) -> AdmittedTarget | Blocker:
     """Another approved rollout requests a device."""
     obj = rollout()
     harness.publish({**obj, "metadata": {**obj["metadata"], "name": "summer", "uid": "summer-uid"}})
-    summer = harness.campaign("summer")
+    summer = harness.get_frozen_rollout("summer")
     async with harness.client() as client:
         return await admit(harness.ports(client), summer, summer.by_device[f"{device}-uid"])
 

@@ -9,7 +9,7 @@ from gitops_ctl.devices.model.claim_gate import BindingProblems, evaluate_gate
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
 from gitops_ctl.kube.errors import NamespaceMissing
-from tests.support.devices.upgrades.admission_harness import CONFIG_MAPS, DEVICES, LEAVES, ROLLOUTS, SYSTEM
+from tests.support.devices.upgrades.admission_harness import CONFIG_MAPS, DEVICES, ROLLOUTS, SYSTEM, UPGRADES
 from tests.support.devices.upgrades.authorization import by
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 
@@ -76,7 +76,7 @@ async def test_a_revoked_approval_revokes_what_is_granted_and_not_claimed(rollou
 async def test_an_approval_that_nobody_can_evaluate_yet_fences_nothing(rollout: PipelineHarness) -> None:
     await rollout.once()
     rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
-    output = rollout.harness.campaign().plan_hash
+    output = rollout.harness.get_frozen_rollout().plan_hash
     rollout.harness.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": output})
     rollout.approval = GitBlock(known=False)
     await rollout.once()
@@ -171,7 +171,7 @@ async def test_a_failure_is_fenced_though_something_else_is_wrong_with_the_rollo
     await rollout.once()
     await rollout.upgrade("edge-1", "RolledBack")
     obj = rollout.harness.upgrade("edge-1")
-    rollout.harness.change(LEAVES, obj["metadata"]["name"], "spec", "targetVersion", to="1")
+    rollout.harness.change(UPGRADES, obj["metadata"]["name"], "spec", "targetVersion", to="1")
     await rollout.once()
     assert rollout.status["phase"] == "Failed"
     assert rollout.harness.admission("edge-2")["revocationReason"] == "CampaignTargetFailed"
@@ -263,14 +263,14 @@ async def test_an_upgrade_that_nobody_planned_lets_nothing_begin_beside_it(rollo
     await rollout.once()
     obj = rollout.harness.upgrade("edge-1")
     metadata = {**obj["metadata"], "name": "spring-extra", "uid": "extra"}
-    rollout.harness.put(LEAVES, {**obj, "metadata": metadata})
+    rollout.harness.put(UPGRADES, {**obj, "metadata": metadata})
     rollout.harness.acknowledge()
     await rollout.once()
     assert rollout.status["phase"] == "Paused"
     assert rollout.condition("Ready") == ("False", "ChildIdentityConflict")
     assert "spring-extra" in rollout.status["message"]
     assert rollout.harness.admission()["state"] == "Pending"
-    rollout.harness.api.store.remove(LEAVES, (metadata["namespace"], "spring-extra"))
+    rollout.harness.api.store.remove(UPGRADES, (metadata["namespace"], "spring-extra"))
     await rollout.once()
     assert rollout.status["phase"] == "Executing"
 
@@ -287,7 +287,7 @@ async def test_a_badly_formed_device_is_named_on_every_target_that_waits_for_it(
 
 async def test_under_a_revoked_approval_an_installed_image_is_not_activated(rollout: PipelineHarness) -> None:
     rollout.harness.change(
-        ROLLOUTS, "spring", "spec", "approval", to={"planHash": rollout.harness.campaign().plan_hash}
+        ROLLOUTS, "spring", "spec", "approval", to={"planHash": rollout.harness.get_frozen_rollout().plan_hash}
     )
     await claimed(rollout)
     revoked_approver(rollout)

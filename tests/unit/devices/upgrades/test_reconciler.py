@@ -26,10 +26,10 @@ from gitops_ctl.kube.client import KubeClient
 from tests.support.devices.upgrades.admission_harness import (
     CONFIG_MAPS,
     DEVICES,
-    LEAVES,
     NODES,
     ROLLOUTS,
     SYSTEM,
+    UPGRADES,
     AdmissionHarness,
 )
 from tests.support.devices.upgrades.authorization import by
@@ -295,11 +295,11 @@ async def test_D09_a_deletion_leaves_the_upgrade_of_another_rollout_on_the_same_
     await site.until("AwaitingApproval")
     other = rollout()
     harness.publish({**other, "metadata": {**other["metadata"], "name": "summer", "uid": "summer-uid"}})
-    summer = harness.campaign("summer")
+    summer = harness.get_frozen_rollout("summer")
     target = summer.by_device["edge-1-uid"]
     async with harness.client() as client:
         await admit(harness.ports(client), summer, target)
-    upgrade, lock, ledger = harness.get_object(LEAVES, target.child_name), harness.lock(), harness.ledger
+    upgrade, lock, ledger = harness.get_object(UPGRADES, target.child_name), harness.lock(), harness.ledger
     # Kubernetes deletes an upgrade together with its owner.
     assert [owner["uid"] for owner in upgrade["metadata"]["ownerReferences"]] == [lock["campaignUID"]] == ["summer-uid"]
 
@@ -307,19 +307,19 @@ async def test_D09_a_deletion_leaves_the_upgrade_of_another_rollout_on_the_same_
     await site.until("Cancelled")
     await site.once()
     assert site.tree is None or ROLLOUT_FINALIZER not in site.tree["metadata"].get("finalizers", [])
-    assert (harness.get_object(LEAVES, target.child_name), harness.lock(), harness.ledger) == (upgrade, lock, ledger)
+    assert (harness.get_object(UPGRADES, target.child_name), harness.lock(), harness.ledger) == (upgrade, lock, ledger)
 
 
 async def test_an_upgrade_that_is_deleted_goes_once_it_is_settled(site: Site) -> None:
     await site.admit_the_canary()
     upgrade = site.harness.upgrade()["metadata"]["name"]
-    site.harness.change(LEAVES, upgrade, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
+    site.harness.change(UPGRADES, upgrade, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
     site.harness.api.store.remove(ROLLOUTS, (NAMESPACE, "spring"))
     await site.once()
-    assert UPGRADE_FINALIZER in site.harness.get_object(LEAVES, upgrade)["metadata"]["finalizers"]
-    site.harness.change(LEAVES, upgrade, "status", "managerAdmission", "state", to="Settled")
+    assert UPGRADE_FINALIZER in site.harness.get_object(UPGRADES, upgrade)["metadata"]["finalizers"]
+    site.harness.change(UPGRADES, upgrade, "status", "managerAdmission", "state", to="Settled")
     await site.once()
-    left = site.harness.get_object(LEAVES, upgrade)
+    left = site.harness.get_object(UPGRADES, upgrade)
     assert left is None or UPGRADE_FINALIZER not in left["metadata"].get("finalizers", [])
 
 
@@ -327,11 +327,11 @@ async def test_an_upgrade_that_is_deleted_goes_once_it_is_settled(site: Site) ->
 async def test_an_upgrade_that_is_deleted_stays_while_its_rollout_is_there(site: Site, phase: str) -> None:
     await site.admit_the_canary()
     upgrade = site.harness.upgrade()["metadata"]["name"]
-    site.harness.change(LEAVES, upgrade, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
-    site.harness.change(LEAVES, upgrade, "status", "managerAdmission", "state", to="Settled")
-    site.harness.change(LEAVES, upgrade, "status", "phase", to=phase)
+    site.harness.change(UPGRADES, upgrade, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
+    site.harness.change(UPGRADES, upgrade, "status", "managerAdmission", "state", to="Settled")
+    site.harness.change(UPGRADES, upgrade, "status", "phase", to=phase)
     await site.controller.reconcile(NamespacedName(NAMESPACE, "another"))
-    assert UPGRADE_FINALIZER in site.harness.get_object(LEAVES, upgrade)["metadata"]["finalizers"]
+    assert UPGRADE_FINALIZER in site.harness.get_object(UPGRADES, upgrade)["metadata"]["finalizers"]
 
 
 @pytest.mark.parametrize(
@@ -353,7 +353,7 @@ def test_a_patch_holds_what_differs_and_takes_leftovers_away(stored: Any, desire
 
 async def test_a_closed_window_is_checked_again_as_the_option_says(site: Site) -> None:
     await site.until("AwaitingApproval")
-    rollout = site.harness.campaign()
+    rollout = site.harness.get_frozen_rollout()
     waits = [replace(initial_progress(target), reason="ActivationWindowNotOpen") for target in rollout.targets]
     passed = ReconcileResult({}, RolloutProgress(RolloutPhase.PAUSED, waits))
     assert site.controller._get_requeue_delay(passed) == 60
@@ -375,7 +375,7 @@ async def test_while_nobody_can_ask_git_nothing_continues_but_an_emergency_stop(
 
 async def test_a_deletion_that_orphans_the_upgrades_cancels_them_all_the_same(site: Site) -> None:
     await site.admit_the_canary()
-    site.harness.change(LEAVES, site.harness.target().child_name, "metadata", "ownerReferences", to=None)
+    site.harness.change(UPGRADES, site.harness.target().child_name, "metadata", "ownerReferences", to=None)
     site.harness.change(ROLLOUTS, "spring", "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
     await site.once()
     assert (site.status["phase"], site.harness.ledger.reservations) == ("Cancelled", ())

@@ -75,7 +75,7 @@ def build_rollout(uid: str = "r-1", *, phase: str = "AwaitingApproval", device_u
 
 
 def build_upgrade(uid: str = "r-1", **annotations: str) -> Any:
-    marks = {names.CAMPAIGN_UID: uid, names.DEVICE_UID: "d-1", **annotations}
+    marks = {names.ROLLOUT_UID_KEY: uid, names.DEVICE_UID: "d-1", **annotations}
     return {"metadata": {"annotations": marks}, "spec": {"imageSource": {"sha256": SHA256}}, "status": {}}
 
 

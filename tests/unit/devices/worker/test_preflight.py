@@ -15,7 +15,7 @@ from gitops_ctl.devices.worker.device_context import DeviceWorkerIntervals
 from gitops_ctl.devices.worker.network.preflight import MAX_ENTRIES, merge_entry
 from tests.support.api.rollouts import a_plan, an_approval, an_upgrade
 from tests.support.devices.access.workers import IMAGE, ROLLOUTS, SHA256, WorkerHarness, in_planes
-from tests.support.devices.nodes.harness import LEAVES
+from tests.support.devices.nodes.harness import UPGRADES
 
 OWN_APP = get_app_name("a" * 32)
 CHECKS = ["Netconf", "Gnoi", "Source", "Spool", "FlashSpace", "InstallMode", "Quiescent", "SavedConfiguration"]
@@ -139,14 +139,14 @@ def test_a_call_that_a_version_does_not_have_shows_before_anybody_approves_and_i
         device: Any = await planes.harness.seen()
         obj = an_upgrade(name="leaf-1", namespace="campus", deviceRef={"name": "access-1"})
         obj["metadata"]["annotations"] = {names.DEVICE_UID: device["metadata"]["uid"]}
-        await planes.harness.admin.create(LEAVES, obj)
+        await planes.harness.admin.create(UPGRADES, obj)
         status = {
             "phase": "Failed",
             "failureReason": "InstallUnsupported",
             "completionTime": "2026-02-01T00:00:00Z",
             "previousVersion": switch.read()["running"],
         }
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": status}, subresource="status")
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": status}, subresource="status")
         await planes.rollout()
         entry = await until_preflight(planes, result="Failed")
         output = {check["name"]: check.get("message", "") for check in entry["checks"] if check["status"] != "Pass"}

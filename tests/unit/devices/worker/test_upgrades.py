@@ -20,7 +20,7 @@ from gitops_ctl.devices.worker.network.journal_check import UNKNOWN_JOURNAL_ID
 from tests.support.api.rollouts import an_upgrade
 from tests.support.api.upgrades import an_admission
 from tests.support.devices.access.workers import JOURNAL_ID, WorkerHarness, in_planes
-from tests.support.devices.nodes.harness import DEVICES, LEASES, LEAVES
+from tests.support.devices.nodes.harness import DEVICES, LEASES, UPGRADES
 
 OTHER_JOURNAL = "6b1ee4b2-0a1d-4a2f-9a71-1e4be1a4b7d2"
 LEASE = f"{LEASES}/{mutation_lease_name('campus', 'access-1')}"
@@ -37,12 +37,12 @@ async def an_open_upgrade(planes: WorkerHarness, *, state: str = "Granted") -> U
         names.DEVICE_NAMESPACE: "campus",
         **({names.NODE_NAME: node["nodeName"]} if node else {}),
     }
-    made: Any = await planes.harness.admin.create(LEAVES, obj)
+    made: Any = await planes.harness.admin.create(UPGRADES, obj)
     uids = {"leafUID": made["metadata"]["uid"], "deviceUID": device["metadata"]["uid"]}
     admission = an_admission(state, **uids, **({"nodeUID": node["nodeUID"]} if node else {}))
     status = {"phase": "Pending", "managerAdmission": admission}
     return decode_upgrade(
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": status}, subresource="status")
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": status}, subresource="status")
     )
 
 
@@ -61,7 +61,7 @@ async def assert_lost_until_the_upgrade_is_over(planes: WorkerHarness, journal: 
     await planes.harness.clock.sleep(600)
     assert await _journal_is(planes, journal, "HistoryLost")
     done = {"phase": "Cancelled", "completionTime": "2026-02-01T00:00:00Z"}
-    await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": done}, subresource="status")
+    await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": done}, subresource="status")
     await planes.harness.until(
         lambda: _journal_is(planes, OTHER_JOURNAL, "Ready"), what="a new one begins", timeout_s=400
     )
@@ -94,7 +94,7 @@ def test_each_upgrade_of_the_namespace_is_carried_out_and_again_when_it_changes(
         await planes.harness.clock.sleep(30)
         before = len(planes.executor.steps)
         assert set(planes.executor.steps) == {"access-1: leaf-1"}
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"metadata": {"labels": {"seen": "again"}}})
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"metadata": {"labels": {"seen": "again"}}})
         await planes.harness.clock.sleep(5)
         assert len(planes.executor.steps) == before + 1
 
@@ -111,7 +111,7 @@ def test_maintenance_is_asked_for_acknowledged_and_settled_once_it_is_let_go(tmp
         assert len(planes.writes) == writes, "asking again writes nothing"
 
         done = {"phase": "Cancelled", "completionTime": "2026-02-01T00:00:00Z"}
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": done}, subresource="status")
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": done}, subresource="status")
         await maintenance.release_for_upgrade(planes.equipment, the_place(planes), upgrade)
 
         async def is_settled() -> bool:
@@ -131,7 +131,7 @@ def test_health_is_proven_immediately_after_an_upgrade_and_then_at_its_usual_pac
         upgrade, clock = await an_upgrade_in_maintenance(planes), planes.harness.clock
         ended = to_rfc3339(clock.wall())
         done = {"phase": "Cancelled", "completionTime": ended}
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": done}, subresource="status")
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": done}, subresource="status")
         await maintenance.release_for_upgrade(planes.equipment, the_place(planes), upgrade)
         await clock.sleep(2)
         proven = await planes.status("healthObservation")
@@ -221,7 +221,7 @@ def test_the_lease_of_an_upgrade_that_went_before_its_worker_saw_the_end_is_let_
         await maintenance.request_session(planes.equipment, the_place(planes), await an_open_upgrade(planes))
         await planes.harness.clock.sleep(30)
         assert (await planes.harness.get(LEASE))["spec"]["holderIdentity"]
-        await planes.harness.admin.delete(f"{LEAVES}/leaf-1")
+        await planes.harness.admin.delete(f"{UPGRADES}/leaf-1")
         await planes.harness.clock.sleep(60)
         assert await planes.harness.condition(names.MAINTENANCE_READY) == "True/Idle"
         assert "holderIdentity" not in (await planes.harness.get(LEASE))["spec"]
@@ -259,7 +259,7 @@ def test_a_journal_of_the_same_id_that_does_not_know_a_claim_is_reported_as_lost
         await a_worker_that_ended_in_an_upgrade(planes)
         claim = {"stage": "PrimaryInstall", "reservationID": "r" * 16, "policyEpoch": 1, "controlRevision": 1}
         status = {"phase": "Transferring", "managedMutationClaims": [{**claim, "claimedAt": "2026-02-01T00:00:00Z"}]}
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": status}, subresource="status")
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", {"status": status}, subresource="status")
         planes.directory = tmp_path / "another-volume"
         await planes.network()
         await planes.harness.until(lambda: _journal_is(planes, JOURNAL_ID, "HistoryLost"), what="the loss is told")
@@ -294,7 +294,7 @@ def test_an_upgrade_that_never_began_keeps_no_new_journal_from_its_device(tmp_pa
     async def scenario(planes: WorkerHarness) -> None:
         await a_worker_that_ended_in_an_upgrade(planes)
         stopped = {"status": {"managerAdmission": admission}}
-        await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", stopped, subresource="status")
+        await planes.harness.admin.patch_merge(f"{UPGRADES}/leaf-1", stopped, subresource="status")
         planes.directory = tmp_path / "another-volume"
         await planes.network(journal_id=OTHER_JOURNAL)
         await planes.harness.until(lambda: _journal_is(planes, OTHER_JOURNAL, "Ready"), what="a new one begins")

@@ -328,7 +328,7 @@ class Executor(Process[TalosClusterSimulation]):
     def start(self) -> None:
         async def accept() -> None:
             await asyncio.sleep(2.0)
-            self.revisions.publish(self._simulation.git.revision())
+            self.revisions.publish(self._harness.git.revision())
 
         self.run(self.controller.run)
         self._tasks.append(asyncio.create_task(accept(), name="source"))

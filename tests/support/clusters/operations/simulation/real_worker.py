@@ -224,7 +224,7 @@ class RealWorker(Process[TalosClusterSimulation]):
 
     def _require_one_claim(self, machine: ScriptedMachine) -> None:
         """An apply has a claim of its own, and no other machine is between claim and receipt."""
-        harness = self._simulation
+        harness = self._harness
         status = harness.operation.get("status", {})
         done = {item["id"] for item in status.get("receipts", ())}
         open_claims = [item["id"] for item in status.get("claims", ()) if item["id"] not in done]

@@ -272,10 +272,10 @@ class _WrongClock(LoopClock):
     """The manager's clock, whose wall time may be wrong."""
 
     def __init__(self, harness: Simulation) -> None:
-        self._simulation = harness
+        self._harness = harness
 
     def wall(self) -> datetime:
-        return super().wall() + timedelta(seconds=self._simulation.jumped_s)
+        return super().wall() + timedelta(seconds=self._harness.jumped_s)
 
 
 class Manager(Process[Simulation]):
@@ -293,23 +293,20 @@ class Manager(Process[Simulation]):
         sources._deps = replace(sources._deps, http=self._ask)
 
     def _tell(self, obj: Any, _kind: str, reason: str, _note: str) -> None:
-        self._simulation.told.append(f"{reason} {obj['metadata']['name']}")
+        self._harness.told.append(f"{reason} {obj['metadata']['name']}")
 
     async def _ask(self, _inquiry: WebhookRequest) -> bytes | SnapshotFailure:
-        return await self._simulation.inventory.get(self)
+        return await self._harness.inventory.get(self)
 
     def _make_client(self, *, component: str, limits: KubeClientLimits | None = None) -> KubeClient:
         client: Any = super()._make_client(component=component, limits=limits)
         send = client._transport._send_once
 
         async def once(call: ApiRequest, authorization: str) -> bytes:
-            writes = self._simulation.leased and call.verb in WRITES and "/leases" not in call.path
-            if (
-                writes
-                and self._simulation.plan.pass_by(f"sending {call.subject}", Side.BEFORE, state="") is Kind.STOPPED
-            ):
-                self._awake_s = self._simulation.clock.boot_s() + STOPPED_S
-            await self._simulation.clock.sleep(self._awake_s - self._simulation.clock.boot_s())
+            writes = self._harness.leased and call.verb in WRITES and "/leases" not in call.path
+            if writes and self._harness.plan.pass_by(f"sending {call.subject}", Side.BEFORE, state="") is Kind.STOPPED:
+                self._awake_s = self._harness.clock.boot_s() + STOPPED_S
+            await self._harness.clock.sleep(self._awake_s - self._harness.clock.boot_s())
             return bytes(await send(call, authorization))
 
         client._transport._send_once = once

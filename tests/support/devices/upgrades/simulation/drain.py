@@ -140,11 +140,11 @@ class DrainSimulation(RolloutSimulation):
 class DrainInvariants(RolloutInvariants):
     """What a drain adds to the invariants of a rollout."""
 
-    _simulation: DrainSimulation
+    _harness: DrainSimulation
 
     def after_write(self, actor: str) -> None:
         super().after_write(actor)
-        harness = self._simulation
+        harness = self._harness
         self.require(harness.healthy >= harness.replicas - 1, "the PodDisruptionBudget is violated")
         self.require(all(map(harness.is_cordoned, harness.cordoned)), "a foreign cordon is removed")
         for upgrade in harness.upgrades():
@@ -155,12 +155,12 @@ class DrainInvariants(RolloutInvariants):
 
     def before_mutation(self, device: str, stages: set[str]) -> None:
         super().before_mutation(device, stages)
-        self.require(not self._simulation.pods(device), f"{device} is changed while it has Pods")
-        self.require(self._simulation.is_cordoned(device), f"{device} is changed without a cordon")
+        self.require(not self._harness.pods(device), f"{device} is changed while it has Pods")
+        self.require(self._harness.is_cordoned(device), f"{device} is changed without a cordon")
 
     def at_the_end(self) -> None:
         super().at_the_end()
-        harness = self._simulation
+        harness = self._harness
         for name in harness.switches.keys() - set(self.held):
             self.require(harness.is_cordoned(name) == (name in harness.cordoned), f"{name} stays cordoned")
             self.require(CORDON_OWNER not in harness.node(name)["metadata"]["annotations"], f"{name} stays annotated")

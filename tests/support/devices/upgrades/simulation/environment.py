@@ -32,9 +32,9 @@ from tests.doubles.gnoi import MemorySwitch
 from tests.support.devices.upgrades.admission_harness import (
     CONFIG_MAPS,
     DEVICES,
-    LEAVES,
     NODES,
     ROLLOUTS,
+    UPGRADES,
     AdmissionHarness,
 )
 from tests.support.devices.upgrades.planning import NAMESPACE, rollout, source
@@ -74,7 +74,7 @@ class Checkpoint:
         """Equal for simulations that have the same future. Only the policy's resourceVersion is kept across turns."""
         objects = [
             obj if name == "topology-policy" else _without_version(obj)
-            for collection in (CONFIG_MAPS, DEVICES, NODES, LEASES, ROLLOUTS, LEAVES, *WORKLOADS)
+            for collection in (CONFIG_MAPS, DEVICES, NODES, LEASES, ROLLOUTS, UPGRADES, *WORKLOADS)
             for (_, name), obj in sorted(self.store.objects.get(collection, {}).items())
         ]
         rest = repr([value for name, value in vars(self).items() if name != "store"])
@@ -267,7 +267,7 @@ class RolloutSimulation(AdmissionHarness):
         """The maintenance session, as the manager's topology controller plans it."""
         device, lease = self.stored(DEVICES, name), self.lease(name)
         operation = get_upgrade_ref(device, lease)
-        upgrade = None if operation is None else self.stored(LEAVES, operation.name)
+        upgrade = None if operation is None else self.stored(UPGRADES, operation.name)
         node = {"node_name": name, "node_uid": device["status"]["nodeIdentity"]["nodeUID"], "guarded": True}
         step = plan_maintenance(
             MaintenanceInputs(device=device, lease=lease, upgrade=upgrade, now=self.clock.wall(), **node)
@@ -306,7 +306,9 @@ class RolloutSimulation(AdmissionHarness):
     def upgrades(self, device: str = "") -> list[Any]:
         """Those of one device, or all."""
         return [
-            upgrade for _, upgrade in self.api.store.all(LEAVES) if device in ("", upgrade["spec"]["deviceRef"]["name"])
+            upgrade
+            for _, upgrade in self.api.store.all(UPGRADES)
+            if device in ("", upgrade["spec"]["deviceRef"]["name"])
         ]
 
     def answers(self, device: str) -> bool:

@@ -105,24 +105,24 @@ class Process:
     def __init__(self, harness: "RolloutSimulation", actor: str) -> None:
         self.actor = actor
         self.dead = self.in_flight = False
-        self._simulation = harness
+        self._harness = harness
         # Counted separately while frozen, so that other work does not wait for the stalled request.
         self._requests = {False: 0, True: 0}
         self.client = self._client()
 
     def _client(self) -> KubeClient:
-        client = direct_client(self._simulation.api, component=self.actor, clock=self._simulation.clock)
+        client = direct_client(self._harness.api, component=self.actor, clock=self._harness.clock)
         exchange: Any = client._transport
         send = exchange._send_once
 
         async def served(call: ApiRequest, authorization: str) -> bytes:
             response: bytes = await send(call, authorization)
             if call.verb in WRITE_VERBS:
-                self._simulation.invariants.after_write(self.actor)
+                self._harness.invariants.after_write(self.actor)
             return response
 
         async def once(call: ApiRequest, authorization: str) -> bytes:
-            is_frozen = self._simulation.is_frozen
+            is_frozen = self._harness.is_frozen
             self._requests[is_frozen] += 1
             try:
                 response = await self.ask(SERVER, call.verb, partial(served, call, authorization), subject=call.path)
@@ -136,19 +136,19 @@ class Process:
 
     async def requests_answered(self) -> None:
         """Let the requests end that its other tasks have begun, or are about to begin."""
-        is_frozen = self._simulation.is_frozen
+        is_frozen = self._harness.is_frozen
         for _ in range(_MOST_YIELDS):
             await asyncio.sleep(0)
             if not self._requests[is_frozen]:
                 return
-        self._simulation.invariants.require(False, "a request never ends")
+        self._harness.invariants.require(False, "a request never ends")
 
     async def ask(self, peer: str, verb: str, effect: Effect[T], *, subject: str = "") -> T:
         """One request or call, with what is to happen at its point."""
         kind = self._point(peer, verb, subject)
         if kind:
             await self._before(kind, peer, subject, effect)
-        if self._simulation.is_away(peer):
+        if self._harness.is_away(peer):
             raise (Unavailable if peer == SERVER else GnoiUnavailable)("it does not answer", subject=peer)
         try:
             return await effect()
@@ -172,10 +172,10 @@ class Process:
     def _point(self, peer: str, verb: str, subject: str) -> str:
         if self.dead:
             raise Crash
-        return self._simulation.pass_by(self, peer, verb, subject)
+        return self._harness.pass_by(self, peer, verb, subject)
 
     async def _before(self, kind: str, peer: str, subject: str, effect: Effect[Any]) -> None:
-        harness = self._simulation
+        harness = self._harness
         if kind == "crash":
             self.dead = True
             raise Crash
@@ -199,5 +199,5 @@ class Process:
         """The object gets another version, as by anybody's write."""
         target = target_of(path)
         collection = target.group, target.plural
-        if obj := self._simulation.get_object(collection, target.name, target.namespace):
-            self._simulation.put(collection, obj)
+        if obj := self._harness.get_object(collection, target.name, target.namespace):
+            self._harness.put(collection, obj)

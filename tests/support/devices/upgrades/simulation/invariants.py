@@ -29,7 +29,7 @@ class RolloutInvariants:
     """
 
     def __init__(self, harness: "RolloutSimulation") -> None:
-        self._simulation = harness
+        self._harness = harness
         policy: Any = harness.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy"))
         self._fleet_budget = json.loads(policy["data"]["policy.json"])["globalMaxUnavailable"]
         self.remember({"sent": (), "is_restored": False})
@@ -42,7 +42,7 @@ class RolloutInvariants:
         """Reset after the state was replaced: its existing claims and reservations are not new."""
         self._sent: tuple[tuple[str, ...], ...] = memory["sent"]
         self.is_restored: bool = memory["is_restored"]
-        self._claims = {upgrade["metadata"]["uid"]: stages_of(upgrade) for upgrade in self._simulation.upgrades()}
+        self._claims = {upgrade["metadata"]["uid"]: stages_of(upgrade) for upgrade in self._harness.upgrades()}
         self._reserved = {record.topology_lock_id for record in self._ledger.reservations}
         self._broken: list[str] = []
 
@@ -54,11 +54,11 @@ class RolloutInvariants:
 
     @property
     def _ledger(self) -> Ledger:
-        obj: Any = self._simulation.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-ledger"))
+        obj: Any = self._harness.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-ledger"))
         return _decoded(obj["data"]["ledger.json"], "ledger-uid")
 
     def _parse_rollout(self, upgrade: Any) -> Any:
-        return self._simulation.stored(ROLLOUTS, upgrade["metadata"]["annotations"][names.ROLLOUT_NAME_KEY])
+        return self._harness.stored(ROLLOUTS, upgrade["metadata"]["annotations"][names.ROLLOUT_NAME_KEY])
 
     # ---- after every write ----
 
@@ -67,7 +67,7 @@ class RolloutInvariants:
         ledger = self._ledger
         self._reservations(ledger)
         self._budgets(ledger)
-        for upgrade in self._simulation.upgrades():
+        for upgrade in self._harness.upgrades():
             self._grant(upgrade, ledger)
             self._new_claims(upgrade, actor)
 
@@ -79,7 +79,7 @@ class RolloutInvariants:
         )
         for record in records:
             name = record.device_uid.removesuffix("-uid")
-            lock = self._simulation.stored(DEVICES, name)["status"].get("topologyLock", {})
+            lock = self._harness.stored(DEVICES, name)["status"].get("topologyLock", {})
             same = (lock.get("reservationID"), lock.get("acquisitionID")) == (record.id, record.topology_lock_id)
             self.require(same, f"the reservation of {name} has no lock of its own")
 
@@ -88,7 +88,7 @@ class RolloutInvariants:
         records, known = ledger.reservations, self._reserved
         self._reserved = {record.topology_lock_id for record in records}
         for record in (record for record in records if record.topology_lock_id not in known):
-            rollout = self._simulation.stored(ROLLOUTS, record.child_name.partition("-")[0])
+            rollout = self._harness.stored(ROLLOUTS, record.child_name.partition("-")[0])
             own = sum(item.campaign_uid == record.campaign_uid for item in records)
             self.require(own <= rollout["spec"]["plan"]["budgets"]["maxUnavailable"], f"{own} of one campaign")
             allowed = self._fleet_budget if record.policy_epoch == 1 else 1
@@ -136,7 +136,7 @@ class RolloutInvariants:
         reservation = upgrade["metadata"]["annotations"][names.RESERVATION_ID]
         return {
             key.stage: claim.sequence
-            for key, claim in self._simulation.worker.journal.claims.items()
+            for key, claim in self._harness.worker.journal.claims.items()
             if key.reservation_id == reservation and claim.step is not JournalStep.INTENT
         }
 
@@ -144,7 +144,7 @@ class RolloutInvariants:
 
     def before_mutation(self, device: str, stages: set[str]) -> None:
         """A call of one of these stages reaches a switch: claimed in upgrade and journal, under reservation and maintenance, for the first time."""
-        harness, sent = self._simulation, f"{' or '.join(sorted(stages))} is sent to {device}"
+        harness, sent = self._harness, f"{' or '.join(sorted(stages))} is sent to {device}"
         record = next(
             (reservation for reservation in self._ledger.reservations if reservation.device_uid == f"{device}-uid"),
             None,
@@ -175,13 +175,11 @@ class RolloutInvariants:
 
     def _in_service(self) -> list[str]:
         return [
-            name
-            for name in self._simulation.switches
-            if "retired" not in self._simulation.stored(DEVICES, name)["status"]
+            name for name in self._harness.switches if "retired" not in self._harness.stored(DEVICES, name)["status"]
         ]
 
     def _is_at_rest(self, name: str) -> bool:
-        device = self._simulation.switches[name].read()
+        device = self._harness.switches[name].read()
         is_adding = (device["operation"] or {}).get("by") == "netconf"
         return not is_adding and not (
             device["autoAbort"] or any(device["gnoi"][due] for due in ("reboot", "standbyReboot", "later"))
@@ -193,7 +191,7 @@ class RolloutInvariants:
     def held(self) -> list[str]:
         """Devices with a reservation, a lock, a maintenance session, a holder of their Lease or a claim without an outcome."""
         harness, result = (
-            self._simulation,
+            self._harness,
             {reservation.device_uid.removesuffix("-uid") for reservation in self._ledger.reservations},
         )
         for name in harness.switches:
@@ -212,21 +210,21 @@ class RolloutInvariants:
     def at_the_end(self) -> None:
         """What is called done is done; whatever else there is says what it waits for."""
         self.after_turn()
-        rollouts = [obj for _, obj in self._simulation.api.store.all(ROLLOUTS)]
+        rollouts = [obj for _, obj in self._harness.api.store.all(ROLLOUTS)]
         waiting = [
             rollout["status"] for rollout in rollouts if rollout["status"]["phase"] not in {"Succeeded", "Cancelled"}
         ]
         self.require(waiting or not self.held, f"ended, and {self.held} are held")
         self.require(
-            all(map(self._parse_rollout, self._simulation.upgrades())), "a leaf stays although its campaign is gone"
+            all(map(self._parse_rollout, self._harness.upgrades())), "a leaf stays although its campaign is gone"
         )
         for status in waiting:
             self.require(status.get("message"), f"{status['phase']} without a reason")
             mute = [item for item in status.get("targets", ()) if item["phase"] == "Blocked" and not item.get("reason")]
             self.require(not mute, f"blocked without a reason: {mute}")
-        for name, switch in self._simulation.switches.items():
+        for name, switch in self._harness.switches.items():
             ended = [
-                upgrade for upgrade in self._simulation.upgrades(name) if "completionTime" in upgrade.get("status", {})
+                upgrade for upgrade in self._harness.upgrades(name) if "completionTime" in upgrade.get("status", {})
             ]
             if ended:
                 self._is_as_reported(max(ended, key=lambda upgrade: upgrade["status"]["completionTime"]), switch.read())

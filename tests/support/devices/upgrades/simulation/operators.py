@@ -41,7 +41,7 @@ class Operators:
     """
 
     def __init__(self, harness: "RolloutSimulation", *, decides: bool) -> None:
-        self._simulation = harness
+        self._harness = harness
         self.git: dict[str, Any] = {block: {} for block in _BLOCKS}
         self.decides = decides
         self.attested: tuple[str, ...] = ()
@@ -82,15 +82,15 @@ class Operators:
     @property
     def _waits_for_canaries(self) -> bool:
         """Return True if the rollout awaits a resume, has observed the last control, and no user wants it paused."""
-        status = self._simulation.status
+        status = self._harness.status
         if not is_true(status, "CanaryResumeRequired") or is_true(status, "PolicyChanged"):
             return False
-        control = self._simulation.rollout["spec"].get("control", {})
+        control = self._harness.rollout["spec"].get("control", {})
         return not control.get("pause") and control.get("revision", 0) == status["control"].get("requestedRevision", 0)
 
     async def step_in(self) -> bool:
         """When nothing progresses, attest for an upgrade that needs a recovery. Return True if anything was done."""
-        harness = self._simulation
+        harness = self._harness
         if any(map(self._repairs, harness.upgrades())):
             return True
         harness.invariants.at_the_end()
@@ -110,7 +110,7 @@ class Operators:
         """An upgrade that was given back takes no attestation: when it says that supervisors differ, a person boots the standby back."""
         if not (decode_upgrade(upgrade).is_released and decode_upgrade(upgrade).has_unresolved_claim):
             return False
-        with self._simulation.switches[upgrade["spec"]["deviceRef"]["name"]].change() as device:
+        with self._harness.switches[upgrade["spec"]["deviceRef"]["name"]].change() as device:
             standby = device["supervisors"][-1]
             if (
                 "supervisors disagree" not in upgrade["status"].get("message", "")
@@ -118,7 +118,7 @@ class Operators:
             ):
                 return False
             standby["running"] = standby["next"] = device["running"]
-        self._simulation.quiet = 0
+        self._harness.quiet = 0
         return True
 
     async def _attest(self, upgrade: Any, *, is_dead: bool) -> None:
@@ -133,7 +133,7 @@ class Operators:
 
     async def apply(self) -> None:
         """The Sync applies what Git has, after the object went back to an older state."""
-        obj = self._simulation.rollout
+        obj = self._harness.rollout
         control = self.git["control"]
         if obj is not None and control.get("revision", 0) > obj["spec"].get("control", {}).get("revision", 0):
             await self._patch({"spec": {"control": {"pause": None, "cancel": None, **control}}})
@@ -149,7 +149,7 @@ class Operators:
         also_deleted: bool = False,
     ) -> None:
         """A control of a larger revision, from Git or through the API."""
-        obj = self._simulation.rollout
+        obj = self._harness.rollout
         if obj is None or ("deletionTimestamp" in obj["metadata"] and not also_deleted):
             return
         had = obj["spec"].get("control", {})
@@ -173,30 +173,30 @@ class Operators:
 
     async def delete(self) -> None:
         """Delete the rollout."""
-        if self._simulation.rollout is not None:
-            async with direct_client(self._simulation.api, component="person", clock=self._simulation.clock) as client:
+        if self._harness.rollout is not None:
+            async with direct_client(self._harness.api, component="person", clock=self._harness.clock) as client:
                 await client.delete(ROLLOUT_PATH)
 
     async def _patch(self, body: Any) -> None:
-        async with direct_client(self._simulation.api, component="person", clock=self._simulation.clock) as client:
+        async with direct_client(self._harness.api, component="person", clock=self._harness.clock) as client:
             await client.patch_merge(ROLLOUT_PATH, body, manager="person")
 
     # ---- the policy ----
 
     async def rewrite_policy(self, **changes: Any) -> None:
         """Rewrite it as the administrator, unless it does not exist."""
-        if self._simulation.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy")) is not None:
-            self._simulation.write_policy(**changes)
+        if self._harness.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy")) is not None:
+            self._harness.write_policy(**changes)
 
     async def drop_policy(self) -> None:
         """The administrator deletes it."""
-        if self._simulation.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy")) is not None:
-            self._simulation.api.store.remove(CONFIG_MAPS, (SYSTEM, "topology-policy"))
+        if self._harness.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy")) is not None:
+            self._harness.api.store.remove(CONFIG_MAPS, (SYSTEM, "topology-policy"))
 
     # ---- what is prepared ----
 
     async def _decide_on_receipts(self) -> None:
-        obj, phase = self._simulation.rollout, self._simulation.status.get("phase")
+        obj, phase = self._harness.rollout, self._harness.status.get("phase")
         if obj is None or obj["spec"]["plan"]["strategy"] != "PrepareOnly" or not self.decides:
             return
         receipts, gives_up = self._receipts(), phase == "Cancelled"
@@ -209,7 +209,7 @@ class Operators:
             await self._commit("preparationInvalidation", receipts, reason="another release is out", **output)
 
     def _window(self) -> dict[str, str]:
-        now = self._simulation.clock.wall()
+        now = self._harness.clock.wall()
         return {
             "notBefore": to_rfc3339(now + timedelta(seconds=40)),
             "notAfter": to_rfc3339(now + timedelta(seconds=WINDOW_S)),
@@ -225,12 +225,12 @@ class Operators:
                 "upgradeUID": upgrade["metadata"]["uid"],
                 "receiptHash": upgrade["status"]["preparedReceipt"]["receiptHash"],
             }
-            for upgrade in self._simulation.upgrades()
+            for upgrade in self._harness.upgrades()
             if upgrade.get("status", {}).get("phase") == "Prepared"
         ]
 
     async def _commit(self, block: str, receipts: list[dict[str, str]], **members: Any) -> None:
-        value = {"planHash": self._simulation.status["frozenPlan"]["hash"], "receipts": receipts, **members}
+        value = {"planHash": self._harness.status["frozenPlan"]["hash"], "receipts": receipts, **members}
         self.git[block] = value
         await self._patch({"spec": {block: value}})
 

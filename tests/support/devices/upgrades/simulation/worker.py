@@ -117,19 +117,19 @@ class _Sessions:
     """gNOI or NETCONF sessions in which every call is an I/O point."""
 
     def __init__(self, sessions: Any, harness: "RolloutSimulation", process: Process) -> None:
-        self._sessions, self._simulation, self._process = sessions, harness, process
+        self._sessions, self._harness, self._process = sessions, harness, process
 
     @asynccontextmanager
     async def session(self, target: Any) -> AsyncIterator["_Session"]:
         async with self._sessions.session(target) as session:
-            yield _Session(session, target.name, self._simulation, self._process)
+            yield _Session(session, target.name, self._harness, self._process)
 
 
 class _Session:
     """Proxy for the underlying session or shell."""
 
     def __init__(self, session: Any, name: str, harness: "RolloutSimulation", process: Process) -> None:
-        self._session, self.name, self._simulation, self._process = session, name, harness, process
+        self._session, self.name, self._harness, self._process = session, name, harness, process
 
     async def get(self, *trees: Any) -> Any:
         return await self._process.ask(self.name, "Get", partial(self._session.get, *trees))
@@ -177,7 +177,7 @@ class _Session:
 
     async def _mutate(self, method: str, stages: set[str], send: Effect[Any]) -> Any:
         async def evaluate() -> Any:
-            self._simulation.invariants.before_mutation(self.name, stages)
+            self._harness.invariants.before_mutation(self.name, stages)
             return await send()
 
         return await self._process.ask(self.name, method, evaluate)
@@ -213,7 +213,7 @@ class Worker:
     """
 
     def __init__(self, harness: "RolloutSimulation", journal_id: str, claims: Mapping[ClaimKey, JournalClaim]) -> None:
-        self._simulation = harness
+        self._harness = harness
         self.process = process = Process(harness, "worker")
         self.journal = _MemoryJournal(process, journal_id, claims)
         doubles: dict[str, Any] = {
@@ -242,7 +242,7 @@ class Worker:
 
     def duties(self, device: str) -> list[Effect[Any]]:
         """A step of each upgrade of the device, then its report and its Lease."""
-        harness, store = self._simulation, self._simulation.api.store
+        harness, store = self._harness, self._harness.api.store
         cached = partial(store.get, DEVICES, (NAMESPACE, device))
         key, secrets = NamespacedName(NAMESPACE, device), self._equipment.secrets
         place = _DeviceContext(key, get_cached=cached, secrets=secrets, template_digest="")

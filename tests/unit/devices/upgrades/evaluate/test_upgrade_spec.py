@@ -18,8 +18,8 @@ from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
     GATED,
-    LEAVES,
     NODES,
+    UPGRADES,
     AdmissionHarness,
     a_sample,
     admitting,
@@ -135,7 +135,7 @@ async def test_an_activation_outside_of_its_window_is_not_admitted() -> None:
     harness = AdmissionHarness(1)
     late = dataclasses.replace(ACTIVATION, not_before=NOW - timedelta(hours=2), not_after=NOW)
     async with harness.client() as client:
-        response = await admit(harness.ports(client), harness.campaign(), harness.target(), activation=late)
+        response = await admit(harness.ports(client), harness.get_frozen_rollout(), harness.target(), activation=late)
 
     refused(response, RolloutBlockReason.WINDOW_CLOSED)
     assert harness.faults.writes == []
@@ -189,7 +189,9 @@ async def test_a_pod_that_is_not_proven_yet_is_not_named(bound_harness: Admissio
 
 
 async def test_a_settled_upgrade_keeps_its_names(bound_harness: AdmissionHarness) -> None:
-    bound_harness.change(LEAVES, bound_harness.target().child_name, "status", "managerAdmission", "state", to="Settled")
+    bound_harness.change(
+        UPGRADES, bound_harness.target().child_name, "status", "managerAdmission", "state", to="Settled"
+    )
     _bind(bound_harness, "worker-2", "pod-2")
     bound_harness.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "podUID", to="pod-2")
 

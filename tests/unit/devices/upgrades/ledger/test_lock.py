@@ -32,7 +32,7 @@ async def ports(harness: AdmissionHarness) -> AsyncIterator[StepDependencies]:
 
 
 def claim_of(harness: AdmissionHarness, **changes: Any) -> LockClaim:
-    return dataclasses.replace(build_lock_claim(harness.campaign(), harness.target()), **changes)
+    return dataclasses.replace(build_lock_claim(harness.get_frozen_rollout(), harness.target()), **changes)
 
 
 def seen(harness: AdmissionHarness) -> Any:
@@ -53,7 +53,7 @@ async def test_a_free_device_is_locked_with_everything_that_the_lock_says(
         "campaignNamespace": "prod",
         "campaignName": "spring",
         "campaignUID": "rollout-uid",
-        "planHash": harness.campaign().plan_hash,
+        "planHash": harness.get_frozen_rollout().plan_hash,
         "reservationID": claim.reservation_id,
         "deviceUID": "edge-1-uid",
         "deviceGeneration": 3,
@@ -158,7 +158,7 @@ async def test_another_acquisition_is_neither_released_nor_cleared(
     taken = await ports.locks.acquire(claim_of(harness))
     assert isinstance(taken, Acquisition)
     later = taken._replace(lock_id="f" * 32)
-    store = ports.ledger(harness.campaign())
+    store = ports.ledger(harness.get_frozen_rollout())
 
     assert not await ports.locks.begin_release(claim_of(harness), later)
     assert await ports.locks.clear(claim_of(harness), later, store=store) is None
@@ -170,7 +170,7 @@ async def test_a_lock_is_not_cleared_before_it_is_released(harness: AdmissionHar
     assert isinstance(taken, Acquisition)
 
     refused(
-        await ports.locks.clear(claim_of(harness), taken, store=ports.ledger(harness.campaign())),
+        await ports.locks.clear(claim_of(harness), taken, store=ports.ledger(harness.get_frozen_rollout())),
         RolloutBlockReason.NOT_PROVEN,
     )
 
@@ -180,13 +180,18 @@ async def test_a_lock_is_not_cleared_while_any_record_is_of_the_device(
 ) -> None:
     admitted: Any = await admitting(harness)
     await ports.locks.begin_release(claim_of(harness), admitted.acquisition)
-    refusal = await ports.locks.clear(claim_of(harness), admitted.acquisition, store=ports.ledger(harness.campaign()))
+    refusal = await ports.locks.clear(
+        claim_of(harness), admitted.acquisition, store=ports.ledger(harness.get_frozen_rollout())
+    )
 
     assert "still reserved by prod/" in refused(refusal, RolloutBlockReason.NOT_PROVEN).message
     cleared = '{"version":"v1","uid":"ledger-uid","reservations":{}}'
     harness.change(CONFIG_MAPS, "topology-ledger", "data", "ledger.json", to=cleared, namespace=SYSTEM)
     assert (
-        await ports.locks.clear(claim_of(harness), admitted.acquisition, store=ports.ledger(harness.campaign())) is None
+        await ports.locks.clear(
+            claim_of(harness), admitted.acquisition, store=ports.ledger(harness.get_frozen_rollout())
+        )
+        is None
     )
     assert harness.lock() is None
 
@@ -198,4 +203,4 @@ async def test_a_device_that_is_gone_has_no_lock_to_give_back(
     harness.api.store.remove(DEVICES, ("prod", "edge-1"))
 
     assert not await ports.locks.begin_release(claim, which)
-    assert await ports.locks.clear(claim, which, store=ports.ledger(harness.campaign())) is None
+    assert await ports.locks.clear(claim, which, store=ports.ledger(harness.get_frozen_rollout())) is None

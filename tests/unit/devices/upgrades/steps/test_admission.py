@@ -12,10 +12,10 @@ from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     CONFIG_MAPS,
     DEVICES,
-    LEAVES,
     NODES,
     ROLLOUTS,
     SYSTEM,
+    UPGRADES,
     AdmissionHarness,
     admitting,
     assert_consistent,
@@ -43,7 +43,7 @@ def assert_admitted(harness: AdmissionHarness, name: str = "edge-1") -> None:
     assert lock["reservationID"] == record.id == admission["reservationID"]
     assert (lock["policyEpoch"], record.policy_epoch, admission["policyEpoch"]) == (1, 1, 1)
     assert admission["state"] == "Pending"
-    assert len(harness.api.store.all(LEAVES)) == 1
+    assert len(harness.api.store.all(UPGRADES)) == 1
 
 
 def assert_nothing_held(harness: AdmissionHarness, name: str = "edge-1") -> None:
@@ -76,7 +76,7 @@ async def test_the_upgrade_carries_its_binding_and_what_is_done(harness: Admissi
         "campaign-namespace": "prod",
         "campaign-name": "spring",
         "campaign-uid": "rollout-uid",
-        "plan-hash": harness.campaign().plan_hash,
+        "plan-hash": harness.get_frozen_rollout().plan_hash,
         "ledger-uid": "ledger-uid",
         "reservation-id": harness.ledger.reservations[0].id,
         "device-namespace": "prod",
@@ -110,7 +110,7 @@ async def test_the_record_holds_what_the_arithmetic_needs(harness: AdmissionHarn
     }
     assert (record.child_namespace, record.child_name) == ("prod", harness.target().child_name)
     assert record.physical_id == "foc-edge-1-uid"
-    assert record.policy_version == harness.campaign().effective.policy.resource_version
+    assert record.policy_version == harness.get_frozen_rollout().effective.policy.resource_version
 
 
 async def test_doing_it_again_changes_nothing(harness: AdmissionHarness) -> None:
@@ -190,7 +190,7 @@ async def test_a_control_without_authority_changes_nothing(harness: AdmissionHar
     """The live control was rejected, so the steps follow the effective one."""
     control = {"revision": 7, "pause": True, "requestedBy": "somebody", "requestedAt": ago(0)}
     harness.change(ROLLOUTS, "spring", "spec", "control", to=control)
-    begun = harness.campaign().with_control(RolloutControl())
+    begun = harness.get_frozen_rollout().with_control(RolloutControl())
 
     assert isinstance(await admitting(harness, begun=begun), AdmittedTarget)
     assert harness.admission()["controlRevision"] == 0
@@ -206,7 +206,7 @@ async def test_what_changes_before_a_write_gives_everything_back_or_comes_too_la
     harness: AdmissionHarness, change: Change, write: int
 ) -> None:
     """From the record on, what was checked is not checked again until the grant: nothing may be claimed before that."""
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     harness.faults.before = lambda number: change(harness) if number == write else None
     response = await admitting(harness, begun=begun)
 
@@ -220,7 +220,7 @@ async def test_what_changes_before_a_write_gives_everything_back_or_comes_too_la
 
 @pytest.mark.parametrize("change", CHANGES, ids=lambda change: change.__name__.strip("_"))
 async def test_what_changed_before_the_reconcile_writes_nothing(harness: AdmissionHarness, change: Change) -> None:
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     change(harness)
     response = await admitting(harness, begun=begun)
 
@@ -232,7 +232,7 @@ async def test_what_changed_before_the_reconcile_writes_nothing(harness: Admissi
 async def test_a_lock_that_a_crash_left_is_released_when_the_target_is_refused_now(
     harness: AdmissionHarness, change: Change
 ) -> None:
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     harness.faults.at = {3: "crash before"}
     with pytest.raises(Crash):
         await admitting(harness)
@@ -299,7 +299,7 @@ async def test_someone_elses_upgrade_under_the_name_is_never_taken(harness: Admi
     stranger["metadata"]["annotations"]["topology.cisco.vk/plan-hash"] = f"sha256:{'9' * 64}"
     stranger["status"] = {}
     fresh = AdmissionHarness()
-    fresh.put(LEAVES, stranger)
+    fresh.put(UPGRADES, stranger)
 
     refusal = refused(await admitting(fresh), RolloutBlockReason.CHILD_CONFLICT)
     assert "plan-hash" in refusal.message
@@ -427,7 +427,7 @@ async def test_a_prepared_upgrade_of_another_rollout_owns_the_device_until_it_is
     annotations |= {"topology.cisco.vk/campaign-uid": "winter-uid", "topology.cisco.vk/campaign-name": "winter"}
     prepared["metadata"] |= {"name": "winter-edge-1-00000000", "uid": "winter-leaf"}
     prepared["status"] = {"phase": "Prepared"}
-    fresh.put(LEAVES, prepared)
+    fresh.put(UPGRADES, prepared)
 
     refusal = refused(await admitting(fresh), RolloutBlockReason.PREPARED_OWNERSHIP)
     assert "prod/winter" in refusal.message
@@ -435,7 +435,7 @@ async def test_a_prepared_upgrade_of_another_rollout_owns_the_device_until_it_is
     annotations["topology.cisco.vk/prepared-upgrade-uid"] = "winter-leaf"
     prepared["metadata"] |= {"name": "winter-edge-1-00000000-activate-1", "uid": "winter-activation"}
     prepared["status"] = {"phase": "Succeeded"}
-    fresh.put(LEAVES, prepared)
+    fresh.put(UPGRADES, prepared)
     assert isinstance(await admitting(fresh), AdmittedTarget)
 
 

@@ -23,7 +23,7 @@ from gitops_ctl.devices.upgrades.steps.grant import grant
 from gitops_ctl.devices.upgrades.steps.settlement import settle_target
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import ApiRequest
-from tests.support.devices.upgrades.admission_harness import LEAVES, ROLLOUTS, AdmissionHarness
+from tests.support.devices.upgrades.admission_harness import ROLLOUTS, UPGRADES, AdmissionHarness
 from tests.support.devices.upgrades.planning import NAMESPACE, REVISION, ago, rollout
 from tests.support.kube.crash import Crash
 
@@ -76,15 +76,15 @@ class Walk:
         exchange._send_once = once
         return client
 
-    def campaign(self, name: str) -> FrozenRollout:
-        return self.harness.campaign(name)
+    def get_frozen_rollout(self, name: str) -> FrozenRollout:
+        return self.harness.get_frozen_rollout(name)
 
     def target(self, rollout: FrozenRollout) -> FrozenTarget:
         return self.chance.choice(rollout.targets)
 
     async def one_step(self, name: str) -> None:
         """Take one manager action for one target."""
-        rollout = self.campaign(name)
+        rollout = self.get_frozen_rollout(name)
         target = self.target(rollout)
         async with self.client() as client:
             ports = self.harness.ports(client)
@@ -112,7 +112,7 @@ class Walk:
             self.seen.add(type(response).__name__)
 
     def _is_at_work(self, target: FrozenTarget) -> bool:
-        status = (self.harness.get_object(LEAVES, target.child_name) or {}).get("status", {})
+        status = (self.harness.get_object(UPGRADES, target.child_name) or {}).get("status", {})
         return "managedMutationClaims" in status and "phase" not in status
 
     async def guarded(self, name: str) -> None:
@@ -125,10 +125,10 @@ class Walk:
     # ---- everybody else ----
 
     def upgrades(self) -> list[Any]:
-        return [obj for _, obj in self.harness.api.store.all(LEAVES)]
+        return [obj for _, obj in self.harness.api.store.all(UPGRADES)]
 
     def write(self, upgrade: Any, **members: Any) -> None:
-        self.harness.put(LEAVES, {**upgrade, "status": {**upgrade.get("status", {}), **members}})
+        self.harness.put(UPGRADES, {**upgrade, "status": {**upgrade.get("status", {}), **members}})
 
     def workers(self) -> None:
         """Every worker looks once: it acknowledges, claims what is granted, and ends what it claimed, the first time only after a fence."""
@@ -186,14 +186,14 @@ class Walk:
 
     def forget_settled(self) -> None:
         """Delete a settled upgrade, so that its target is admitted again with the same reservation ID."""
-        for key, upgrade in self.harness.api.store.all(LEAVES):
+        for key, upgrade in self.harness.api.store.all(UPGRADES):
             state = upgrade.get("status", {}).get("managerAdmission", {}).get("state")
             lock = self.harness.lock(upgrade["spec"]["deviceRef"]["name"])
             idle = lock is None or lock["campaignUID"] != upgrade["metadata"]["ownerReferences"][0]["uid"]
             if (
                 state == "Settled" or (state == "Revoked" and idle and not self._has_record(upgrade))
             ) and not self.cut_off:
-                self.harness.api.store.remove(LEAVES, key)
+                self.harness.api.store.remove(UPGRADES, key)
 
     def _has_record(self, upgrade: Any) -> bool:
         return any(record.child_uid == upgrade["metadata"]["uid"] for record in self.harness.ledger.reservations)
@@ -228,7 +228,7 @@ class Walk:
         for upgrade in self.upgrades():
             if upgrade.get("status", {}).get("managedMutationClaims"):
                 self._end(upgrade)
-        for frozen in map(self.campaign, ROLLOUT_NAMES):
+        for frozen in map(self.get_frozen_rollout, ROLLOUT_NAMES):
             for target in frozen.targets:
                 async with self.harness.client() as client:
                     await self._wound_up(self.harness.ports(client), frozen, target)

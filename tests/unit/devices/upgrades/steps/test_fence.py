@@ -14,8 +14,8 @@ from gitops_ctl.devices.upgrades.steps.grant import GrantResult
 from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
-    LEAVES,
     ROLLOUTS,
+    UPGRADES,
     AdmissionHarness,
     admitting,
     assert_consistent,
@@ -125,7 +125,7 @@ async def test_a_tombstone_keeps_a_late_admission_out(harness: AdmissionHarness)
 @pytest.mark.parametrize("write", range(1, 6))
 async def test_a_fence_wins_over_an_admission_whose_write_is_on_its_way(harness: AdmissionHarness, write: int) -> None:
     """Pause the admission before its write, run the fence to completion, then send the stale write."""
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     async with harness.held_back(write) as held:
         admission = asyncio.create_task(admitting(harness, begun=begun))
         await held.reached.wait()
@@ -156,7 +156,7 @@ async def test_a_fence_wins_over_a_grant_whose_write_is_on_its_way(harness: Admi
 
 @pytest.mark.parametrize("write", range(1, 6))
 async def test_two_managers_that_admit_one_target_end_in_one_admission(harness: AdmissionHarness, write: int) -> None:
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     async with harness.held_back(write) as held:
         first = asyncio.create_task(admitting(harness, begun=begun))
         await held.reached.wait()
@@ -166,7 +166,7 @@ async def test_two_managers_that_admit_one_target_end_in_one_admission(harness: 
 
     assert isinstance(second, AdmittedTarget)
     assert harness.admission()["state"] == "Pending"
-    assert len(harness.api.store.all(LEAVES)) == 1
+    assert len(harness.api.store.all(UPGRADES)) == 1
     assert [record.topology_lock_id for record in harness.ledger.reservations] == [second.acquisition.lock_id]
     assert_consistent(harness)
 
@@ -218,7 +218,7 @@ async def test_a_claim_that_came_first_keeps_its_record(harness: AdmissionHarnes
 
 async def test_someone_elses_upgrade_is_not_touched(harness: AdmissionHarness) -> None:
     await admitting(harness)
-    harness.change(LEAVES, harness.target().child_name, "metadata", "ownerReferences", to=[])
+    harness.change(UPGRADES, harness.target().child_name, "metadata", "ownerReferences", to=[])
 
     refused(await fencing(harness), RolloutBlockReason.CHILD_CONFLICT)
 
@@ -309,7 +309,7 @@ async def test_a_lost_journal_does_not_keep_what_two_people_said_something_about
     await reach(harness, "granted")
     lose_journal(harness)
     output = {"outcome": "OutcomeVerifiedByHand", "claims": [], "persons": ["a", "b"], "commit": "c" * 40}
-    harness.change(LEAVES, harness.target().child_name, "status", "managerRecovery", to=output)
+    harness.change(UPGRADES, harness.target().child_name, "status", "managerRecovery", to=output)
 
     assert isinstance(await fencing(harness, RevocationCause.CANCELLED, CANCEL), FenceResult)
     assert_free(harness)

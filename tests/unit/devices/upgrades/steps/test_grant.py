@@ -11,8 +11,8 @@ from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
     GATED,
-    LEAVES,
     ROLLOUTS,
+    UPGRADES,
     AdmissionHarness,
     a_sample,
     admitting,
@@ -97,7 +97,7 @@ async def test_the_worker_has_to_have_seen_exactly_what_is_granted(
 
 
 async def test_a_worker_that_has_not_looked_yet_is_waited_for(harness: AdmissionHarness) -> None:
-    harness.change(LEAVES, harness.target().child_name, "status", "workerControl", to=None)
+    harness.change(UPGRADES, harness.target().child_name, "status", "workerControl", to=None)
 
     refused(await granting(harness), RolloutBlockReason.NOT_ACKNOWLEDGED)
 
@@ -119,12 +119,12 @@ def _pause(harness: AdmissionHarness) -> None:
 
 def _upgrade_paused(harness: AdmissionHarness) -> None:
     control = {"revision": 1, "pause": True, "updatedAt": ago(0)}
-    harness.change(LEAVES, harness.target().child_name, "status", "managerControl", to=control)
+    harness.change(UPGRADES, harness.target().child_name, "status", "managerControl", to=control)
 
 
 def _revoke(harness: AdmissionHarness) -> None:
     admission = {**harness.admission(), "state": "Revoked", "revocationReason": "PolicyEpochTransition"}
-    harness.change(LEAVES, harness.target().child_name, "status", "managerAdmission", to=admission)
+    harness.change(UPGRADES, harness.target().child_name, "status", "managerAdmission", to=admission)
 
 
 def _release(harness: AdmissionHarness) -> None:
@@ -153,7 +153,7 @@ CHANGES = (_pause, _upgrade_paused, _revoke, _release, _tighten, _work, _maintai
 
 @pytest.mark.parametrize("change", CHANGES, ids=lambda change: change.__name__.strip("_"))
 async def test_what_changed_before_the_grant_refuses_it(harness: AdmissionHarness, change: Change) -> None:
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     change(harness)
 
     assert isinstance(await granting(harness, begun=begun), Blocker)
@@ -165,7 +165,7 @@ async def test_what_changed_before_the_grant_refuses_it(harness: AdmissionHarnes
 async def test_what_changes_between_ledger_and_upgrade_leaves_the_upgrade_without_a_grant(
     harness: AdmissionHarness, change: Change
 ) -> None:
-    begun = harness.campaign()
+    begun = harness.get_frozen_rollout()
     harness.faults.after = lambda number: change(harness) if number == 1 else None
 
     assert isinstance(await granting(harness, begun=begun), Blocker)
@@ -231,7 +231,7 @@ async def test_an_authority_is_renewed_only_by_a_later_one(gated_harness: Admiss
         async with gated_harness.client() as client:
             target = gated_harness.target()
             return await renew_network_authorization(
-                gated_harness.ports(client), gated_harness.campaign(), target, upgrade_name=target.child_name
+                gated_harness.ports(client), gated_harness.get_frozen_rollout(), target, upgrade_name=target.child_name
             )
 
     assert not await renew()

@@ -23,8 +23,8 @@ from gitops_ctl.devices.upgrades.steps.recovery import (
 from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
-    LEAVES,
     ROLLOUTS,
+    UPGRADES,
     AdmissionHarness,
     admitting,
     assert_consistent,
@@ -66,7 +66,7 @@ async def taking_up(harness: AdmissionHarness, recovery: RecoveryRequest) -> Any
     async with harness.client() as client:
         return await accept_recovery(
             harness.ports(client),
-            harness.campaign(),
+            harness.get_frozen_rollout(),
             target,
             recovery,
             known={harness.upgrade()["metadata"]["uid"]},
@@ -77,7 +77,7 @@ async def taking_up(harness: AdmissionHarness, recovery: RecoveryRequest) -> Any
 async def retiring(harness: AdmissionHarness) -> Any:
     target = harness.target()
     async with harness.client() as client:
-        return await retire(harness.ports(client), harness.campaign(), target, upgrade_name=target.child_name)
+        return await retire(harness.ports(client), harness.get_frozen_rollout(), target, upgrade_name=target.child_name)
 
 
 async def test_what_two_people_say_is_written_once_and_stops_the_worker(harness: AdmissionHarness) -> None:
@@ -162,7 +162,7 @@ async def test_a_retired_device_is_never_admitted_again(harness: AdmissionHarnes
     await taking_up(harness, said(harness))
     await retiring(harness)
     harness.change(DEVICES, "edge-1", "status", "phase", to="Ready")
-    harness.api.store.remove(LEAVES, ("prod", harness.target().child_name))
+    harness.api.store.remove(UPGRADES, ("prod", harness.target().child_name))
 
     refusal = refused(await admitting(harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert refusal.target_reason == "DeviceRetired"
@@ -218,7 +218,7 @@ async def test_a_claim_that_is_made_in_between_holds_the_recovery(harness: Admis
 
 
 async def test_a_settled_upgrade_needs_no_recovery(harness: AdmissionHarness) -> None:
-    harness.change(LEAVES, harness.target().child_name, "status", "managerAdmission", "state", to="Settled")
+    harness.change(UPGRADES, harness.target().child_name, "status", "managerAdmission", "state", to="Settled")
 
     held = await taking_up(harness, said(harness))
     assert isinstance(held, RecoveryHold)
@@ -276,7 +276,7 @@ async def carrying(harness: AdmissionHarness, recovery: RecoveryRequest, before:
     upgrades = {harness.upgrade()["metadata"]["uid"]: (target, target.child_name)}
     async with harness.client() as client:
         return await execute_recovery(
-            harness.ports(client), harness.campaign(), recovery, upgrades=upgrades, before=before
+            harness.ports(client), harness.get_frozen_rollout(), recovery, upgrades=upgrades, before=before
         )
 
 
@@ -308,7 +308,7 @@ async def test_an_outcome_that_was_seen_by_hand_is_accepted_until_its_upgrade_is
     recovery = said(harness, outcome="OutcomeVerifiedByHand")
     accepted = await carrying(harness, recovery)
     assert accepted["state"] == "Accepted"
-    harness.change(LEAVES, harness.target().child_name, "status", "managerAdmission", "state", to="Settled")
+    harness.change(UPGRADES, harness.target().child_name, "status", "managerAdmission", "state", to="Settled")
 
     assert (await carrying(harness, recovery, accepted))["state"] == "Settled"
 

@@ -17,8 +17,8 @@ from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
     GATED,
-    LEAVES,
     NODES,
+    UPGRADES,
     AdmissionHarness,
     a_sample,
     assert_consistent,
@@ -42,7 +42,11 @@ async def settling(harness: AdmissionHarness, name: str = "edge-1", *, since: An
     target = harness.target(name)
     async with harness.client() as client:
         return await settle_target(
-            harness.ports(client), harness.campaign(), target, upgrade_name=target.child_name, soaking_since=since
+            harness.ports(client),
+            harness.get_frozen_rollout(),
+            target,
+            upgrade_name=target.child_name,
+            soaking_since=since,
         )
 
 
@@ -304,13 +308,15 @@ def _attest(harness: AdmissionHarness, **changes: Any) -> None:
     }
     admission = {**harness.admission(), "state": "Revoked", "revocationReason": "RecoveryAttested"}
     status = {**upgrade["status"], "managerRecovery": {**recovery, **changes}, "managerAdmission": admission}
-    harness.put(LEAVES, {**upgrade, "status": status})
+    harness.put(UPGRADES, {**upgrade, "status": status})
 
 
 async def retiring(harness: AdmissionHarness) -> Any:
     target = harness.target()
     async with harness.client() as client:
-        return await settle_retired(harness.ports(client), harness.campaign(), target, upgrade_name=target.child_name)
+        return await settle_retired(
+            harness.ports(client), harness.get_frozen_rollout(), target, upgrade_name=target.child_name
+        )
 
 
 async def test_two_people_give_a_dead_device_back_without_any_health(harness: AdmissionHarness) -> None:

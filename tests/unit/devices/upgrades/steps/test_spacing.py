@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.devices.upgrades.steps.grant import GrantResult
-from tests.support.devices.upgrades.admission_harness import LEAVES, admitting, granted, granting
+from tests.support.devices.upgrades.admission_harness import UPGRADES, admitting, granted, granting
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 
 PAIR = {"edge-1", "edge-2"}
@@ -49,7 +49,7 @@ async def test_a_loss_stops_admissions_and_shows_in_the_rollout_with_the_timer()
     upgrade = harness.upgrade()
     upgrade["status"]["comparison"] = {"result": "Converging", "findings": ["CDP core-2"]}
     upgrade["status"]["abortTimerEndsAt"] = "2026-11-02T14:00:00Z"
-    harness.put(LEAVES, upgrade)
+    harness.put(UPGRADES, upgrade)
 
     await rollout.once()
     assert rollout.reserved == ["edge-1"]

@@ -8,7 +8,7 @@ import pytest
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.journal.store import JournalUnavailable
 from gitops_ctl.lab.simulators.iosxe.state import AUTO_ABORT_S
-from tests.support.devices.upgrades.admission_harness import DEVICES, LEAVES
+from tests.support.devices.upgrades.admission_harness import DEVICES, UPGRADES
 from tests.support.devices.upgrades.planning import NAMESPACE, ago
 from tests.support.devices.upgrades.worker_harness import NEW, OLD, UpgradeHarness
 
@@ -150,7 +150,7 @@ def fail_sibling(harness):
     obj = harness.upgrade()
     metadata = {**obj["metadata"], "name": "sibling", "uid": "sibling-uid"}
     spec = {**obj["spec"], "deviceRef": {"name": "edge-2"}}
-    harness.put(LEAVES, {**obj, "metadata": metadata, "spec": spec, "status": {"phase": "Failed"}})
+    harness.put(UPGRADES, {**obj, "metadata": metadata, "spec": spec, "status": {"phase": "Failed"}})
 
 
 async def test_a_failed_sibling_forbids_the_first_claim(tmp_path):
@@ -184,7 +184,7 @@ def restore(harness):
     """Restore the cluster to the time of the grant. The upgrade gets a new UID and loses its progress."""
     obj = harness.upgrade()
     status = {name: obj["status"][name] for name in ("managerAdmission", "managerControl")}
-    harness.put(LEAVES, {**obj, "status": status})
+    harness.put(UPGRADES, {**obj, "status": status})
 
 
 async def test_a_claim_that_only_the_journal_knows_is_written_back_and_settled_by_observation(harness):

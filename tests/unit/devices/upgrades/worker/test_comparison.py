@@ -5,7 +5,7 @@ from copy import deepcopy
 import pytest
 
 from gitops_ctl.lab.simulators.iosxe.state import commit
-from tests.support.devices.upgrades.admission_harness import LEAVES
+from tests.support.devices.upgrades.admission_harness import UPGRADES
 from tests.support.devices.upgrades.crash_walk import CrashWalk
 from tests.support.devices.upgrades.worker_harness import NEW, OLD
 
@@ -198,7 +198,7 @@ async def test_an_abort_that_got_lost_is_not_repeated_even_by_a_restored_cluster
     await harness.run(hours=0.17)
     claim = harness.status["installAbort"]
 
-    harness.put(LEAVES, {**harness.upgrade(), "status": backup})
+    harness.put(UPGRADES, {**harness.upgrade(), "status": backup})
     harness.restart()
     await harness.run(hours=0.6)
     assert (harness.status["installAbort"], harness.mutations()) == (claim, RELOADED)

@@ -18,7 +18,7 @@ from gitops_ctl.devices.worker.secret_reader import SecretReader
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.gnoi import DirectGnoi
 from tests.support.devices.access.workers import HOST_KEY
-from tests.support.devices.upgrades.admission_harness import DEVICES, LEAVES
+from tests.support.devices.upgrades.admission_harness import DEVICES, UPGRADES
 from tests.support.devices.upgrades.planning import NAMESPACE, ago
 from tests.support.devices.upgrades.worker_harness import POD, UpgradeHarness
 from tests.unit.devices.upgrades.worker.test_prepared import PREPARE, ask_invalidation
@@ -264,7 +264,7 @@ async def test_the_lease_of_an_upgrade_that_is_gone_is_taken_over(harness, exist
     )
     if exists:
         harness.put(
-            LEAVES,
+            UPGRADES,
             {**harness.upgrade(), "metadata": {**harness.upgrade()["metadata"], "name": "former", "uid": "uid-1"}},
         )
         asked["operation-name"] = "former"

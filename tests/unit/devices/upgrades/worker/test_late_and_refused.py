@@ -11,7 +11,7 @@ from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.worker.refusals import MAX_ATTEMPTS
 from gitops_ctl.devices.upgrades.worker.status import get_operation_id
 from gitops_ctl.lab.simulators.iosxe.state import new_member
-from tests.support.devices.upgrades.admission_harness import LEAVES
+from tests.support.devices.upgrades.admission_harness import UPGRADES
 from tests.support.devices.upgrades.crash_walk import CrashWalk
 from tests.support.devices.upgrades.netconf_harness import NetconfHarness
 from tests.support.devices.upgrades.worker_harness import NEW
@@ -130,7 +130,7 @@ async def test_a_second_attempt_with_an_unknown_outcome_is_not_repeated_even_by_
     backup = deepcopy(harness.status)
     await harness.run(hours=0.1)
 
-    harness.put(LEAVES, {**harness.upgrade(), "status": backup})
+    harness.put(UPGRADES, {**harness.upgrade(), "status": backup})
     harness.restart()
     await harness.run()
     assert (harness.status["phase"], harness.mutations()) == ("RolledBack", ["Add"])

@@ -8,7 +8,7 @@ from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation
 from gitops_ctl.devices.upgrades.worker.reconciler import find_queue_head
-from tests.support.devices.upgrades.admission_harness import LEAVES
+from tests.support.devices.upgrades.admission_harness import UPGRADES
 from tests.support.devices.upgrades.planning import NOW, ago
 from tests.support.devices.upgrades.worker_harness import NEW, OLD
 
@@ -43,7 +43,7 @@ def activate(harness, *, receipt_hash=""):
     harness.set_upgrade("status", "managerAdmission", "state", to="Settled")
     control = result["status"]["managerControl"]
     harness.put(
-        LEAVES,
+        UPGRADES,
         {
             **obj,
             "kind": "IOSXESoftwareUpgrade",
@@ -55,7 +55,7 @@ def activate(harness, *, receipt_hash=""):
 
 
 def named(harness, name):
-    return harness.get_object(LEAVES, name)
+    return harness.get_object(UPGRADES, name)
 
 
 async def test_a_preparation_installs_and_ends_with_a_valid_receipt(build):

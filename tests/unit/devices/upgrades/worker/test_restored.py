@@ -4,7 +4,7 @@ from copy import deepcopy
 
 import pytest
 
-from tests.support.devices.upgrades.admission_harness import LEAVES
+from tests.support.devices.upgrades.admission_harness import UPGRADES
 from tests.support.devices.upgrades.planning import ago
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, OLD
 from tests.support.kube.crash import Crash
@@ -28,7 +28,7 @@ async def restored_after(harness, backup, method, count=1):
     harness.on_call = die
     with pytest.raises(Crash):
         await harness.run()
-    harness.put(LEAVES, {**harness.upgrade(), "status": backup})
+    harness.put(UPGRADES, {**harness.upgrade(), "status": backup})
     harness.restart()
 
 
