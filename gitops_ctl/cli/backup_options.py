@@ -2,19 +2,30 @@
 
 import os
 from collections.abc import Callable
+from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import TypeVar
 
 import click
 import msgspec
 
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.server.backup_schedule import DEFAULT_DIRECTORY, DEFAULT_HOURS, DEFAULT_MIB, BackupSchedule
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.workflows.backup.archive import parse_recipients, read_key_file
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
-_FIELDS: Final = ("recipients", "directory", "every_hours", "max_mib")
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True)
+class BackupFlags:
+    """The `--backup-*` options, named as in `BackupSchedule`. One that is not given is None or empty."""
+
+    recipients: tuple[str, ...]
+    directory: str | None
+    every_hours: int | None
+    max_mib: int | None
 
 
 def _read_recipients(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> tuple[str, ...]:
@@ -28,8 +39,9 @@ def _read_recipients(_context: click.Context, _option: click.Parameter, values: 
     return tuple(keys)
 
 
-def backup_options(function: _FunctionT) -> _FunctionT:
-    """Add the options that `take_schedule` reads."""
+def backup_options(function: Callable[..., T]) -> Callable[..., T]:
+    """Add the options for scheduled backups, which the command receives as `backup` and `no_backup`."""
+    function = group_options("backup", BackupFlags, prefix="backup_")(function)
     for option in (
         click.option("--no-backup", is_flag=True, help="End the scheduled backups. Their files are kept."),
         click.option(
@@ -62,10 +74,12 @@ def backup_options(function: _FunctionT) -> _FunctionT:
     return function
 
 
-def take_schedule(options: dict[str, Any], system: SystemDirectory, *, reset: bool) -> BackupSchedule | None:
-    """Remove the backup options from `options`, and return the system's schedule with them, or None for no backups."""
-    changes = {name: value for name in _FIELDS if (value := options.pop(f"backup_{name}"))}
-    if options.pop("no_backup"):
+def choose_schedule(
+    flags: BackupFlags, system: SystemDirectory, *, no_backup: bool, reset: bool
+) -> BackupSchedule | None:
+    """Return the system's schedule as the options change it, or None for no backups."""
+    changes = {name: value for name, value in asdict(flags).items() if value}
+    if no_backup:
         if changes:
             raise click.UsageError("--no-backup contradicts the other options for backups")
         return None

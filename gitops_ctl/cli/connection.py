@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 import click
 from click.core import ParameterSource
@@ -53,8 +53,8 @@ def cluster_options(function: Callable[..., T]) -> Callable[..., T]:
     @kubeconfig_options
     @click.option("-n", "--namespace", default="", help=help_text, callback=_choose_namespace)
     @functools.wraps(function)
-    def run(*, kubeconfig: Path | None, context: str | None, namespace: str, **given: Any) -> T:
-        return function(target=ClusterTarget(kubeconfig, context, namespace), **given)
+    def run(*, kubeconfig: Path | None, context: str | None, namespace: str, **others: object) -> T:
+        return function(target=ClusterTarget(kubeconfig, context, namespace), **others)
 
     return run
 

@@ -3,11 +3,11 @@
 import os
 import re
 import socket
-from collections.abc import Callable, Mapping
-from dataclasses import replace
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar
 
 import click
 from cryptography import x509
@@ -15,6 +15,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.history_option import history_option
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.run.device_options import image_source_allow_option
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
@@ -23,12 +24,32 @@ from gitops_ctl.core.system.ports import format_url
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+T = TypeVar("T")
 DEFAULT_PORT: Final = 6443
 _PORTS: Final = range(1024, 65536)
 _ALL_ADDRESSES: Final = "0.0.0.0"  # noqa: S104 - what `:PORT` asks for
 _MAX_CA_BYTES: Final = 64 * 1024
 """The supervisor gets its options as one argument, which Linux limits to twice this size."""
+
+
+@dataclass(frozen=True, slots=True)
+class SystemFlags:
+    """The command-line options that change `SystemOptions`. An empty value keeps the remembered one."""
+
+    devices: str
+    controllers: str
+    listen: tuple[str, int] | None
+    names: tuple[str, ...]
+    audit: bool
+    history: str
+    image_source_allow: tuple[str, ...]
+    image_source_ca: str
+    endpoints: bytes | None = field(repr=False)
+    no_notifications: bool
+    metrics_address: str
+    no_metrics: bool
+    nodes: int = 0
+    forge: bool = False
 
 
 def validate_optional_namespace(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
@@ -163,8 +184,12 @@ _MONITORING_OPTIONS: Final = (
 )
 
 
-def system_options(function: _FunctionT) -> _FunctionT:
-    """Add `--listen`, `--name`, `--audit`, `--history`, the options for image sources and monitoring, and `--reset`."""
+def system_options(function: Callable[..., T]) -> Callable[..., T]:
+    """Add `--listen`, `--name`, `--audit`, `--history`, the options for image sources and monitoring, and `--reset`.
+
+    The command receives all but `--reset` as `flags`, together with its own options that are fields of `SystemFlags`.
+    """
+    function = group_options("flags", SystemFlags)(function)
     for option in (
         click.option("--reset", is_flag=True, help="Forget the options of earlier runs, which are otherwise kept."),
         *_MONITORING_OPTIONS,
@@ -197,28 +222,42 @@ def system_options(function: _FunctionT) -> _FunctionT:
     return function
 
 
-def override_options(base: SystemOptions, given: Mapping[str, Any]) -> SystemOptions:
+def override_options(base: SystemOptions, given: SystemFlags) -> SystemOptions:
     """Return a local system's options `base`, overridden by the non-empty command-line values in `given`.
 
     Raises click.UsageError if `--listen` on all addresses lacks `--name`, if `--name` lacks `--listen`, or if an option
     is both given and removed.
     """
-    changes = {name: value for name, value in given.items() if value}
-    if listen := changes.pop("listen", None):
-        changes["address"], changes["port"] = listen
-    for removal, name, flag, empty in (
-        ("no_metrics", "metrics_address", "--metrics-address", ""),
-        ("no_notifications", "endpoints", "--notifications-file", b""),
-    ):
-        if changes.pop(removal, False):
-            if name in changes:
-                raise click.UsageError(f"--{removal.replace('_', '-')} contradicts {flag}")
-            changes[name] = empty
+    if given.no_metrics and given.metrics_address:
+        raise click.UsageError("--no-metrics contradicts --metrics-address")
+    if given.no_notifications and given.endpoints:
+        raise click.UsageError("--no-notifications contradicts --notifications-file")
 
-    options = replace(base, **changes)
+    host, port = given.listen or (base.address, base.port)
+    options = replace(
+        base,
+        address=host,
+        port=port,
+        names=given.names or base.names,
+        devices=given.devices or base.devices,
+        controllers=given.controllers or base.controllers,
+        forge=given.forge or base.forge,
+        audit=given.audit or base.audit,
+        nodes=given.nodes or base.nodes,
+        history=given.history or base.history,
+        image_source_allow=given.image_source_allow or base.image_source_allow,
+        image_source_ca=given.image_source_ca or base.image_source_ca,
+        metrics_address=given.metrics_address or base.metrics_address,
+        endpoints=given.endpoints or base.endpoints,
+    )
+    if given.no_metrics:
+        options = replace(options, metrics_address="")
+    if given.no_notifications:
+        options = replace(options, endpoints=b"")
+
     address = ip_address(options.address)
     if address.is_unspecified and not options.names:
         raise click.UsageError(f"--listen {address} needs --name, the name by which colleagues reach this machine")
-    if "names" in changes and not options.port:
+    if given.names and not options.port:
         raise click.UsageError("--name requires --listen")
     return options

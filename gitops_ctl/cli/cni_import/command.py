@@ -1,10 +1,12 @@
 """The options of `gitops-ctl cni import`."""
 
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
+from gitops_ctl.cli.cni_import.request import ImportRequest
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.core.name_formats import is_dns_label
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -46,7 +48,8 @@ def _validate_name(_context: click.Context, _option: click.Parameter, value: str
 @click.option(
     "--timeout", "timeout_s", type=click.FloatRange(1), default=180.0, show_default=True, help="Seconds to wait."
 )
-def import_cluster(**options: Any) -> None:
+@group_options("request", ImportRequest)
+def import_cluster(request: ImportRequest) -> None:
     """Declare a running Talos cluster in Git, ready for a migration. The cluster is only read.
 
     Run it in the repository from which Flux or Argo CD deploys Cilium. The documents go to a branch of their own, which
@@ -55,11 +58,11 @@ def import_cluster(**options: Any) -> None:
 
     Exit code: 0 if the worker has read every machine, 1 otherwise.
     """
-    if options["context"] and not options["kubeconfig"]:
+    if request.context and not request.kubeconfig:
         raise click.UsageError("--context needs --kubeconfig; for the talosconfig, use --talos-context")
-    if options["no_forge"] and options["url"]:
+    if request.no_forge and request.url:
         raise click.UsageError("--no-forge excludes --url")
 
-    from gitops_ctl.cli.cni_import.steps import ClusterImport, ImportRequest  # noqa: PLC0415 - it loads gRPC
+    from gitops_ctl.cli.cni_import.steps import ClusterImport  # noqa: PLC0415 - it loads gRPC
 
-    ClusterImport(ImportRequest(**options)).run()
+    ClusterImport(request).run()

@@ -7,19 +7,21 @@ import os
 import shlex
 import sys
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Final
 
 import click
 
+from gitops_ctl.cli.cni_import.request import ImportRequest
 from gitops_ctl.cli.commands.forge import ask_token, read_token, require_certificates
 from gitops_ctl.cli.connection import run_async, run_with_client
 from gitops_ctl.cli.onboard.system import choose_system
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
+from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.core.progress import open_progress
@@ -41,35 +43,6 @@ from gitops_ctl.workflows.forge.access import ForgeAccess
 _NAME: Final = "talos"
 """The name of the GitSource and the Sync, and their default namespace."""
 _KINDS: Final = ("TalosCluster", "TalosMachine")
-_NO_GIT_ACCESS: Final = dict.fromkeys(
-    ("username", "password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
-)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ImportRequest:
-    """The options of `cni import`."""
-
-    talosconfig: Path | None
-    talos_context: str
-    endpoints: tuple[str, ...]
-    kubeconfig: Path | None
-    context: str | None
-    name: str
-    new_ca: bool
-    values: str
-    prints: bool
-    url: str
-    token_file: Path | None
-    ca_file: Path | None
-    no_forge: bool
-    directory: Path
-    checkout: Path | None
-    server_kubeconfig: Path | None
-    namespace: str
-    key: Path | None
-    confirmed: bool
-    timeout_s: float
 
 
 class ClusterImport:
@@ -189,7 +162,7 @@ class ClusterImport:
             confirmed=self._request.confirmed,
             timeout_s=self._request.timeout_s,
             url=url,
-            git_access=_NO_GIT_ACCESS,
+            git_access=GitAccess(),
         )
         setup = RepositorySetup(request, name=_NAME, rules=documents.TALOS_RULES)
         if self._access:

@@ -85,7 +85,9 @@ def backup(  # noqa: PLR0913 - one for each option
     max_mib: int | None,
     move: bool,
     yes: bool,
-    **installation: Any,
+    system: Path | None,
+    kubeconfig: Path | None,
+    context: str | None,
 ) -> None:
     """Save everything that is not in Git to FILE, encrypted with age.
 
@@ -98,17 +100,17 @@ def backup(  # noqa: PLR0913 - one for each option
         raise click.UsageError("--max-mib needs a directory that exists, and cannot be used with --move")
     _require_writable(file)
     key = _choose_encryption_key(recipients, files, passphrase_file)
-    config = run_async(load_installation(**installation))
-    system = find_system_at(config.host, installation["system"], installation["kubeconfig"])
-    saved = add_history(run_async(_collect(config, move=move, yes=yes)), system)
-    saved = add_endpoints(saved, system)
+    config = run_async(load_installation(system, kubeconfig, context))
+    local = find_system_at(config.host, system, kubeconfig)
+    saved = add_history(run_async(_collect(config, move=move, yes=yes)), local)
+    saved = add_endpoints(saved, local)
 
     data = encrypt_backup(saved, key)
     file = _write_backup(file, saved, data, max_mib=max_mib)
-    if system is not None and not saved.gaps:
-        _record_backup(system, LastBackup(from_rfc3339(saved.created), str(file.absolute()), isinstance(key, str)))
+    if local is not None and not saved.gaps:
+        _record_backup(local, LastBackup(from_rfc3339(saved.created), str(file.absolute()), isinstance(key, str)))
 
-    _report_backup(saved, file, data, system)
+    _report_backup(saved, file, data, local)
 
 
 def _write_backup(file: Path, saved: Backup, data: bytes, *, max_mib: int | None) -> Path:
@@ -247,7 +249,9 @@ def restore(  # noqa: PLR0913 - one for each option
     dry_run: bool,
     yes: bool,
     wait_s: int,
-    **installation: Any,
+    system: Path | None,
+    kubeconfig: Path | None,
+    context: str | None,
 ) -> int:
     """Restore the backup in FILE into a new installation.
 
@@ -264,9 +268,9 @@ def restore(  # noqa: PLR0913 - one for each option
     request = _RestoreRequest(backup, digest_bytes(data), dry_run, yes, wait_s)
     echo(*_describe_backup(request))
     if not verify:
-        config = run_async(load_installation(**installation))
-        system = find_system_at(config.host, installation["system"], installation["kubeconfig"])
-        return run_async(_restore(config, replace(request, system=system)))
+        config = run_async(load_installation(system, kubeconfig, context))
+        local = find_system_at(config.host, system, kubeconfig)
+        return run_async(_restore(config, replace(request, system=local)))
     if backup.gaps:
         raise Refused(f"the backup lacks {'; '.join(backup.gaps)}", code=ErrorCode.BACKUP_INCOMPLETE, subject=str(file))
     echo(

@@ -9,23 +9,22 @@ import asyncio
 import os
 import re
 import shlex
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
 
 import click
 from click.core import ParameterSource
 
-from gitops_ctl.api import patterns
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, POLICY_PATH, PRODUCT_MANAGER
-from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.cli.connection import ClusterTarget, connect, require_namespace, run_async
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.setup.permissions import format_objects, list_account_resources, write_next_steps
 from gitops_ctl.cli.setup.wait import wait_for_source, wait_until_ready
+from gitops_ctl.cli.tenant_options import GitAccess, TenantOptions, parse_tenant
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -64,6 +63,25 @@ from gitops_ctl.workflows.bootstrap.update import (
     has_sync,
     merge_existing_settings,
 )
+
+
+@dataclass(frozen=True, slots=True)
+class _BootstrapFlags(TenantOptions):
+    """The command line of `bootstrap`, not checked yet."""
+
+    access: GitAccess
+    allow_file_url: bool
+    expect_commit: str
+    expect_digest: str
+    yes: bool
+    no_install: bool
+    image: str
+    grant: bool
+    wait: bool
+    timeout: float
+    local: bool
+    kubeconfig: Path | None
+    context: str | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +149,9 @@ class BootstrapOptions:
 )
 @click.option("--kubeconfig", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--context", help="Kubeconfig context.")
-def bootstrap(**options: object) -> None:
+@group_options("access", GitAccess)
+@group_options("options", _BootstrapFlags)
+def bootstrap(options: _BootstrapFlags) -> None:
     """Create a GitSource and a Sync for the repository at URL.
 
     Shows the root commit, the trust policy digest and the people in the policy, and asks for confirmation. Existing
@@ -139,18 +159,20 @@ def bootstrap(**options: object) -> None:
     options that you pass are updated.
     """
     context = click.get_current_context()
-    given = frozenset(name for name in options if context.get_parameter_source(name) is not ParameterSource.DEFAULT)
-    run_async(_bootstrap(_parse_options(_expand_local(options) if options["local"] else options, given=given)))
+    given = frozenset(
+        name for name in context.params if context.get_parameter_source(name) is not ParameterSource.DEFAULT
+    )
+    run_async(_bootstrap(_parse_options(_expand_local(options) if options.local else options, given=given)))
 
 
-def _expand_local(options: Mapping[str, object]) -> Mapping[str, object]:
+def _expand_local(options: _BootstrapFlags) -> _BootstrapFlags:
     """Return the options with what `--local` implies: the local system's kubeconfig, no install, and file URLs.
 
     A directory becomes a `file://` URL. KUBECONFIG is ignored, since it may name a real cluster.
     """
-    url = _get_option(options, "url")
-    kubeconfig = options["kubeconfig"]
-    if options["image"]:
+    url = options.url
+    kubeconfig = options.kubeconfig
+    if options.image:
         raise Refused("--image and --local are mutually exclusive", code=ErrorCode.USAGE, hint="pass only one of them")
     if kubeconfig is None:
         if (state := SystemDirectory(default_directory()).state()) is None:
@@ -158,34 +180,34 @@ def _expand_local(options: Mapping[str, object]) -> Mapping[str, object]:
             raise Refused("no local system is running", code=ErrorCode.USAGE, hint=hint)
         kubeconfig = Path(state.kubeconfig)
     url = Path(url).resolve().as_uri() if os.path.isdir(url) else url
-    return {**options, "url": url, "kubeconfig": kubeconfig, "no_install": True, "allow_file_url": True}
+    return replace(options, url=url, kubeconfig=kubeconfig, no_install=True, allow_file_url=True)
 
 
-def _parse_options(options: Mapping[str, Any], *, given: frozenset[str] = frozenset()) -> BootstrapOptions:
-    if options["yes"] and not (options["expect_commit"] and options["expect_digest"]):
+def _parse_options(options: _BootstrapFlags, *, given: frozenset[str] = frozenset()) -> BootstrapOptions:
+    if options.yes and not (options.expect_commit and options.expect_digest):
         raise Refused(
             "--yes requires --expect-commit and --expect-digest, so that the trust root is still verified",
             code=ErrorCode.USAGE,
             hint="run once without --yes, and compare the values with `gitops-ctl trust show` in your own clone",
         )
-    if (directory := _get_option(options, "url")).startswith(("/", ".")):
+    if (directory := options.url).startswith(("/", ".")):
         hint = f"for a local repository, use file://{Path(directory).resolve()} with --allow-file-url, or pass --local"
         raise Refused("a directory path is not a repository URL", code=ErrorCode.URL_REFUSED, hint=hint)
-    if _get_option(options, "url").startswith("file:") and not options["allow_file_url"]:
+    if options.url.startswith("file:") and not options.allow_file_url:
         raise Refused("file:// URLs are for local use only", code=ErrorCode.URL_REFUSED, hint="pass --allow-file-url")
-    tenant = parse_tenant(options)
+    tenant = parse_tenant(options, options.access)
     return BootstrapOptions(
-        target=ClusterTarget(options["kubeconfig"], options["context"] or None, tenant.namespace),
-        remote=_build_remote(tenant, allow_file=bool(options["allow_file_url"])),
+        target=ClusterTarget(options.kubeconfig, options.context or None, tenant.namespace),
+        remote=_build_remote(tenant, allow_file=options.allow_file_url),
         tenant=tenant,
-        expect_commit=_get_option(options, "expect_commit"),
-        expect_digest=_get_option(options, "expect_digest"),
-        install=not options["no_install"],
-        image=parse_image(_get_option(options, "image"), install=not options["no_install"]),
-        confirmed=bool(options["yes"]),
+        expect_commit=options.expect_commit,
+        expect_digest=options.expect_digest,
+        install=not options.no_install,
+        image=parse_image(options.image, install=not options.no_install),
+        confirmed=options.yes,
         given=given,
-        grant=bool(options.get("grant")),
-        wait_s=float(_get_option(options, "timeout")) if options.get("wait") else 0.0,
+        grant=options.grant,
+        wait_s=options.timeout if options.wait else 0.0,
     )
 
 
@@ -218,65 +240,6 @@ def _build_remote(tenant: Tenant, *, allow_file: bool) -> RemoteBranch:
         known_hosts=tenant.known_hosts.encode() or None,
         allow_file=allow_file,
     )
-
-
-def parse_tenant(options: Mapping[str, object]) -> Tenant:
-    """Build the settings of a GitSource and its Sync from the options of `bootstrap`, reading the credential files.
-
-    The root and the policy digest stay empty until the fetch. Raises Refused for an invalid option.
-    """
-    secret = _build_secret_data(options)
-    require_namespace(_get_option(options, "namespace"))
-    path = patterns.normalize_directory(_get_option(options, "path"))
-    if not re.fullmatch(patterns.DIRECTORY_PATH, path):
-        hint = "use a path relative to the repository root, without . or .., such as clusters/lab"
-        raise Refused(f"--path {path!r} is not a valid directory path", code=ErrorCode.USAGE, hint=hint)
-    return Tenant(
-        namespace=validate_namespace(_get_option(options, "namespace")),
-        source=validate_name(_get_option(options, "name")),
-        sync=_get_option(options, "name"),
-        url=_get_option(options, "url"),
-        branch=_get_option(options, "branch"),
-        path=path,
-        service_account=validate_name(_get_option(options, "service_account")),
-        root="",
-        policy_digest="",
-        policy_path=_get_option(options, "policy_path"),
-        credentials=secret,
-        ca=_read_option_file(options, "ca_file"),
-        known_hosts=_read_option_file(options, "known_hosts_file"),
-    )
-
-
-def _get_option(options: Mapping[str, object], name: str) -> str:
-    return str(options[name] or "")
-
-
-def _read_option_file(options: Mapping[str, object], name: str) -> str:
-    path = options[name]
-    try:
-        return path.read_text(encoding="utf-8") if isinstance(path, Path) else ""
-    except UnicodeDecodeError:
-        # Drop the cause: it contains bytes of a secret.
-        raise Refused(
-            "the file is not valid UTF-8", code=ErrorCode.USAGE, subject=str(path), hint="save it as UTF-8"
-        ) from None
-
-
-def _build_secret_data(options: Mapping[str, object]) -> dict[str, str]:
-    """Return the data of the Git Secret. At most one kind of credential may be given."""
-    username = _get_option(options, "username")
-    given = [name for name in ("username", "bearer_token_file", "ssh_key_file") if options[name]]
-    if len(given) > 1:
-        names = " and ".join(f"--{name.replace('_', '-')}" for name in given)
-        raise Refused(f"{names} are mutually exclusive", code=ErrorCode.USAGE, hint="pass only one of them")
-    if bool(username) != bool(options["password_file"]):
-        raise Refused("--username and --password-file must be used together", code=ErrorCode.USAGE, hint="pass both")
-    if username:
-        return {"username": username, "password": _read_option_file(options, "password_file").strip("\r\n")}
-    if options["bearer_token_file"]:
-        return {"bearerToken": _read_option_file(options, "bearer_token_file").strip()}
-    return {"identity": _read_option_file(options, "ssh_key_file")} if options["ssh_key_file"] else {}
 
 
 async def _bootstrap(settings: BootstrapOptions) -> None:

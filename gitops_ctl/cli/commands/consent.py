@@ -256,8 +256,7 @@ _ANNOTATION_CONSENTS: Final = (
 def _add_command(row: _AnnotationConsent) -> None:
     """Add to the `consent` group the subcommand that `row` describes, which writes one consent annotation."""
 
-    def write(file: Path, *, name: str, no_check: bool, target: ClusterTarget | None = None, **arguments: str) -> int:
-        value = arguments[row.argument]
+    def write(value: str, file: Path, *, name: str, no_check: bool, target: ClusterTarget | None = None) -> int:
         row.register()
         document = find_document(file, kind=tuple(CONFIG_SPECS) if row.subject else row.kind, name=name)
         if target is not None:
@@ -268,7 +267,7 @@ def _add_command(row: _AnnotationConsent) -> None:
         return _annotate(document, row.annotation, value, meaning, no_check=no_check, advice=row.advice)
 
     function = _document_options(cluster_options(write) if row.subject else write)
-    consent.command(row.command, help=row.help)(click.argument(row.argument)(function))
+    consent.command(row.command, help=row.help)(click.argument("value", metavar=row.argument.upper())(function))
 
 
 def _check_config_digest(

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
@@ -74,8 +74,15 @@ class _Outcome:
 @checkout_option
 @cluster_options
 @click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Output format. Progress goes to stderr.")
-def follow(
-    revision: str, timeout: float | None, directory: Path, output: str | None, target: ClusterTarget, **flags: Any
+def follow(  # noqa: PLR0913 - one parameter per option
+    *,
+    revision: str,
+    timeout: float | None,
+    directory: Path,
+    output: str | None,
+    target: ClusterTarget,
+    upgrade: bool,
+    migration: bool,
 ) -> int:
     """Follow COMMIT (default: HEAD) through the cluster to each device that it changes.
 
@@ -100,7 +107,9 @@ def follow(
         if others := [proposal.name for proposal in proposals if proposal not in own]:
             echo(f"note: not approved yet, and so not applied: {format_list(others)}", err=True)
         request = FollowRequest(checkout, commit, base, target.namespace, _TIMEOUT_S if timeout is None else timeout)
-        outcome = run_async(_follow(target, request, timeout, err=output is not None, **flags))
+        outcome = run_async(
+            _follow(target, request, timeout, err=output is not None, upgrade=upgrade, migration=migration)
+        )
 
     steps = outcome.steps
     result = decide_result(steps, is_stale=bool(stale), has_proposal=bool(own))

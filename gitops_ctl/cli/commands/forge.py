@@ -3,15 +3,17 @@
 import os
 import sys
 from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_change
 from gitops_ctl.core.codes import ErrorCode
@@ -34,6 +36,20 @@ from gitops_ctl.workflows.forge.preparation import (
 TOKEN_VARIABLE: Final = "GITOPS_CTL_FORGE_TOKEN"  # noqa: S105 - the name of a variable
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _MESSAGE: Final = "Connect the forge"
+
+
+@dataclass(frozen=True, slots=True)
+class _ForgeOptions:
+    """The options of `forge connect` that describe the forge, before their files are read."""
+
+    url: str
+    accounts: tuple[str, ...]
+    token_file: Path | None
+    ca_file: Path | None
+    forge_key: Path | None
+    allow_squash: bool
+    provider: str | None
+    base_url: str
 
 
 @click.group()
@@ -60,7 +76,8 @@ def forge() -> None:
 @click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 @checkout_option
 @cluster_options
-def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float, **options: Any) -> None:
+@group_options("options", _ForgeOptions)
+def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float, options: _ForgeOptions) -> None:
     """Move this repository to the project at URL, and have the controller check its pull requests.
 
     It shows its plan, and asks. It then adds the forge's key and the accounts to the trust policy, pushes the branch,
@@ -99,28 +116,28 @@ def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float
         )
 
 
-def _build_request(options: dict[str, Any]) -> ConnectRequest:
-    token = read_token(options["token_file"])
-    if options["ca_file"]:
-        require_certificates(options["ca_file"])
+def _build_request(options: _ForgeOptions) -> ConnectRequest:
+    token = read_token(options.token_file)
+    if options.ca_file:
+        require_certificates(options.ca_file)
 
     accounts = {}
-    for text in options["accounts"]:
+    for text in options.accounts:
         person, _, login = text.rpartition("=")
         if not login or login in accounts:
             raise click.UsageError(f"--account {text}: name each login once, as LOGIN or PERSON=LOGIN")
         accounts[login] = person
 
     return ConnectRequest(
-        url=parse_project_url(options["url"]) if options["url"] else "",
-        provider=options["provider"] or "",
-        base_url=options["base_url"],
+        url=parse_project_url(options.url) if options.url else "",
+        provider=options.provider or "",
+        base_url=options.base_url,
         token=token,
         ask_token=ask_token,
-        ca_file=options["ca_file"],
-        forge_key=options["forge_key"].read_text(errors="replace") if options["forge_key"] else "",
+        ca_file=options.ca_file,
+        forge_key=options.forge_key.read_text(errors="replace") if options.forge_key else "",
         accounts=accounts,
-        allow_squash=options["allow_squash"],
+        allow_squash=options.allow_squash,
     )
 
 

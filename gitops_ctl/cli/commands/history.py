@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import timedelta
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 import pygit2
@@ -56,7 +56,16 @@ _OWN_WRITES: Final = {"Drift": "drift repaired", "SecretRotation": "secret chang
 @checkout_option
 @cluster_options
 @output_option
-def history(devices: tuple[str, ...], since: str, limit: int, output: OutputFormat, **source: Any) -> int:
+def history(  # noqa: PLR0913 - one parameter per option
+    *,
+    devices: tuple[str, ...],
+    since: str,
+    limit: int,
+    output: OutputFormat,
+    location: str,
+    directory: Path,
+    target: ClusterTarget,
+) -> int:
     """List who changed what on each DEVICE, or on all: commits, changes by hand, and repairs.
 
     A commit that changed several devices has one row; `-o wide` has one for each device. `gitops-ctl nac history
@@ -66,8 +75,13 @@ def history(devices: tuple[str, ...], since: str, limit: int, output: OutputForm
     """
     names = _parse_devices(devices)
     start = parse_time(since, SystemClock().wall())
-    answer = _ask(lambda reader: reader.list_changes(names, since=start, limit=limit), **source)
-    subjects = _read_subjects(source["directory"], answer.changes)
+    answer = _ask(
+        lambda reader: reader.list_changes(names, since=start, limit=limit),
+        location=location,
+        directory=directory,
+        target=target,
+    )
+    subjects = _read_subjects(directory, answer.changes)
     changes = [_format_change_json(change, subjects) for change in answer.changes]
     data: JsonObject = {"since": to_rfc3339(start), "changes": changes, **_format_coverage_json(answer)}
     groups = _group(answer.changes) if output is OutputFormat.TABLE else [[change] for change in answer.changes]
@@ -91,7 +105,16 @@ def history(devices: tuple[str, ...], since: str, limit: int, output: OutputForm
 @checkout_option
 @cluster_options
 @output_option
-def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output: OutputFormat, **source: Any) -> int:
+def search(  # noqa: PLR0913 - one parameter per option
+    *,
+    words: tuple[str, ...],
+    devices: tuple[str, ...],
+    limit: int,
+    output: OutputFormat,
+    location: str,
+    directory: Path,
+    target: ClusterTarget,
+) -> int:
     """Search the running configurations of all devices, as they were last read. No device is contacted.
 
     TEXT is a line as `show running-config` prints it, or some of its words in their order, such as `permit ip any any`.
@@ -107,7 +130,9 @@ def search(words: tuple[str, ...], devices: tuple[str, ...], limit: int, output:
     names = _parse_devices(devices)
     text = " ".join(words)
     require_search_text(text)
-    answer = _ask(lambda reader: reader.search(text, names, limit=limit), **source)
+    answer = _ask(
+        lambda reader: reader.search(text, names, limit=limit), location=location, directory=directory, target=target
+    )
     data: JsonObject = {
         "matches": [_format_match_json(match) for match in answer.matches],
         "matchCount": answer.match_count,

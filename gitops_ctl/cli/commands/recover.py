@@ -7,7 +7,7 @@ it needs a review, it is pushed to a proposal branch instead.
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar
 
 import click
 from pygit2.enums import DiffOption
@@ -67,14 +67,23 @@ def _add_options(function: _FunctionT) -> _FunctionT:
 @click.option("--drop", metavar="COMMIT", multiple=True, help="Drop this commit too. Repeatable.")
 @click.option("--keep", metavar="COMMIT", multiple=True, help="Keep this commit, whatever its verdict. Repeatable.")
 @_add_options
-def revert(*, drop: Sequence[str], keep: Sequence[str], yes: bool, directory: Path, **history: Any) -> None:
+def revert(  # noqa: PLR0913 - one parameter per option
+    *,
+    drop: Sequence[str],
+    keep: Sequence[str],
+    yes: bool,
+    directory: Path,
+    accepted: str,
+    root: str | None,
+    policy_path: str,
+) -> None:
     """Undo the rejected commits after ACCEPTED, and keep the good ones.
 
     ACCEPTED is the last accepted commit, as `status` prints it. Without it, the history is verified to find that
     commit.
     """
     with open_checkout(directory) as checkout:
-        stall = _require_stall(checkout, **history)
+        stall = _require_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
         chosen = _parse_choices(checkout, stall, keep=keep, drop=drop)
         plan = plan_revert(checkout.store, request=stall.request, ahead=stall.ahead, chosen=chosen)
         _commit(checkout, stall, plan, action="Revert", is_confirmed=yes)
@@ -82,14 +91,14 @@ def revert(*, drop: Sequence[str], keep: Sequence[str], yes: bool, directory: Pa
 
 @recover.command()
 @_add_options
-def ratify(*, yes: bool, directory: Path, **history: Any) -> None:
+def ratify(*, yes: bool, directory: Path, accepted: str, root: str | None, policy_path: str) -> None:
     """Adopt everything after ACCEPTED as your own change.
 
     ACCEPTED is the last accepted commit, as `status` prints it. Without it, the history is verified to find that
     commit. To correct something first, commit the correction and then ratify.
     """
     with open_checkout(directory) as checkout:
-        stall = _require_stall(checkout, **history)
+        stall = _require_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
         plan = RevertPlan(checkout.store.links(stall.request.tip).tree, {})
         _commit(checkout, stall, plan, action="Ratify", is_confirmed=yes)
 

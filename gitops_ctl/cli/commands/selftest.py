@@ -6,7 +6,7 @@ import sys
 import textwrap
 from collections.abc import Coroutine, Iterator, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 from itertools import groupby
 from pathlib import Path
 from typing import Any, Final
@@ -14,7 +14,8 @@ from typing import Any, Final
 import click
 
 from gitops_ctl.cli.nac.device_access import split_jump_host
-from gitops_ctl.cli.onboard.access import login_options, prepare_access, read_access_options
+from gitops_ctl.cli.onboard.access import login_options, prepare_access, require_usable_access
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -59,14 +60,14 @@ TIMERS: Final = SelftestTimers()
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """The options of `selftest` that select its checks."""
+    """The options of `selftest` that select its checks, and its login."""
 
     driver: str
     write: bool
     allow_unconfirmed_writes: bool
     tables: bool
     only: tuple[str, ...]
-    confirmed: bool
+    access: AccessOptions
 
 
 @click.command()
@@ -91,7 +92,8 @@ class _Request:
     help="Do not ask. Without --known-hosts, this trusts the key that the device presents.",
 )
 @output_option
-def selftest(*, address: str, port: int | None, record: Path | None, output: OutputFormat, **options: Any) -> int:
+@group_options("request", _Request)
+def selftest(*, address: str, port: int | None, record: Path | None, output: OutputFormat, request: _Request) -> int:
     """Try on one device what gitops-ctl assumes of it. This needs no repository and no cluster.
 
     By default it only reads. With --write, it tries the locks, the rollback timer and the worker's transaction on a
@@ -99,12 +101,11 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
 
     Exit code: 0 if no assumption fails, 1 if one does or if --write or --tables could not start.
     """
-    access = read_access_options(options)
-    request = _Request(**{field.name: options[field.name] for field in fields(_Request)})
+    require_usable_access(request.access)
     _check_request(request)
     configure_logs(json_lines=False, level="warning")
     recorder = DeviceRecorder(record) if record else None
-    endpoint, failure = _prepare_endpoint(address, port, access)
+    endpoint, failure = _prepare_endpoint(address, port, request.access)
     device = DeviceUnderTest(NetconfClient(), endpoint, clock=SystemClock())
     report = device.report
     try:
@@ -130,7 +131,7 @@ def _check_request(request: _Request) -> None:
     for name, needed in (("tables", "write"), ("only", "tables"), ("allow_unconfirmed_writes", "write")):
         if getattr(request, name) and not getattr(request, needed):
             raise click.UsageError(f"--{name} needs --{needed}".replace("_", "-"))
-    if request.write and not request.confirmed and not sys.stdin.isatty():
+    if request.write and not request.access.confirmed and not sys.stdin.isatty():
         raise click.UsageError("--write needs --yes, since there is no terminal to ask on")
     if request.driver:
         load_driver(request.driver)
@@ -164,7 +165,7 @@ def _run_checks(runner: asyncio.Runner, device: DeviceUnderTest, request: _Reque
     if request.tables and not tables:
         device.report.skip((TABLES,), "the driver names no tables to try")
     echo("", *describe_writes(writer, tables), "", err=True)
-    if not request.confirmed:
+    if not request.access.confirmed:
         confirm("Is this a lab device, and go on?" if tables else "Go on?", hint="pass --yes", err=True)
     try:
         run(check_writes(writer, tables))

@@ -5,18 +5,20 @@ import os
 import textwrap
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, nullcontext
+from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
 from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER
-from gitops_ctl.cli.backup_options import backup_options, take_schedule
+from gitops_ctl.cli.backup_options import BackupFlags, backup_options, choose_schedule
 from gitops_ctl.cli.commands.reset_database import reset_database
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.cli.system_options import (
     DEFAULT_PORT,
+    SystemFlags,
     override_options,
     require_free_metrics_address,
     system_options,
@@ -52,7 +54,6 @@ from gitops_ctl.workflows.backup.installation import fetch_installation
 from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.workflows.status.manager import describe_manager_absence
 
-_DEFAULTS: Final = {"devices": DEFAULT_NAMESPACE, "controllers": DEFAULT_NAMESPACE, "port": DEFAULT_PORT}
 _LEAD_TIMEOUT_S: Final = 120.0
 _POLL_S: Final = 0.25
 
@@ -98,7 +99,7 @@ server.add_command(reset_database)
 @backup_options
 @_dry_run
 @_yes
-def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
+def install(*, flags: SystemFlags, backup: BackupFlags, no_backup: bool, reset: bool, dry_run: bool, yes: bool) -> None:
     """Install and start the service, under its own user. Needs root.
 
     Run it again to change an option, or after installing another release of gitops-ctl. The data and the other
@@ -107,11 +108,16 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
     if not dry_run or SERVER_DIRECTORY.exists():
         require_root()
     system = SystemDirectory(SERVER_DIRECTORY)
-    is_directory_given = bool(parts["backup_directory"])
-    schedule = take_schedule(parts, system, reset=reset)
+    is_directory_given = bool(backup.directory)
+    schedule = choose_schedule(backup, system, no_backup=no_backup, reset=reset)
     earlier = SystemOptions(endpoints=b"") if reset else SystemOptions.load(system)
-    defaults = {name: value for name, value in _DEFAULTS.items() if not getattr(earlier, name)}
-    options = override_options(override_options(earlier, defaults), parts).with_default_history(earlier)
+    base = replace(
+        earlier,
+        devices=earlier.devices or DEFAULT_NAMESPACE,
+        controllers=earlier.controllers or DEFAULT_NAMESPACE,
+        port=earlier.port or DEFAULT_PORT,
+    )
+    options = override_options(base, flags).with_default_history(earlier)
 
     steps = plan_install(options, schedule, is_directory_given=is_directory_given)
     _show_steps(steps, with_content=dry_run)

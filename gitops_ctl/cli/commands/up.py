@@ -5,14 +5,14 @@ import shlex
 import shutil
 import sys
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Any
 
 import click
 
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.system_options import (
+    SystemFlags,
     override_options,
     require_free_metrics_address,
     require_same_monitoring,
@@ -100,7 +100,7 @@ def up(  # noqa: PLR0913 - one parameter per option
     reset: bool,
     directory: Path,
     output: OutputFormat,
-    **parts: Any,
+    flags: SystemFlags,
 ) -> None:
     """Start Kubernetes and the manager on this machine, and print the kubeconfig.
 
@@ -114,14 +114,14 @@ def up(  # noqa: PLR0913 - one parameter per option
     `gitops-ctl server install`.
     """
     is_elsewhere = kubeconfig is not None or provider == Provider.KIND.value
-    _require_compatible({"foreground": foreground, **parts}, is_elsewhere=is_elsewhere, manager=manager)
+    _require_compatible({"foreground": foreground, **asdict(flags)}, is_elsewhere=is_elsewhere, manager=manager)
     if context and kubeconfig is None:
         raise click.UsageError("--context requires --kubeconfig")
     system = SystemDirectory(directory.absolute())
     require_no_server(system)
-    options = SystemOptions() if is_elsewhere else _choose_options(system, parts, reset=reset)
+    options = SystemOptions() if is_elsewhere else _choose_options(system, flags, reset=reset)
     if not is_elsewhere:
-        _prepare_monitoring(options, system, is_address_new=bool(parts["metrics_address"]))
+        _prepare_monitoring(options, system, is_address_new=bool(flags.metrics_address))
     request = options.build_request(system.path, manager=manager)
     request = replace(
         request, kubeconfig=kubeconfig and kubeconfig.absolute(), context=context, provider=Provider(provider)
@@ -161,15 +161,15 @@ def _require_compatible(parts: Mapping[str, object], *, is_elsewhere: bool, mana
             raise click.UsageError(f"--{flag} requires the manager; omit --no-manager")
 
 
-def _choose_options(system: SystemDirectory, parts: Mapping[str, Any], *, reset: bool) -> SystemOptions:
-    """Return the saved options of `up`, or with `reset` the defaults, overridden by the command-line options `parts`.
+def _choose_options(system: SystemDirectory, flags: SystemFlags, *, reset: bool) -> SystemOptions:
+    """Return the saved options of `up`, or with `reset` the defaults, overridden by the command-line options `flags`.
 
     The devices that were onboarded from this checkout get their worker by default. Without it, they would keep the
     status of their last comparison.
     """
     options = SystemOptions(endpoints=b"") if reset else SystemOptions.load(system)
     onboarded = "" if system.is_server else _find_onboarded_namespace(system)
-    return override_options(replace(options, devices=onboarded or options.devices), parts).with_default_history(options)
+    return override_options(replace(options, devices=onboarded or options.devices), flags).with_default_history(options)
 
 
 def _find_onboarded_namespace(system: SystemDirectory) -> str:

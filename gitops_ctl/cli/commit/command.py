@@ -9,6 +9,7 @@ import click
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import cluster_options
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.trust.checkout import open_checkout
 
@@ -25,10 +26,11 @@ unconfirmed_option = click.option(
 
 
 def commit_options(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Add `-C`, and the options that make up a `CommitRequest`."""
+    """Add `-C`, and the options that make up a `CommitRequest`, which the command receives as `request`."""
     message = click.option("-m", "--message", default="", help="Commit message. Default: one that names the devices.")
     yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
     push = click.option("--push", is_flag=True, help="Push the branch afterwards, if the controller reads a remote.")
+    function = group_options("request", CommitRequest)(function)
     return message(yes(push(policy_path_option(checkout_option(cluster_options(function))))))
 
 
@@ -38,7 +40,7 @@ def commit_options(function: Callable[..., Any]) -> Callable[..., Any]:
 @unconfirmed_option
 @commit_options
 def commit(
-    devices: tuple[str, ...], enforce: bool, unconfirmed: tuple[str, ...], directory: Path, **options: Any
+    devices: tuple[str, ...], enforce: bool, unconfirmed: tuple[str, ...], directory: Path, request: CommitRequest
 ) -> None:
     """Resolve and check the edited data, show what changes on each device, and sign a commit.
 
@@ -54,4 +56,4 @@ def commit(
         raise click.UsageError("DEVICE needs --enforce; the commit always has the edits of all devices")
     with open_checkout(directory) as checkout, pause_gc():
         enforced = devices if enforce else None
-        commit_change(checkout, CommitRequest(**options), edits={}, enforced=enforced, unconfirmed=unconfirmed)
+        commit_change(checkout, request, edits={}, enforced=enforced, unconfirmed=unconfirmed)

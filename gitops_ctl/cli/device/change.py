@@ -5,7 +5,6 @@ from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 from gitops_ctl.cli.commit.command import commit_options
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
@@ -91,11 +90,8 @@ def device_command(function: Callable[..., None]) -> Callable[..., None]:
 
     @commit_options
     @functools.wraps(function)
-    def run(*, directory: Path, **options: Any) -> None:
-        request = CommitRequest(
-            **{name: options.pop(name) for name in ("message", "yes", "push", "policy_path", "target")}
-        )
+    def run(*, directory: Path, request: CommitRequest, **others: object) -> None:
         with open_checkout(directory) as checkout, open_cluster_session(request.target) as cluster:
-            function(DeviceEdit(checkout, request, cluster), **options)
+            function(DeviceEdit(checkout, request, cluster), **others)
 
     return run

@@ -5,13 +5,13 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, BinaryIO, Final
+from typing import BinaryIO, Final
 
 import click
 
 from gitops_ctl.cli.commit.command import commit_options, unconfirmed_option
 from gitops_ctl.cli.commit.flow import CommitRequest
-from gitops_ctl.cli.connection import ClusterTarget, require_namespace, run_with_client
+from gitops_ctl.cli.connection import require_namespace, run_with_client
 from gitops_ctl.cli.device.rotation import LoginRotation, RotationOptions
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
@@ -49,7 +49,18 @@ _DONE: Final = (LoginResult.CHANGED, LoginResult.USES_KEY)
     help="Seconds to wait while no device makes progress.",
 )
 @commit_options
-def login(devices: tuple[str, ...], *, directory: Path, target: ClusterTarget, **options: Any) -> int:
+def login(  # noqa: PLR0913 - one parameter per option
+    *,
+    devices: tuple[str, ...],
+    username: str,
+    password_file: BinaryIO | None,
+    stored_only: bool,
+    enforce: bool,
+    unconfirmed: tuple[str, ...],
+    timeout: int,
+    directory: Path,
+    request: CommitRequest,
+) -> int:
     """Change the password with which gitops-ctl logs in to each DEVICE. Default: all devices.
 
     A local user gets the password through two signed commits: the change, and the consent to its plan. For a user on a
@@ -58,24 +69,24 @@ def login(devices: tuple[str, ...], *, directory: Path, target: ClusterTarget, *
 
     Exit code: 0 if every device has the new login, 1 otherwise.
     """
+    target = request.target
     require_no_rehearsal(directory)
     require_namespace(target.namespace, subject="device login")
-    if options["stored_only"] and (options["enforce"] or options["unconfirmed"]):
+    if stored_only and (enforce or unconfirmed):
         raise click.UsageError("--stored-only writes to no device; omit --enforce and --allow-unconfirmed")
+
     store = run_with_client(target, lambda client: fetch_logins(client, target.namespace))
     selected, states = _select_devices(store, devices)
-    username, password = _read_new_login(selected, options["username"], options["password_file"])
-    new = NewLogin(username, password, is_stored_only=options["stored_only"], enforces=options["enforce"])
-    request = CommitRequest(options["message"], options["yes"], options["push"], options["policy_path"], target)
-    unconfirmed = tuple(map(build_object_name, options["unconfirmed"]))
+    username, password = _read_new_login(selected, username, password_file)
+    new = NewLogin(username, password, is_stored_only=stored_only, enforces=enforce)
+    unconfirmed = tuple(map(build_object_name, unconfirmed))
     with open_checkout(directory) as checkout:
-        rotation = LoginRotation(
-            checkout, store, selected, RotationOptions(new, request, unconfirmed, options["timeout"])
-        )
+        rotation = LoginRotation(checkout, store, selected, RotationOptions(new, request, unconfirmed, timeout))
         states |= rotation.run()
+
     kept = [*(("--username", username) if username else ()), *(("--push",) if request.push else ())]
-    if options["password_file"] and not any(NEXT_PASSWORD_KEY in store.secrets[item.secret].data for item in selected):
-        kept += ["--password-file", _name_file(options["password_file"])]  # nothing remembers the password yet
+    if password_file and not any(NEXT_PASSWORD_KEY in store.secrets[item.secret].data for item in selected):
+        kept += ["--password-file", _name_file(password_file)]  # nothing remembers the password yet
     again = [*devices, *(("--stored-only",) if new.is_stored_only else ())]
     _print_report(dict(sorted(states.items())), command=["gitops-ctl", "device", "login", *kept], arguments=again)
     if old := sorted({item.login.username for item in selected} - {username} if username else ()):

@@ -12,7 +12,6 @@ import os
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 import click
 
@@ -33,9 +32,9 @@ from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.device.change import DeviceEdit, device_command
 from gitops_ctl.cli.device.differences import describe_differences, describe_gaps, describe_leftovers
 from gitops_ctl.cli.device.missing_secrets import describe_secrets, give_values
-from gitops_ctl.cli.nac.history_source import location_option, open_history
+from gitops_ctl.cli.nac.history_source import HistorySource, location_option, open_history
 from gitops_ctl.cli.nac.options import report_problems
-from gitops_ctl.cli.onboard.access import login_options, prepare_access, read_access_options
+from gitops_ctl.cli.onboard.access import login_options, prepare_access, require_usable_access
 from gitops_ctl.cli.output import Table, echo, format_table
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -100,7 +99,16 @@ class ReplaceRequest:
 @login_options
 @location_option
 @device_command
-def replace_device(change: DeviceEdit, name: str, **options: Any) -> None:
+def replace_device(  # noqa: PLR0913 - one parameter per option
+    change: DeviceEdit,
+    *,
+    name: str,
+    address: str,
+    access: AccessOptions,
+    enforce: bool,
+    allow_unconfirmed: bool,
+    location: str,
+) -> None:
     """Put a new chassis in the place of a switch, and give it the whole configuration.
 
     The new chassis needs only an address, a login and NETCONF. It gets the stored login of the old one, unless you
@@ -109,10 +117,10 @@ def replace_device(change: DeviceEdit, name: str, **options: Any) -> None:
     It asks for each secret that stayed `(on device)` and that the new chassis lacks. In a script, set the environment
     variable that it names. One commit then covers the whole first write, also of logins and management access.
     """
-    access = replace(read_access_options({**options, "confirmed": change.request.yes}), is_replacement=True)
-    request = ReplaceRequest(
-        options["address"], access, options["enforce"], options["allow_unconfirmed"], options["location"]
-    )
+    access = replace(access, confirmed=change.request.yes, is_replacement=True)
+    require_usable_access(access)
+    request = ReplaceRequest(address, access, enforce, allow_unconfirmed, location)
+
     device = change.require_device(name)
     (live,) = change.fetch_live([device])
     ChassisReplacement(change, device, live, request).run()
@@ -334,15 +342,15 @@ class ChassisReplacement:
 
     def _fetch_last_state(self) -> StoredState | GitopsError:
         """Return the old chassis's last configuration in the history, or why that is not known."""
+        source = HistorySource(
+            location=self._request.history,
+            namespace=self._device.key.namespace,
+            directory=self._change.checkout.path,
+            kubeconfig=self._target.kubeconfig,
+            context=self._target.context,
+        )
         try:
-            with open_history(
-                self._name,
-                location=self._request.history,
-                namespace=self._device.key.namespace,
-                directory=self._change.checkout.path,
-                kubeconfig=self._target.kubeconfig,
-                context=self._target.context,
-            ) as history:
+            with open_history(self._name, source) as history:
                 return history.read_state(history.entries[0])
         except GitopsError as error:
             return error

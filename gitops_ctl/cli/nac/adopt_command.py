@@ -3,7 +3,7 @@
 from datetime import datetime
 from itertools import takewhile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
@@ -11,7 +11,7 @@ from gitops_ctl.api.write_holds import parse_pauses
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, run_with_client
 from gitops_ctl.cli.nac.adopt_missing import adopt_missing
 from gitops_ctl.cli.nac.history_edit import DeviceData, edit_options
-from gitops_ctl.cli.nac.history_source import DeviceHistory, open_history, parse_time
+from gitops_ctl.cli.nac.history_source import DeviceHistory, HistorySource, open_history, parse_time
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError, NotFound
@@ -31,8 +31,15 @@ if TYPE_CHECKING:
 @click.option("--change", "when", metavar="WHEN", help="The entry, as in `nac history`. Default: the last by hand.")
 @click.option("--since", metavar="WHEN", help="Also the changes by hand before it, from this time. Default: the pause.")
 @click.option("--missing", is_flag=True, help="Add every setting that the data lacks. Without DEVICE: on all devices.")
-def command(
-    when: str | None, since: str | None, missing: bool, project: Path | None, dry_run: bool, **source: Any
+def command(  # noqa: PLR0913 - one parameter per option
+    *,
+    device: str | None,
+    when: str | None,
+    since: str | None,
+    missing: bool,
+    project: Path | None,
+    dry_run: bool,
+    source: HistorySource,
 ) -> None:
     """Edit the data of a device so that it includes a change that was made by hand. Nothing is committed or sent.
 
@@ -48,19 +55,19 @@ def command(
     if missing and (when or since):
         raise click.UsageError("--missing takes the present configuration; leave out --change and --since")
     if missing:
-        adopt_missing(source.pop("device"), project, source, dry_run=dry_run)
-    elif source["device"] is None:
+        adopt_missing(device, project, source, dry_run=dry_run)
+    elif device is None:
         raise click.UsageError("give a DEVICE, or --missing")
     else:
-        _adopt_change(when, since, project, source, dry_run=dry_run)
+        _adopt_change(device, when, since, project, source, dry_run=dry_run)
 
 
 def _adopt_change(
-    when: str | None, since: str | None, project: Path | None, source: dict[str, Any], *, dry_run: bool
+    device: str, when: str | None, since: str | None, project: Path | None, source: HistorySource, *, dry_run: bool
 ) -> None:
     now = SystemClock().wall()
     start = parse_time(since, now) if since else None
-    with open_history(**source, refresh=not when) as history:
+    with open_history(device, source, refresh=not when) as history:
         name = history.device.name
         by_hand = (entry for entry in history.entries if entry.is_outside_change)
         last = history.select(when, now=now) if when else next(by_hand, None)
@@ -69,10 +76,10 @@ def _adopt_change(
             raise NotFound(message, hint=f"`gitops-ctl nac history {name}` lists the entries")
         earlier = _list_changes_before(history, last)
         if earlier and not (start or when):
-            start = _find_pause_start(ClusterTarget(source["kubeconfig"], source["context"], ""), history.device)
+            start = _find_pause_start(ClusterTarget(source.kubeconfig, source.context, ""), history.device)
         taken = [last, *(entry for entry in earlier if start and entry.at >= start)]
         before = history.entries[history.entries.index(taken[-1]) + 1]
-        data = DeviceData(name, directory=source["directory"], project=project)
+        data = DeviceData(name, directory=source.directory, project=project)
         edit = data.create_editor(history.read_state(last)).plan_adoption(history.read_state(before))
     echo(*(f"{name} at {to_rfc3339(entry.at)} ({entry.id[:12]}, {entry.describe()}):" for entry in reversed(taken)))
     if len(taken) <= len(earlier) and not when:

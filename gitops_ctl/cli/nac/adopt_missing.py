@@ -2,12 +2,11 @@
 
 from collections.abc import Collection, Sequence
 from pathlib import Path
-from typing import Any
 
 import click
 
 from gitops_ctl.cli.nac.history_edit import ProjectData
-from gitops_ctl.cli.nac.history_source import open_history
+from gitops_ctl.cli.nac.history_source import HistorySource, open_history
 from gitops_ctl.cli.nac.options import select_device
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
@@ -20,10 +19,10 @@ from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 
 
-def adopt_missing(device: str | None, project: Path | None, source: dict[str, Any], *, dry_run: bool) -> None:
-    """Edit the data of one device, or of all. `source` has the options of `open_history`."""
+def adopt_missing(device: str | None, project: Path | None, source: HistorySource, *, dry_run: bool) -> None:
+    """Edit the data of one device, or of all."""
     name = build_object_name(device or "")
-    data = ProjectData(name, directory=source["directory"], project=project)
+    data = ProjectData(name, directory=source.directory, project=project)
     resolved = data.resolve_valid()
     devices = resolved.devices if device is None else (select_device(resolved, name or device),)
     compared, unread = _compare_devices(devices, source)
@@ -44,14 +43,14 @@ def adopt_missing(device: str | None, project: Path | None, source: dict[str, An
 
 
 def _compare_devices(
-    devices: Sequence[ResolvedDevice], source: dict[str, Any]
+    devices: Sequence[ResolvedDevice], source: HistorySource
 ) -> tuple[list[MissingSettings], dict[str, GitopsError]]:
     """Compare each device with its data. Return those that lack something, and the error of each that was not read."""
     compared = []
     unread = {}
     for device in devices:
         try:
-            with open_history(device.name, **source, refresh=True) as history:
+            with open_history(device.name, source, refresh=True) as history:
                 # The commit would write an outdated setting back to the device.
                 history.require_current()
                 missing = MissingSettings(device, history.read_state(history.entries[0]))

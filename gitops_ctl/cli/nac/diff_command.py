@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Final, TypeVar, cast
+from typing import Final, TypeVar, cast
 
 import click
 
 from gitops_ctl.cli.checkout_options import checkout_option
-from gitops_ctl.cli.connection import cluster_options, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import OutputFormat
@@ -41,17 +41,23 @@ _Item = TypeVar("_Item", DeclaredSpec, DeviceDiff)
     type=click.Choice(["cli", "yang", "json", "yaml", "name"]),
     help="IOS commands, YANG paths, or a format for scripts. Default: the keys of the data.",
 )
-def command(device: str | None, observed: bool, no_fold: bool, output: str | None, **options: Any) -> int:
+def command(  # noqa: PLR0913 - one parameter per option
+    *,
+    device: str | None,
+    observed: bool,
+    no_fold: bool,
+    output: str | None,
+    old: str | None,
+    new: str | None,
+    directory: Path,
+    target: ClusterTarget,
+) -> int:
     """Show what changes on each device between two revisions, or what differs on the devices now.
 
     Raw data in the working tree is resolved first, so an edit shows before `nac resolve` has written it. For a change
     that turns on enforcing, the cluster is asked what differs on the device.
     Exit code 0: no difference; 2: differences, or stale resolved files; 1: something could not be compared.
     """
-    target = options["target"]
-    directory = options["directory"]
-    old = options["old"]
-    new = options["new"]
     if observed and (old or new):
         raise click.UsageError("--observed cannot be combined with --from and --to")
     if observed:

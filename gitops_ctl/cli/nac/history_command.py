@@ -1,10 +1,8 @@
 """`gitops-ctl nac history`: lists or compares the recorded running configurations of one device."""
 
-from typing import Any
-
 import click
 
-from gitops_ctl.cli.nac.history_source import DeviceHistory, history_options, open_history
+from gitops_ctl.cli.nac.history_source import DeviceHistory, HistorySource, history_options, open_history
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject
@@ -19,7 +17,9 @@ from gitops_ctl.devices.config.history.states import diff_commands, diff_states
 @click.option("--from", "start", metavar="WHEN", help="Show the difference from this state.")
 @click.option("--to", "end", metavar="WHEN", help="With --from: to this state. Default: the latest.")
 @output_option
-def command(show: str | None, start: str | None, end: str | None, output: OutputFormat, **source: Any) -> None:
+def command(
+    *, device: str, show: str | None, start: str | None, end: str | None, output: OutputFormat, source: HistorySource
+) -> None:
     """List the running configurations that a device has had, or compare two. No device is contacted.
 
     WHEN is the id of an entry, a time such as 2026-03-01T14:30 (local, unless it has an offset), or an age such as 2h
@@ -28,7 +28,7 @@ def command(show: str | None, start: str | None, end: str | None, output: Output
     if (show and start) or (end and not start):
         raise click.UsageError("give --show, or --from with an optional --to")
     now = SystemClock().wall()
-    with open_history(**source) as history:
+    with open_history(device, source) as history:
         if show:
             entry = history.select(show, now=now)
             _write_difference(history, history.find_previous(entry), entry, output)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 import click
 
@@ -22,10 +22,10 @@ from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
 from gitops_ctl.workflows.projects.resolve import resolve_files
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
+T = TypeVar("T")
 
 
-def edit_options(function: _FunctionT) -> _FunctionT:
+def edit_options(function: Callable[..., T]) -> Callable[..., T]:
     """Add the options that `nac restore` and `nac adopt` share: `source_options`, `--project` and `--dry-run`."""
     help_text = "The Network as Code project. Default: the one that the resolved files name."
     project = click.option("--project", type=click.Path(exists=True, path_type=Path), help=help_text)

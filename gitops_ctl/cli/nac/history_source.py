@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar
 
 import click
 
@@ -15,6 +15,7 @@ from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, run_with_client
 from gitops_ctl.cli.installation import guess_system
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -31,7 +32,7 @@ from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
+T = TypeVar("T")
 _SETUP_HINT: Final = f"start the system with --history; if that is a URL, run `git config {SETTING} URL` here"
 _TIME_HINT: Final = "give a time such as 2026-03-01T14:30, or an age such as 2h or 7d"
 _ENTRY_HINT: Final = f"{_TIME_HINT}, or the id of an entry of this device from `gitops-ctl history`"
@@ -45,13 +46,25 @@ location_option = click.option(
 )
 
 
-def history_options(function: _FunctionT) -> _FunctionT:
+@dataclass(frozen=True, slots=True)
+class HistorySource:
+    """Where to look for the history of a device. `location` is `--history`, and `directory` is the checkout."""
+
+    location: str
+    namespace: str
+    directory: Path
+    kubeconfig: Path | None
+    context: str | None
+
+
+def history_options(function: Callable[..., T]) -> Callable[..., T]:
     """Add DEVICE and `source_options`, which are the arguments of `open_history`."""
     return click.argument("device")(source_options(function))
 
 
-def source_options(function: _FunctionT) -> _FunctionT:
-    """Add `--history`, `--namespace`, `-C` and the kubeconfig."""
+def source_options(function: Callable[..., T]) -> Callable[..., T]:
+    """Add `--history`, `--namespace`, `-C` and the kubeconfig, which the command receives as `source`."""
+    function = group_options("source", HistorySource)(function)
     namespace = click.option("-n", "--namespace", default="", help="Needed if several have a device of this name.")
     return location_option(namespace(checkout_option(kubeconfig_options(function))))
 
@@ -126,19 +139,10 @@ def require_locations(given: str, directory: Path, kubeconfig: Path | None = Non
 
 
 @contextmanager
-def open_history(  # noqa: PLR0913 - one for each option
-    device: str,
-    *,
-    location: str,
-    namespace: str,
-    directory: Path,
-    kubeconfig: Path | None = None,
-    context: str | None = None,
-    refresh: bool = False,
-) -> Iterator[DeviceHistory]:
+def open_history(device: str, source: HistorySource, *, refresh: bool = False) -> Iterator[DeviceHistory]:
     """Yield the configuration history of a device, from a directory, from a URL, or else from the network worker.
 
-    From a URL, only the device's branch is fetched, with the user's Git settings. With `refresh` and no `location`, the
+    From a URL, only the device's branch is fetched, with the user's Git settings. With `refresh` and no `--history`, the
     worker is asked to read the device first. If that fails, a known directory or URL is used, with a warning.
 
     Raises:
@@ -146,11 +150,12 @@ def open_history(  # noqa: PLR0913 - one for each option
         Refused: USAGE, the fetch failed, or several namespaces have the device.
     """
     name = build_object_name(device)
-    recorded = read_checkout_cluster(directory)
-    target = ClusterTarget(kubeconfig, context, validate_namespace(namespace))
+    namespace = source.namespace
+    recorded = read_checkout_cluster(source.directory)
+    target = ClusterTarget(source.kubeconfig, source.context, validate_namespace(namespace))
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
         repositories, has_gap = (
-            _open_repositories(name, location, directory, target, Path(scratch), refresh=refresh)
+            _open_repositories(name, source.location, source.directory, target, Path(scratch), refresh=refresh)
             if name
             else ([], False)
         )

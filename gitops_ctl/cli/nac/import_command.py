@@ -3,14 +3,16 @@
 import os
 import sys
 import tempfile
+from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 from click.core import ParameterSource
 
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.render_command import override_profile, platform_option, release_option
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden, NotFound, Refused
@@ -29,15 +31,31 @@ from gitops_ctl.workflows.projects.reimport import require_no_deletion
 from gitops_ctl.workflows.projects.secret_sources import fetch_origins, load_checkout_places
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
-_LOGIN_OPTIONS: Final = (
-    "port",
-    "username",
-    "known_hosts",
-    "private_key",
-    "allow_ssh_sha1",
-    "jump_host",
-    "jump_private_key",
-)
+
+
+@dataclass(frozen=True, slots=True)
+class _LoginOptions:
+    """The options that go with `--address`, named as in `DirectAccess`."""
+
+    port: int | None
+    username: str | None
+    known_hosts: Path | None
+    private_key: Path | None
+    allow_ssh_sha1: bool
+    jump_host: str | None
+    jump_private_key: Path | None
+
+
+@dataclass(frozen=True, slots=True)
+class _ImportSource:
+    """Where the running configuration comes from, and how it is converted."""
+
+    from_xml: Path | None
+    target: ClusterTarget
+    address: str | None
+    login: _LoginOptions
+    platform: str | None
+    env_secrets: bool
 
 
 @click.command("import")
@@ -60,7 +78,11 @@ _LOGIN_OPTIONS: Final = (
 @click.option("--jump-host", metavar="USER@HOST[:PORT]", help="Connect through this jump host. --known-hosts pins it.")
 @click.option("--jump-private-key", type=_FILE, help="Log in to the jump host with this key instead of a password.")
 @click.option("-o", "--output", type=click.Choice(["json"]), help="Print the result and its report as JSON.")
-def command(device: str, file: Path | None, force: bool, release: str, output: str | None, **source: Any) -> None:
+@group_options("login", _LoginOptions)
+@group_options("source", _ImportSource)
+def command(
+    device: str, file: Path | None, force: bool, release: str, output: str | None, source: _ImportSource
+) -> None:
     """Read the running configuration of a device, and write it as raw data. The device is not changed.
 
     It may run IOS-XE or IOS-XR. Address, host key and credentials come from the CiscoDevice in --namespace, or from --address and its options. The
@@ -76,8 +98,8 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         hint = "name another file, or add --force"
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
     read = _read_source(device, source)
-    profile = override_profile(read.profile, release, source["platform"])
-    imported, coverage = convert_read(read, profile, _find_origins(device, source), env_secrets=source["env_secrets"])
+    profile = override_profile(read.profile, release, source.platform)
+    imported, coverage = convert_read(read, profile, _find_origins(device, source), env_secrets=source.env_secrets)
     text = format_raw_data(device, imported, profile)
     keys = name_secret_keys(device, imported)
     if file is not None:
@@ -108,41 +130,41 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     )
 
 
-def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
+def _read_source(device: str, source: _ImportSource) -> DeviceRead:
     places = {
-        "--from-xml": source["from_xml"],
-        "--namespace": source["target"].namespace,
-        "--address": source["address"],
+        "--from-xml": source.from_xml,
+        "--namespace": source.target.namespace,
+        "--address": source.address,
     }
     given = [option for option, value in places.items() if value]
     if len(given) > 1 and click.get_current_context().get_parameter_source("namespace") is ParameterSource.DEFAULT:
         given = [name for name in given if name != "--namespace"]  # it is the checkout's
     if len(given) != 1:
         raise click.UsageError("give one of --namespace (the CiscoDevice in a cluster), --address and --from-xml")
-    login = {name: source[name] for name in _LOGIN_OPTIONS}
-    if not source["address"] and (stray := [f"--{name.replace('_', '-')}" for name in login if login[name]]):
+    login = asdict(source.login)
+    if not source.address and (stray := [f"--{name.replace('_', '-')}" for name in login if login[name]]):
         raise click.UsageError(f"{', '.join(stray)} can be given only with --address")
-    if source["from_xml"]:
-        return read_saved_xml(source["from_xml"])
+    if source.from_xml:
+        return read_saved_xml(source.from_xml)
     # The SSH and Kubernetes libraries take longer to import than a file takes to convert.
     from gitops_ctl.cli.nac import device_access  # noqa: PLC0415
 
-    if source["address"]:
-        endpoint = device_access.build_direct_endpoint(device, device_access.DirectAccess(source["address"], **login))
+    if source.address:
+        endpoint = device_access.build_direct_endpoint(device, device_access.DirectAccess(source.address, **login))
         return run_async(device_access.read_device(endpoint))
     require_no_rehearsal(Path())
-    return run_async(device_access.read_stored_device(device, source["target"]))
+    return run_async(device_access.read_stored_device(device, source.target))
 
 
-def _find_origins(device: str, source: dict[str, Any]) -> SecretOrigins:
+def _find_origins(device: str, source: _ImportSource) -> SecretOrigins:
     """Return which values of the device come from Secrets, so that the import leaves them out.
 
     The checkout is always asked, and the cluster too if the device is read through it.
     """
     name = build_object_name(device)
-    target = source["target"]
+    target = source.target
     origins = SecretOrigins()
-    if not (source["from_xml"] or source["address"]):
+    if not (source.from_xml or source.address):
         origins = run_async(_fetch_origins(name, target))
     return origins.extend((), load_checkout_places(Path(), name))
 

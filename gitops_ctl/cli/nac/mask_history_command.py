@@ -6,7 +6,7 @@ import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, TextIO
+from typing import TextIO
 
 import click
 
@@ -65,7 +65,16 @@ class _BranchRewrite:
 )
 @click.option("--dry-run", is_flag=True, help="List the entries that have a secret, and change nothing.")
 @click.option("--yes", is_flag=True, help="Do not ask.")
-def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, **options: Any) -> None:
+def command(  # noqa: PLR0913 - one parameter per option
+    *,
+    device: str,
+    values_file: TextIO | None,
+    dry_run: bool,
+    yes: bool,
+    location: str,
+    directory: Path,
+    target: ClusterTarget,
+) -> None:
     """Rewrite the configuration history of a device, or of all, without the values of Secrets.
 
     It masks the values that the Secrets have now, and whatever stood at a place that the data fills from a Secret or
@@ -74,14 +83,12 @@ def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, *
 
     A device with a damaged history is left out, and the exit code is then 1.
     """
-    target = options["target"]
-    directory = options["directory"]
     values = [line.strip() for line in values_file or ()]
     wanted = NamespacedName(target.namespace or "*", build_object_name(device) if device else "")
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
         rewrites = []
-        for location in require_locations(options["location"], directory, target.kubeconfig):
-            repository, remote = _open_for_rewrite(location, wanted, Path(scratch))
+        for place in require_locations(location, directory, target.kubeconfig):
+            repository, remote = _open_for_rewrite(place, wanted, Path(scratch))
             rewrites += _plan_rewrites(repository, remote, wanted, values, target=target, directory=directory)
         if not rewrites:
             raise NotFound(

@@ -2,16 +2,16 @@
 
 import re
 import sys
-from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
 from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
 from gitops_ctl.cli.nac.options import load_project, path_argument, report_problems, select_device, show_path
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, KIND_BY_PRODUCT, PRODUCTS
@@ -42,6 +42,31 @@ def _take_one_group(_context: click.Context, _parameter: click.Parameter, groups
     if len(groups) > 1:
         raise click.UsageError("--group can be given once; commit each group on its own")
     return groups[0] if groups else None
+
+
+@dataclass(frozen=True, slots=True)
+class _ResolveRequest:
+    """The arguments and options of `gitops-ctl nac resolve`."""
+
+    path: Path
+    product: str
+    directory: Path | None
+    device: str | None
+    output: str | None
+    namespace: str
+    drift_policy: str | None
+    checks: str | None
+    group: str | None
+    secret_name: str
+    controller: str
+    name: str
+    show: str | None
+    reformat: bool
+    exit_code: bool
+
+    @property
+    def is_for_devices(self) -> bool:
+        return self.product in KIND_BY_PRODUCT
 
 
 @click.command("resolve")
@@ -80,6 +105,7 @@ def _take_one_group(_context: click.Context, _parameter: click.Parameter, groups
 @click.option(
     "--product",
     type=click.Choice(PRODUCTS),
+    callback=lambda _context, _option, value: value or "",
     help="The top-level key to resolve; iosxe and iosxr go together. Default: those, else the only product in the data.",
 )
 @_name_option(
@@ -98,7 +124,8 @@ def _take_one_group(_context: click.Context, _parameter: click.Parameter, groups
     "--reformat", is_flag=True, help="Give existing files the layout of new ones, which has fewer merge conflicts."
 )
 @click.option("--exit-code", is_flag=True, help="Exit with 2 if a file was created, changed or removed.")
-def command(path: Path, product: str | None, **options: Any) -> None:
+@group_options("request", _ResolveRequest)
+def command(request: _ResolveRequest) -> None:
     """Resolve raw Network as Code data into one configuration per device, or one document for a controller.
 
     PATH is a Terraform root, a data directory, a directory that holds data/, or one file. Without --write, --device and
@@ -106,14 +133,14 @@ def command(path: Path, product: str | None, **options: Any) -> None:
 
     --write also repairs resolved files that have merge conflicts. During a merge or rebase, it stages them.
     """
-    request = _ResolveRequest(path, product or _detect_product(path, options), **options)
+    request = replace(request, product=request.product or _detect_product(request))
     foreign = _CONTROLLER_OPTIONS if request.is_for_devices else ("device", *_DEVICE_SETTINGS)
-    if given := [name for name in foreign if options[name]]:
+    if given := [name for name in foreign if getattr(request, name)]:
         raise click.UsageError(f"--{given[0].replace('_', '-')} does not apply to {request.product} data")
     if request.directory is not None and (request.device is not None or request.show):
         raise click.UsageError("--write resolves the whole project, so it cannot be combined with --device or --show")
     settings = ("namespace", *_DEVICE_SETTINGS, "controller", "name", "exit_code")
-    if request.directory is None and (given := [name for name in settings if options[name]]):
+    if request.directory is None and (given := [name for name in settings if getattr(request, name)]):
         raise click.UsageError(f"--{given[0].replace('_', '-')} needs --write")
     if request.is_for_devices:
         _resolve_devices(request)
@@ -121,34 +148,10 @@ def command(path: Path, product: str | None, **options: Any) -> None:
         _resolve_controller(request)
 
 
-@dataclass(frozen=True, slots=True)
-class _ResolveRequest:
-    """The arguments and options of `gitops-ctl nac resolve`."""
-
-    path: Path
-    product: str
-    directory: Path | None
-    device: str | None
-    output: str | None
-    namespace: str
-    drift_policy: str | None
-    checks: str | None
-    group: str | None
-    secret_name: str
-    controller: str
-    name: str
-    show: str | None
-    reformat: bool
-    exit_code: bool
-
-    @property
-    def is_for_devices(self) -> bool:
-        return self.product in KIND_BY_PRODUCT
-
-
-def _detect_product(path: Path, options: Mapping[str, object]) -> str:
+def _detect_product(request: _ResolveRequest) -> str:
+    path = request.path
     products = list_products(DirectoryFiles(find_checkout(path)), find_root(path))
-    if not products and any(options[name] for name in _CONTROLLER_OPTIONS):
+    if not products and any(getattr(request, name) for name in _CONTROLLER_OPTIONS):
         raise click.UsageError(f"no data file in {path} has one of the keys {', '.join(CONTROLLER_PRODUCTS)}")
     if not products or products[0] in KIND_BY_PRODUCT:
         return (products or PRODUCTS)[0]

@@ -74,7 +74,9 @@ def _list_origins(document: ResolvedDocument, checkout: Path) -> CommandResult:
     return CommandResult("NacOrigins", {"origins": dict(rows)}, Table(("VALUE", "ORIGIN"), rows))
 
 
-def plan_export(project: ControllerProject, path: Path, directory: Path, **settings: str) -> ExportPlan:
+def plan_export(
+    project: ControllerProject, path: Path, directory: Path, *, namespace: str, controller: str, name: str
+) -> ExportPlan:
     """Return the file changes that would write a project's NetworkControllerConfig into `directory`."""
     if project.model is None:
         message = f"no adapter manages {project.document.product}, so there is no NetworkControllerConfig to write"
@@ -84,6 +86,8 @@ def plan_export(project: ControllerProject, path: Path, directory: Path, **setti
         os.path.relpath(directory, checkout),
         Path(os.path.relpath(path.resolve(), directory)).as_posix(),
         has_moved=lambda source: not os.path.exists(directory / source),
-        **settings,
+        namespace=namespace,
+        controller=controller,
+        name=name,
     )
     return plan_config_export(project.document, project.model, OutputFiles(checkout, directory), target)

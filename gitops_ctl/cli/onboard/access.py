@@ -10,13 +10,14 @@
 
 import sys
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import fields, replace
+from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar
 
 import click
 
 from gitops_ctl.cli.nac.device_access import JUMP_PASSWORD_VARIABLE, PASSWORD_VARIABLE, read_login, split_jump_host
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import Table, confirm, echo, format_table
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -36,7 +37,7 @@ _PARALLEL_THROUGH_JUMP_HOST: Final = 8
 """OpenSSH drops connections when more than ten logins are in progress."""
 _NO_LOGIN: Final = Login("")
 JUMP_HOST: Final = "the jump host"
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+T = TypeVar("T")
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _OPTIONS: Final = (
     click.option("-u", "--username", default="", help="User on the devices, unless a list of devices names one."),
@@ -53,22 +54,20 @@ _OPTIONS: Final = (
 )
 
 
-def login_options(function: _FunctionT) -> _FunctionT:
-    """Add the options for logging in to devices, which `AccessOptions` holds. The command adds `--yes` itself."""
+def login_options(function: Callable[..., T]) -> Callable[..., T]:
+    """Add the options for logging in to devices, which the command receives as `access`. It adds `--yes` itself."""
+    function = group_options("access", AccessOptions)(function)
     for option in reversed(_OPTIONS):
         function = option(function)
     return function
 
 
-def read_access_options(options: Mapping[str, Any]) -> AccessOptions:
-    """Build the AccessOptions from a command's parsed options; raises UsageError for a combination that cannot work."""
-    if options["jump_private_key"] and not options["jump_host"]:
+def require_usable_access(options: AccessOptions) -> None:
+    """Raise UsageError for a combination of login options that cannot work."""
+    if options.jump_private_key and not options.jump_host:
         raise click.UsageError("--jump-private-key needs --jump-host")
-    if options["password_file"] == "-" and not options["confirmed"]:  # noqa: S105
+    if options.password_file == "-" and not options.confirmed:  # noqa: S105
         raise click.UsageError("a password on stdin needs --yes, since nothing can be asked")
-    return AccessOptions(
-        **{field.name: options[field.name] for field in fields(AccessOptions) if field.name in options}
-    )
 
 
 def get_parallel_sessions(options: AccessOptions) -> int:

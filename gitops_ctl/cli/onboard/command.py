@@ -1,26 +1,52 @@
 """`gitops-ctl onboard`: parses its options into an `OnboardRequest`, runs it, and prints the result."""
 
 import os
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.cli.commands.bootstrap import parse_image
-from gitops_ctl.cli.onboard.access import login_options, read_access_options
+from gitops_ctl.cli.onboard.access import login_options, require_usable_access
 from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
 from gitops_ctl.cli.onboard.report import is_compared, write_report
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import OutputFormat, output_option
-from gitops_ctl.cli.setup.options import git_options, pop_git_access
+from gitops_ctl.cli.setup.options import git_options
+from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
 from gitops_ctl.devices.onboarding.lists.files import read_device_file
 from gitops_ctl.devices.onboarding.lists.model import DeviceList
+from gitops_ctl.devices.onboarding.model import AccessOptions
 from gitops_ctl.workflows.checkout.cluster import require_no_rehearsal
 from gitops_ctl.workflows.onboarding.repository import open_draft
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@dataclass(frozen=True, slots=True)
+class _OnboardOptions:
+    """The options of `onboard`, before they are checked and the lists of devices are read."""
+
+    devices: tuple[str, ...]
+    files: tuple[Path, ...]
+    netbox: str | None
+    netbox_filter: tuple[str, ...]
+    port: int
+    groups: tuple[str, ...]
+    access: AccessOptions
+    key: Path | None
+    timeout: float
+    path: str | None
+    namespace: str
+    kubeconfig: Path | None
+    context: str | None
+    url: str
+    image: str
+    git_access: GitAccess
 
 
 @click.command()
@@ -66,7 +92,8 @@ _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option("--image", default="", help="Install gitops-ctl from this image if the cluster does not have it.")
 @git_options
 @output_option
-def onboard(*, directory: Path, output: OutputFormat, **options: Any) -> int:
+@group_options("options", _OnboardOptions)
+def onboard(*, directory: Path, output: OutputFormat, options: _OnboardOptions) -> int:
     """Read existing switches into a Git repository, and compare them with it. No switch is changed.
 
     List the switches as arguments, in a file or from NetBox. Without a list, those of the repository are taken, such as
@@ -84,37 +111,39 @@ def onboard(*, directory: Path, output: OutputFormat, **options: Any) -> int:
     return 0 if all(map(is_compared, onboarding.devices)) else 1
 
 
-def _build_request(options: dict[str, Any]) -> OnboardRequest:
-    for name, needed in (("context", "kubeconfig"), ("netbox_filter", "netbox")):
-        if options[name] and not options[needed]:
-            raise click.UsageError(f"--{name} needs --{needed}".replace("_", "-"))
-    access = read_access_options(options)
+def _build_request(options: _OnboardOptions) -> OnboardRequest:
+    if options.context and not options.kubeconfig:
+        raise click.UsageError("--context needs --kubeconfig")
+    if options.netbox_filter and not options.netbox:
+        raise click.UsageError("--netbox-filter needs --netbox")
+    require_usable_access(options.access)
+
     return OnboardRequest(
         lists=_read_lists(options),
-        list_files=options["files"],
-        port=options["port"],
-        groups=options["groups"],
-        access=access,
-        key=options["key"],
-        timeout_s=options["timeout"],
-        path=None if options["path"] is None else patterns.normalize_directory(options["path"]),
-        namespace=validate_namespace(options["namespace"]),
-        kubeconfig=options["kubeconfig"],
-        context=options["context"],
-        url=options["url"],
-        image=parse_image(options["image"]),
-        git_access=pop_git_access(options),
+        list_files=options.files,
+        port=options.port,
+        groups=options.groups,
+        access=options.access,
+        key=options.key,
+        timeout_s=options.timeout,
+        path=None if options.path is None else patterns.normalize_directory(options.path),
+        namespace=validate_namespace(options.namespace),
+        kubeconfig=options.kubeconfig,
+        context=options.context,
+        url=options.url,
+        image=parse_image(options.image),
+        git_access=options.git_access,
     )
 
 
-def _read_lists(options: dict[str, Any]) -> tuple[DeviceList, ...]:
-    lists = [read_arguments(options["devices"])] if options["devices"] else []
-    lists += map(read_device_file, options["files"])
-    if options["netbox"]:
+def _read_lists(options: _OnboardOptions) -> tuple[DeviceList, ...]:
+    lists = [read_arguments(options.devices)] if options.devices else []
+    lists += map(read_device_file, options.files)
+    if options.netbox:
         from gitops_ctl.devices.onboarding.lists.netbox import read_netbox  # noqa: PLC0415 - slow to import
 
-        lists.append(read_netbox(options["netbox"], options["netbox_filter"], os.environ))
+        lists.append(read_netbox(options.netbox, options.netbox_filter, os.environ))
     named = sorted({device.jump_host for listed in lists for device in listed.devices} - {""})
-    if options["jump_host"] and named not in ([], [options["jump_host"]]):
+    if options.access.jump_host and named not in ([], [options.access.jump_host]):
         lists.append(DeviceList((), (f"--jump-host replaces the jump hosts of the inventory: {', '.join(named)}",)))
     return tuple(lists)

@@ -19,13 +19,13 @@ import click
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
 from gitops_ctl.api.view import view_as
-from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
 from gitops_ctl.cli.onboard.publishing import DeviceCommitPlan
 from gitops_ctl.cli.onboard.system import choose_system, require_usable
 from gitops_ctl.cli.output import confirm, echo
+from gitops_ctl.cli.tenant_options import GitAccess, TenantOptions, parse_tenant
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.progress import open_progress
@@ -76,7 +76,7 @@ class OnboardRequest:
     context: str | None
     url: str
     image: str
-    git_access: Mapping[str, object]
+    git_access: GitAccess
     groups: tuple[str, ...] = ()
 
 
@@ -113,9 +113,16 @@ class Onboarding:
         url = self._repository.checkout.as_uri() if is_here else request.url
         if request.url:
             parse_url(url, allow_file=True)
-        options = {"namespace": layout.namespace, "name": layout.sync, "url": url, "branch": self._repository.branch}
-        options |= {"path": layout.path, "service_account": layout.service_account, "policy_path": POLICY_PATH}
-        tenant = replace(parse_tenant({**request.git_access, **options}), source=layout.source)
+        options = TenantOptions(
+            namespace=layout.namespace,
+            name=layout.sync,
+            url=url,
+            branch=self._repository.branch,
+            path=layout.path,
+            service_account=layout.service_account,
+            policy_path=POLICY_PATH,
+        )
+        tenant = replace(parse_tenant(options, request.git_access), source=layout.source)
         return replace(tenant, interval=_LOCAL_INTERVAL) if is_here else tenant
 
     def _list_devices(self) -> list[OnboardedDevice]:

@@ -7,7 +7,6 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import wraps
 from pathlib import Path
-from typing import Any
 
 import click
 
@@ -94,7 +93,7 @@ def _pass_context(function: Callable[..., None]) -> Callable[..., None]:
     @checkout_option
     @cluster_options
     @wraps(function)
-    def run(*, directory: Path, policy_path: str, target: ClusterTarget, **options: Any) -> None:
+    def run(*, directory: Path, policy_path: str, target: ClusterTarget, **others: object) -> None:
         with open_checkout(directory) as checkout, pause_gc():
             require_plain_head(checkout)
             sources = read_cluster(target, checkout, (), ()).sources
@@ -102,7 +101,7 @@ def _pass_context(function: Callable[..., None]) -> Callable[..., None]:
             accepted = get_accepted_commit(sources[0]) if len(sources) == 1 else ""
             accepted = accepted or branches.find_tip()
             branches.fetch()
-            function(_ReviewContext(checkout, branches, accepted, policy_path, target), **options)
+            function(_ReviewContext(checkout, branches, accepted, policy_path, target), **others)
 
     return run
 

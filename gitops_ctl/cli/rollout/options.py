@@ -2,7 +2,7 @@
 
 import functools
 from collections.abc import Callable
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar, cast
 
 import click
 
@@ -33,9 +33,9 @@ def rollout_options(function: Callable[..., R]) -> Callable[..., R]:
     """Add the flags for the rollout intervals to a command, which receives them as `RolloutIntervals` in `rollouts`."""
 
     @functools.wraps(function)
-    def wrapped(*arguments: Any, **kwargs: Any) -> R:
-        values = {field: kwargs.pop(flag.replace("-", "_")) for flag, (field, _) in _FLAGS.items()}
-        return function(*arguments, rollouts=RolloutIntervals(**values), **kwargs)
+    def wrapped(*arguments: object, **given: object) -> R:
+        values = {field: cast("float", given.pop(flag.replace("-", "_"))) for flag, (field, _) in _FLAGS.items()}
+        return function(*arguments, rollouts=RolloutIntervals(**values), **given)
 
     for flag, (field, text) in reversed(_FLAGS.items()):
         default = getattr(_DEFAULTS, field)

@@ -3,6 +3,7 @@
 It reads from a cluster with the user's permissions, from files written by `kubectl get`, or from the checkout alone.
 """
 
+from dataclasses import asdict
 from pathlib import Path
 from typing import Final
 
@@ -16,6 +17,7 @@ from gitops_ctl.cli.connection import (
     run_async,
     suggest_offline_option,
 )
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import OutputFormat, echo, output_option, write_result
 from gitops_ctl.cli.rollout.forecast import forecast_result
 from gitops_ctl.core.clock import SystemClock
@@ -49,6 +51,7 @@ _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option("-n", "--namespace", default="", help="Namespace for documents that have none.")
 @kubeconfig_options
 @output_option
+@group_options("files", InputFiles)
 def rollout(  # noqa: PLR0913  each is an option
     *,
     file: Path,
@@ -59,7 +62,7 @@ def rollout(  # noqa: PLR0913  each is an option
     kubeconfig: Path | None,
     context: str | None,
     output: OutputFormat,
-    **files: Path | None,
+    files: InputFiles,
 ) -> int:
     """Preview the plan of the rollout in FILE.
 
@@ -70,8 +73,8 @@ def rollout(  # noqa: PLR0913  each is an option
     now = SystemClock().wall()
     document = _load_document(file, name, namespace)
     target_namespace = get_str(document, "metadata", "namespace")
-    if offline or any(files.values()):
-        inputs = load_from_files(InputFiles(**files), near=file.resolve(), namespace=target_namespace)
+    if offline or any(asdict(files).values()):
+        inputs = load_from_files(files, near=file.resolve(), namespace=target_namespace)
     else:
         with suggest_offline_option("--offline"):
             inputs = run_async(

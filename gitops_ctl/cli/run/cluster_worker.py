@@ -7,15 +7,16 @@ running actions finish within their timeout. The next worker settles unfinished 
 import asyncio
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.lifecycle import run_until_shutdown
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.run.controller_worker import controller
 from gitops_ctl.cli.run.device_worker import device
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
@@ -66,7 +67,7 @@ worker.add_command(device)
 @kubeconfig_option
 @context_option
 @click.option("--namespace", default=SYSTEM_NAMESPACE, show_default=True, help="Namespace of the TalosClusters.")
-@click.option("--identity", help="Name of this worker in claims. Default: host name and process id.")
+@click.option("--identity", default="", help="Name of this worker in claims. Default: host name and process id.")
 @click.option(
     "--credentials-dir",
     type=click.Path(file_okay=False, path_type=Path),
@@ -100,9 +101,10 @@ worker.add_command(device)
     help="Minimum seconds between status writes of observations. Default: --observation-interval.",
 )
 @process_options
-def cluster(*, identity: str | None, **given: Any) -> int:
+@group_options("settings", ClusterWorkerSettings)
+def cluster(settings: ClusterWorkerSettings) -> int:
     """Observe Talos machines and target clusters and execute operations until SIGTERM."""
-    return asyncio.run(run_worker(ClusterWorkerSettings(identity=make_replica_identity(identity), **given)))
+    return asyncio.run(run_worker(replace(settings, identity=make_replica_identity(settings.identity))))
 
 
 async def run_worker(settings: ClusterWorkerSettings) -> int:

@@ -7,11 +7,13 @@ import functools
 import ipaddress
 import re
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Any, Final, TypeVar
 
 import click
 
 from gitops_ctl.cli.history_option import history_option, history_sessions_option
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.devices.drivers.registry import DRIVERS, list_driver_paths
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
 
@@ -149,6 +151,30 @@ _FLAGS: Final = (
 )
 
 
+@dataclass(frozen=True, slots=True)
+class _DeviceFlags:
+    """The values of `_FLAGS`."""
+
+    managed_topology: bool
+    fleet_policy: str
+    app_hosting_access: str
+    network_access: str
+    node_worker_on_demand: bool
+    network_workers: dict[str, int]
+    worker_image: str
+    worker_pull_secret: tuple[str, ...]
+    worker_storage_class: str
+    worker_fs_group: int
+    worker_quarantine: bool
+    image_source_allow: tuple[str, ...]
+    image_source_ca: str
+    unsaved_configuration: str
+    history: str
+    history_sessions: int
+    topology_resync: float
+    worker_poll: float
+
+
 def device_options(function: Callable[..., R]) -> Callable[..., R]:
     """Add the manager's flags for devices and their workers to a command, which receives them as `devices`.
 
@@ -156,31 +182,33 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
     `preflight_interval` also applies to the workers.
     """
 
+    @group_options("flags", _DeviceFlags)
     @functools.wraps(function)
-    def wrapped(*arguments: Any, **given: Any) -> R:
+    def wrapped(*, flags: _DeviceFlags, namespace: str, preflight_interval: float, **others: object) -> R:
         options = ManagedTopologyOptions(
-            namespace=given["namespace"],
-            policy=given.pop("fleet_policy"),
-            app_hosting=WorkerAccess(given.pop("app_hosting_access")),
-            network=WorkerAccess(given.pop("network_access")),
-            node_worker_on_demand=given.pop("node_worker_on_demand"),
-            network_workers=given.pop("network_workers"),
-            worker_image=given.pop("worker_image"),
-            worker_pull_secrets=tuple(given.pop("worker_pull_secret")),
-            worker_storage_class=given.pop("worker_storage_class"),
-            worker_fs_group=given.pop("worker_fs_group"),
-            quarantine=given.pop("worker_quarantine"),
-            image_source_allow=given.pop("image_source_allow"),
-            image_source_ca=given.pop("image_source_ca"),
-            unsaved_blocks=given.pop("unsaved_configuration") == "block",
+            namespace=namespace,
+            policy=flags.fleet_policy,
+            app_hosting=WorkerAccess(flags.app_hosting_access),
+            network=WorkerAccess(flags.network_access),
+            node_worker_on_demand=flags.node_worker_on_demand,
+            network_workers=flags.network_workers,
+            worker_image=flags.worker_image,
+            worker_pull_secrets=flags.worker_pull_secret,
+            worker_storage_class=flags.worker_storage_class,
+            worker_fs_group=flags.worker_fs_group,
+            quarantine=flags.worker_quarantine,
+            image_source_allow=flags.image_source_allow,
+            image_source_ca=flags.image_source_ca,
+            unsaved_blocks=flags.unsaved_configuration == "block",
             drivers=tuple(name for name in list_driver_paths() if name not in DRIVERS),
-            history=given.pop("history"),
-            history_sessions=given.pop("history_sessions"),
-            resync_s=given.pop("topology_resync"),
-            worker_poll_s=given.pop("worker_poll"),
-            preflight_s=given["preflight_interval"],
+            history=flags.history,
+            history_sessions=flags.history_sessions,
+            resync_s=flags.topology_resync,
+            worker_poll_s=flags.worker_poll,
+            preflight_s=preflight_interval,
         )
-        return function(*arguments, devices=options if given.pop("managed_topology") else None, **given)
+        devices = options if flags.managed_topology else None
+        return function(devices=devices, namespace=namespace, preflight_interval=preflight_interval, **others)
 
     for flag in reversed(_FLAGS):
         wrapped = flag(wrapped)

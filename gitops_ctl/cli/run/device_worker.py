@@ -19,6 +19,7 @@ import click
 from gitops_ctl.app.device_worker_settings import SPOOL_LIMIT, DeviceWorkerSettings
 from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
 from gitops_ctl.cli.history_option import history_option, history_sessions_option
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.run.device_options import image_source_allow_option, unsaved_configuration_option
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.core.system.imports import import_without
@@ -144,9 +145,9 @@ def _parse_share(_context: click.Context, _option: click.Parameter, text: str) -
     help="Connect only to the simulated switches whose ports this file lists; set by `lab`.",
 )
 @process_options
-def device(**given: Any) -> int:
+@group_options("settings", DeviceWorkerSettings)
+def device(settings: DeviceWorkerSettings) -> int:
     """Monitor, configure and upgrade the devices of a namespace until SIGTERM."""
-    settings = DeviceWorkerSettings(**given)
     if not _DIGEST.fullmatch(settings.template_digest):
         raise click.UsageError("--template-digest must be sha256: followed by 64 hex digits")
     if settings.plane == "node" and settings.read_only:

@@ -5,7 +5,7 @@ import functools
 import gc
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 import click
 
@@ -20,6 +20,8 @@ from gitops_ctl.cli.scheduling.options import topology_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.process import make_replica_identity
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 from gitops_ctl.network_controllers.options import NetworkOptions
 
@@ -35,18 +37,31 @@ def network_options(function: Callable[..., R]) -> Callable[..., R]:
     """
 
     @functools.wraps(function)
-    def wrapped(*arguments: Any, controller_namespace: tuple[str, ...], **given: Any) -> R:
+    def wrapped(
+        *,
+        controller_namespace: tuple[str, ...],
+        worker_image: str,
+        worker_pull_secret: tuple[str, ...],
+        worker_fs_group: int,
+        **others: object,
+    ) -> R:
         if invalid := [name for name in controller_namespace if not is_dns_label(name)]:
             raise click.UsageError(f"--controller-namespace: {invalid[0]!r} is not the name of a namespace")
-        if controller_namespace and not given["worker_image"]:
+        if controller_namespace and not worker_image:
             raise click.UsageError("--controller-namespace requires --worker-image")
         options = NetworkOptions(
             namespaces=frozenset(controller_namespace),
-            worker_image=given["worker_image"],
-            worker_pull_secrets=tuple(given["worker_pull_secret"]),
-            worker_fs_group=given["worker_fs_group"],
+            worker_image=worker_image,
+            worker_pull_secrets=worker_pull_secret,
+            worker_fs_group=worker_fs_group,
         )
-        return function(*arguments, network=options if controller_namespace else None, **given)
+        return function(
+            network=options if controller_namespace else None,
+            worker_image=worker_image,
+            worker_pull_secret=worker_pull_secret,
+            worker_fs_group=worker_fs_group,
+            **others,
+        )
 
     return click.option(
         "--controller-namespace",
@@ -112,7 +127,13 @@ def manager(  # noqa: PLR0913 - one parameter per option
     lease_duration: float,
     render_source_allow: tuple[str, ...],
     options: SchedulingOptions,
-    **same_name: Any,
+    kubeconfig: Path | None,
+    context: str | None,
+    namespace: str,
+    shards: int,
+    devices: ManagedTopologyOptions | None,
+    rollouts: RolloutIntervals,
+    network: NetworkOptions | None,
 ) -> int:
     """Run the controllers until SIGTERM."""
     settings = ManagerSettings(
@@ -126,7 +147,13 @@ def manager(  # noqa: PLR0913 - one parameter per option
         lease=build_lease_timing(lease_duration),
         scheduling=options,
         render=RenderOptions(_locate_renderer, render_source_allow),
-        **same_name,
+        kubeconfig=kubeconfig,
+        context=context,
+        namespace=namespace,
+        shards=shards,
+        devices=devices,
+        rollouts=rollouts,
+        network=network,
     )
     # Imported objects are long-lived and JSON objects have no cycles, yet frequent collections would cost more than all
     # planning.

@@ -4,7 +4,7 @@ import functools
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar
 
 import click
 
@@ -28,9 +28,9 @@ def process_options(function: Callable[..., R]) -> Callable[..., R]:
     @click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
     @click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
     @functools.wraps(function)
-    def wrapped(*, log_level: str, **given: Any) -> R:
+    def wrapped(*, log_level: str, **others: object) -> R:
         forbid_core_dumps()
         configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)
-        return function(**given)
+        return function(**others)
 
     return wrapped

@@ -1,13 +1,15 @@
 """`gitops-ctl topology import`: parses its options, and reads the file of racks."""
 
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.commands.bootstrap import parse_image
 from gitops_ctl.cli.connection import ClusterTarget, kubeconfig_options
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.scheduling.importing import preview_import, run_import
 from gitops_ctl.cli.setup.options import SetupRequest, setup_options
 from gitops_ctl.clusters.scheduling.importing.planner import ImportChoices
@@ -17,6 +19,21 @@ from gitops_ctl.clusters.scheduling.names import is_label_key, is_label_value
 from gitops_ctl.core.json_value import JsonObject
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@dataclass(frozen=True, slots=True)
+class _ImportOptions:
+    """The options that only `topology import` has."""
+
+    slurm: Path | None
+    csv: Path | None
+    levels: tuple[str, ...]
+    selector: str | None
+    job_namespaces: tuple[str, ...]
+    queue_prefix: str
+    dry_run: bool
+    nodes: Path | None
+    image: str
 
 
 @click.group()
@@ -53,7 +70,10 @@ def topology() -> None:
 @click.option("--image", default="", help="Run the manager in the cluster, from this image. Needs --url.")
 @setup_options(namespace="scheduling", path="topology")
 @kubeconfig_options
-def import_topology(*, request: SetupRequest, kubeconfig: Path | None, context: str | None, **options: Any) -> None:
+@group_options("options", _ImportOptions)
+def import_topology(
+    *, request: SetupRequest, kubeconfig: Path | None, context: str | None, options: _ImportOptions
+) -> None:
     """Write a cluster's racks and queues into a Git repository, and wait until the queues admit jobs.
 
     The racks come from a file, or else from the labels of the Nodes. The command says what it will do, makes a signed
@@ -63,33 +83,33 @@ def import_topology(*, request: SetupRequest, kubeconfig: Path | None, context: 
 
     Exit code: 0 if the queues admit jobs or after a dry run, 1 otherwise.
     """
-    if options["nodes"] and (kubeconfig or context):
+    if options.nodes and (kubeconfig or context):
         raise click.UsageError("--nodes takes the place of a cluster; omit --kubeconfig and --context")
     choices = _parse_choices(options)
     target = ClusterTarget(kubeconfig, context, "")
-    if options["dry_run"] or options["nodes"]:
-        preview_import(request, choices, options["nodes"] or target)
+    if options.dry_run or options.nodes:
+        preview_import(request, choices, options.nodes or target)
     else:
-        run_import(request, choices, target, image=parse_image(options["image"]))
+        run_import(request, choices, target, image=parse_image(options.image))
 
 
-def _parse_choices(options: dict[str, Any]) -> ImportChoices:
-    levels = [level.strip() for value in options["levels"] for level in value.split(",")]
-    if options["slurm"] and (options["csv"] or levels):
+def _parse_choices(options: _ImportOptions) -> ImportChoices:
+    levels = [level.strip() for value in options.levels for level in value.split(",")]
+    if options.slurm and (options.csv or levels):
         raise click.UsageError("--slurm gives the racks and their levels; omit --csv and --level")
-    validate_name(f"{options['queue_prefix']}gpu")
+    validate_name(f"{options.queue_prefix}gpu")
 
     racks = None
-    if options["slurm"]:
-        racks = read_slurm_topology(options["slurm"])
-    elif options["csv"]:
-        racks = read_rack_csv(options["csv"], levels)
+    if options.slurm:
+        racks = read_slurm_topology(options.slurm)
+    elif options.csv:
+        racks = read_rack_csv(options.csv, levels)
     return ImportChoices(
         racks=racks,
         levels=levels,
-        selector=None if options["selector"] is None else _parse_selector(options["selector"]),
-        queue_prefix=options["queue_prefix"],
-        job_namespaces=[validate_namespace(name) for name in options["job_namespaces"] if name],
+        selector=None if options.selector is None else _parse_selector(options.selector),
+        queue_prefix=options.queue_prefix,
+        job_namespaces=[validate_namespace(name) for name in options.job_namespaces if name],
     )
 
 

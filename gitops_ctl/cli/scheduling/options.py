@@ -194,7 +194,7 @@ def _add_flags(
     """Add the Click options `flags` to a command, which receives `build(values)` as its one argument `keyword`."""
 
     @functools.wraps(function)
-    def command(*args: Any, **given: Any) -> R:
+    def command(*args: object, **given: object) -> R:
         values = {name: given.pop(name) for name in _FLAG_NAMES if name in given}
         return function(*args, **given, **{keyword: build(values)})
 

@@ -4,7 +4,7 @@ It reads either a live cluster, with the user's permissions, or files written by
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import TypeVar
@@ -12,6 +12,7 @@ from typing import TypeVar
 import click
 
 from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options, run_async, suggest_offline_option
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import OutputFormat, echo, output_option, write_result
 from gitops_ctl.cli.scheduling.forecast import forecast_result, format_summary
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options, read_manager_options
@@ -26,11 +27,22 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.kubectl_output import load_objects
 
 _DIFFERS = 2
-_FILES = ("nodes", "flavors", "queues", "workloads", "sources", "features", "configmaps")
-"""The options whose files describe a cluster in offline mode."""
 
 _Read = Callable[..., CheckoutDocuments]
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+
+
+@dataclass(frozen=True, slots=True)
+class _ClusterFiles:
+    """The options whose files describe a cluster in offline mode."""
+
+    nodes: Path | None
+    flavors: Path | None
+    queues: Path | None
+    workloads: Path | None
+    sources: Path | None
+    features: Path | None
+    configmaps: Path | None
 
 
 def _file_option(name: str, text: str) -> Callable[[_FunctionT], _FunctionT]:
@@ -70,6 +82,7 @@ def _parse_syncs(_context: click.Context, _parameter: click.Parameter, values: t
 @kubeconfig_options
 @override_options
 @output_option
+@group_options("given", _ClusterFiles)
 def topology(  # noqa: PLR0913  each is an option
     *,
     path: Path,
@@ -79,7 +92,7 @@ def topology(  # noqa: PLR0913  each is an option
     namespace: str,
     overrides: SchedulingOverrides,
     output: OutputFormat,
-    **given: Path | None,
+    given: _ClusterFiles,
 ) -> int:
     """Show how the documents below PATH (default: the current directory) would change a cluster's scheduling.
 
@@ -91,7 +104,7 @@ def topology(  # noqa: PLR0913  each is an option
 
     Exit code: 0 if nothing changes, 2 if something changes, 1 on an error.
     """
-    files = {name: file for name in _FILES if (file := given[name]) is not None}
+    files = {name: file for name, file in asdict(given).items() if file is not None}
     read = partial(load_checkout_documents, path, default_namespace=namespace)
     live, documents, options = _gather_inputs(files, ClusterTarget(kubeconfig, context, ""), overrides, read)
     live = replace(live, local_queues=(*live.local_queues, *documents.local_queues))

@@ -1,15 +1,17 @@
 """The options of the commands that write documents into a repository, and have a cluster follow it."""
 
 import functools
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, fields
+from collections.abc import Callable
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Final, TypeVar
 
 import click
 
+from gitops_ctl.cli.option_groups import group_options
+from gitops_ctl.cli.tenant_options import GitAccess
+
 T = TypeVar("T")
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _DIRECTORY: Final = click.Path(exists=True, file_okay=False, path_type=Path)
 _GIT_FILES: Final = ("password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
@@ -26,21 +28,17 @@ class SetupRequest:
     confirmed: bool
     timeout_s: float
     url: str
-    git_access: Mapping[str, object]
+    git_access: GitAccess
 
 
-def git_options(function: _FunctionT) -> _FunctionT:
-    """Add the `--git-*` options to a command."""
+def git_options(function: Callable[..., T]) -> Callable[..., T]:
+    """Add the `--git-*` options to a command, which receives them as `git_access`."""
+    function = group_options("git_access", GitAccess, prefix="git_")(function)
     for name in reversed(("username", *_GIT_FILES)):
         flag = name.replace("_", "-")
         help_text = f"The cluster's access to --url, as `bootstrap --{flag}`."
         function = click.option(f"--git-{flag}", type=_FILE if name in _GIT_FILES else str, help=help_text)(function)
     return function
-
-
-def pop_git_access(options: dict[str, Any]) -> dict[str, object]:
-    """Remove the `--git-*` options, and return them under the names that `bootstrap` has for them."""
-    return {name: options.pop(f"git_{name}") for name in ("username", *_GIT_FILES)}
 
 
 def setup_options(*, namespace: str, path: str) -> Callable[[Callable[..., T]], Callable[..., T]]:
@@ -62,11 +60,10 @@ def setup_options(*, namespace: str, path: str) -> Callable[[Callable[..., T]], 
         )
         @click.option("--url", default="", help="Where the cluster reads the repository. The commit is pushed there.")
         @git_options
+        @group_options("request", SetupRequest)
         @functools.wraps(function)
-        def run(**given: Any) -> T:
-            given["git_access"] = pop_git_access(given)
-            request = SetupRequest(**{field.name: given.pop(field.name) for field in fields(SetupRequest)})
-            return function(request=request, **given)
+        def run(*, request: SetupRequest, **others: object) -> T:
+            return function(request=request, **others)
 
         return run
 

@@ -2,7 +2,7 @@
 
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import asdict, replace
 
 import click
 import yaml
@@ -11,12 +11,12 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.view import view_as
-from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.setup.commit_plan import CommitPlan, CommitPurpose
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.wait import wait_until_ready
+from gitops_ctl.cli.tenant_options import TenantOptions, parse_tenant
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject
@@ -51,18 +51,18 @@ class RepositorySetup:
 
         if request.url:
             parse_url(request.url, allow_file=True)
-        elif any(request.git_access.values()):
+        elif any(asdict(request.git_access).values()):
             raise click.UsageError("the --git-* options need --url")
-        options = {
-            "namespace": request.namespace,
-            "name": name,
-            "url": request.url or self.checkout.as_uri(),
-            "branch": self._repository.branch,
-            "path": request.path,
-            "service_account": f"gitops-ctl-sync-{name}",
-            "policy_path": POLICY_PATH,
-        }
-        self.tenant = parse_tenant({**request.git_access, **options})
+        options = TenantOptions(
+            namespace=request.namespace,
+            name=name,
+            url=request.url or self.checkout.as_uri(),
+            branch=self._repository.branch,
+            path=request.path,
+            service_account=f"gitops-ctl-sync-{name}",
+            policy_path=POLICY_PATH,
+        )
+        self.tenant = parse_tenant(options, request.git_access)
 
         self._require_committed(POLICY_PATH)
         policy = self._repository.read_committed(POLICY_PATH) or b""

@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import wraps
 from pathlib import Path
-from typing import Any, Final, get_args
+from typing import Final, get_args
 
 import click
 
@@ -68,7 +68,7 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
     @policy_path_option
     @directory_option
     @wraps(edit)
-    def run(*, policy_path: str, directory: Path, **options: Any) -> int:
+    def run(*, policy_path: str, directory: Path, **others: object) -> int:
         root = find_checkout_root(directory)
         policy_path = normalize_repository_path(policy_path)
         file = root / policy_path
@@ -77,7 +77,7 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
             raise Refused("there is no trust policy", code=ErrorCode.USAGE, subject=str(file), hint=hint)
         text = read_regular_file(file)
         before = load_policy(text, path=policy_path)
-        changed = edit(_PolicyFile(policy_path, text, before), **options)
+        changed = edit(_PolicyFile(policy_path, text, before), **others)
         if changed == text:
             echo("nothing to do: the policy already has this")
             return EXIT_UNCHANGED
@@ -101,9 +101,17 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
 @_emails
 @_accounts
 @_edit_policy
-def add(file: _PolicyFile, **person: Any) -> bytes:
+def add(
+    file: _PolicyFile,
+    *,
+    name: str,
+    keys: Sequence[str],
+    roles: Sequence[str],
+    emails: Sequence[str],
+    accounts: Sequence[str],
+) -> bytes:
     """Give NAME more roles, keys or addresses, and add the person if they are new."""
-    return _extend_person(file, **person)
+    return _extend_person(file, name=name, keys=keys, roles=roles, emails=emails, accounts=accounts)
 
 
 @click.command("add-person", epilog=_EPILOG)
@@ -113,9 +121,17 @@ def add(file: _PolicyFile, **person: Any) -> bytes:
 @_emails
 @_accounts
 @_edit_policy
-def add_person(file: _PolicyFile, *, name: str, **person: Any) -> bytes:
+def add_person(
+    file: _PolicyFile,
+    *,
+    name: str,
+    keys: Sequence[str],
+    roles: Sequence[str],
+    emails: Sequence[str],
+    accounts: Sequence[str],
+) -> bytes:
     """Add a new person, with a key and a role."""
-    changed = _extend_person(file, name=name, **person)
+    changed = _extend_person(file, name=name, keys=keys, roles=roles, emails=emails, accounts=accounts)
     if name in file.policy.people and changed != file.text:
         hint = f"choose another name, or use `gitops-ctl trust add-key {name} FILE` or `trust add {name} --role ROLE`"
         raise Refused(f"the policy already has a person {name}", code=ErrorCode.USAGE, hint=hint)

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
@@ -30,9 +30,8 @@ _EPILOG: Final = (
 @click.command("remove-person", epilog=_EPILOG)
 @click.argument("name")
 @commit_options
-def remove_person(name: str, directory: Path, **options: Any) -> None:
+def remove_person(name: str, directory: Path, request: CommitRequest) -> None:
     """Remove NAME, with their keys, accounts and roles. Their accepted commits stay accepted."""
-    request = CommitRequest(**options)
     with open_checkout(directory) as checkout:
         text = editing.read_working_policy(checkout, request.policy_path)
         changed = plan_removal(text, name, policy_path=request.policy_path, now=SystemClock().wall())
@@ -49,12 +48,11 @@ def remove_person(name: str, directory: Path, **options: Any) -> None:
     help="Also distrust what the key signed from COMMIT on. If that was accepted, all writes stop.",
 )
 @commit_options
-def revoke_key(key: str, first: str | None, directory: Path, **options: Any) -> None:
+def revoke_key(key: str, first: str | None, directory: Path, request: CommitRequest) -> None:
     """Revoke a lost or stolen key. Its commits on the main branch stay accepted.
 
     KEY is a fingerprint from `gitops-ctl trust show`, or the name of a person who has one key.
     """
-    request = CommitRequest(**options)
     with open_checkout(directory) as checkout:
         text = editing.read_working_policy(checkout, request.policy_path)
         policy = checkout.load_policy(checkout.commit("HEAD"), request.policy_path)

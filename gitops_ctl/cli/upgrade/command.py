@@ -1,22 +1,23 @@
 """`gitops-ctl upgrade`: its options, and the choice of the step."""
 
 import sys
-from collections.abc import Mapping
 from contextlib import redirect_stdout
+from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.flow import CommitRequest
 from gitops_ctl.cli.commit.publishing import fetch_or_warn
-from gitops_ctl.cli.connection import cluster_options
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options
+from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, write_result
 from gitops_ctl.cli.review.command import sign_with
 from gitops_ctl.cli.session import open_cluster_session
 from gitops_ctl.cli.upgrade.controls import cancel_upgrade, continue_upgrade, show_upgrades
-from gitops_ctl.cli.upgrade.options import build_request
+from gitops_ctl.cli.upgrade.options import UpgradeOptions, build_request
 from gitops_ctl.cli.upgrade.planning import UpgradeRequest, start_upgrade
 from gitops_ctl.cli.upgrade.reviewing import approve_waiting
 from gitops_ctl.cli.upgrade.session import UpgradeSession
@@ -25,8 +26,18 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.trust.checkout import open_checkout
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
-_STEPS: Final = ("approve", "continue", "cancel")
-_NEED_IMAGE: Final = "group exclude canary at until pause soak at_once ignore checksum url plan_only"
+
+
+@dataclass(frozen=True, slots=True)
+class _StepOptions:
+    """The options that choose the step of an upgrade, and say how it is signed."""
+
+    approve: bool
+    continues: bool
+    cancel: bool
+    name: str
+    accept_restarts: bool
+    key: Path | None
 
 
 @click.command()
@@ -47,7 +58,7 @@ _NEED_IMAGE: Final = "group exclude canary at until pause soak at_once ignore ch
 @click.option("--url", metavar="URL", help="HTTPS address from which the controller downloads IMAGE.")
 @click.option("--plan-only", is_flag=True, default=None, help="Commit and show the plan, but do not approve it.")
 @click.option("--approve", is_flag=True, help="Show and approve the plan or proposal that waits.")
-@click.option("--continue", is_flag=True, help="Go on after the canaries.")
+@click.option("--continue", "continues", is_flag=True, help="Go on after the canaries.")
 @click.option("--cancel", is_flag=True, help="End the upgrade for good.")
 @click.option("--name", default="", metavar="NAME", help="The upgrade that is meant, if there are several.")
 @click.option("--accept-restarts", is_flag=True, help="With --yes, accept that hosted applications restart.")
@@ -59,7 +70,21 @@ _NEED_IMAGE: Final = "group exclude canary at until pause soak at_once ignore ch
 @checkout_option
 @cluster_options
 @click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Output format. Progress goes to stderr.")
-def upgrade(image: Path | None, directory: Path, output: str | None, **options: Any) -> None:
+@group_options("options", UpgradeOptions)
+@group_options("step", _StepOptions)
+def upgrade(  # noqa: PLR0913 - one parameter per option
+    *,
+    image: Path | None,
+    options: UpgradeOptions,
+    step: _StepOptions,
+    timeout: float,
+    message: str,
+    yes: bool,
+    policy_path: str,
+    directory: Path,
+    target: ClusterTarget,
+    output: str | None,
+) -> None:
     """Upgrade each DEVICE, or all switches that it fits, to the IOS-XE image in the file IMAGE.
 
     It checks the image and the switches, shows the plan, and asks. No switch changes before the plan is approved. Each
@@ -68,15 +93,15 @@ def upgrade(image: Path | None, directory: Path, output: str | None, **options: 
 
     Exit code: 0 if the step is done or waits for a colleague, 1 if it is refused or a check failed.
     """
-    _require_one_step(image, options)
+    _require_one_step(image, options, step)
     request = build_request(image, options, now=SystemClock().wall()) if image else None
-    commits = CommitRequest(options["message"], options["yes"], True, options["policy_path"], options["target"])
+    commits = CommitRequest(message, yes, True, policy_path, target)
 
     with open_checkout(directory) as checkout, open_cluster_session(commits.target) as cluster:
-        session = UpgradeSession(checkout, cluster, commits, options["timeout"])
+        session = UpgradeSession(checkout, cluster, commits, timeout)
         try:
             with redirect_stdout(sys.stderr if output else sys.stdout):
-                _run_step(session, request, options)
+                _run_step(session, request, step, plan_only=bool(options.plan_only))
         except GitopsError as error:
             session.report.setdefault("result", "Refused")
             session.report["error"] = {"code": error.code.label, "message": error.message}
@@ -86,34 +111,34 @@ def upgrade(image: Path | None, directory: Path, output: str | None, **options: 
                 write_result(CommandResult("Upgrade", session.report, Table((), ())), form=OutputFormat(output))
 
 
-def _require_one_step(image: Path | None, options: Mapping[str, Any]) -> None:
-    if bool(image) + sum(options[step] for step in _STEPS) > 1:
+def _require_one_step(image: Path | None, options: UpgradeOptions, step: _StepOptions) -> None:
+    if sum((bool(image), step.approve, step.continues, step.cancel)) > 1:
         raise click.UsageError("give only one of IMAGE, --approve, --continue and --cancel")
-    if image and options["name"]:
+    if image and step.name:
         raise click.UsageError("--name chooses an existing upgrade, so it does not go with IMAGE")
-    if options["accept_restarts"] and (options["plan_only"] or not (image or options["approve"])):
+    if step.accept_restarts and (options.plan_only or not (image or step.approve)):
         raise click.UsageError("--accept-restarts is part of an approval")
-    for name in _NEED_IMAGE.split():
-        if image is None and options[name] not in (None, ()):
+    for name, value in asdict(options).items():
+        if image is None and value not in (None, ()):
             raise click.UsageError(f"--{name.replace('_', '-')} needs IMAGE; a plan cannot be changed afterwards")
 
 
-def _run_step(session: UpgradeSession, request: UpgradeRequest | None, options: Mapping[str, Any]) -> None:
-    name = options["name"]
-    if request is None and not any(options[step] for step in _STEPS):
+def _run_step(session: UpgradeSession, request: UpgradeRequest | None, step: _StepOptions, *, plan_only: bool) -> None:
+    name = step.name
+    if request is None and not (step.approve or step.continues or step.cancel):
         fetch_or_warn(session.branches)
         show_upgrades(session, name)
         return
 
     session.catch_up()
-    accepts_restarts = options["accept_restarts"]
-    with sign_with(session.checkout, options["key"], session.policy):
+    accepts_restarts = step.accept_restarts
+    with sign_with(session.checkout, step.key, session.policy):
         session.require_key()
         if request is not None:
-            start_upgrade(session, request, plan_only=bool(options["plan_only"]), accepts_restarts=accepts_restarts)
-        elif options["approve"]:
+            start_upgrade(session, request, plan_only=plan_only, accepts_restarts=accepts_restarts)
+        elif step.approve:
             approve_waiting(session, name, accepts_restarts=accepts_restarts)
-        elif options["continue"]:
+        elif step.continues:
             continue_upgrade(session, name)
         else:
             cancel_upgrade(session, name)

@@ -1,10 +1,10 @@
 """Turns the options of `upgrade IMAGE` into a request."""
 
 import re
-from collections.abc import Mapping
+from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
@@ -19,27 +19,46 @@ _WINDOW: Final = timedelta(hours=6)
 _LONGEST_SOAK_S: Final = 7 * 24 * 3600
 
 
-def build_request(image: Path, options: Mapping[str, Any], *, now: datetime) -> UpgradeRequest:
+@dataclass(frozen=True, slots=True)
+class UpgradeOptions:
+    """The options that describe a new upgrade. One that is not given is None or empty."""
+
+    devices: tuple[str, ...]
+    group: tuple[str, ...]
+    exclude: tuple[str, ...]
+    canary: tuple[str, ...]
+    at: str | None
+    until: str | None
+    pause: bool | None
+    soak: str | None
+    at_once: int | None
+    ignore: tuple[str, ...]
+    checksum: str | None
+    url: str | None
+    plan_only: bool | None
+
+
+def build_request(image: Path, options: UpgradeOptions, *, now: datetime) -> UpgradeRequest:
     """Check the options, and then the image."""
-    checksum = (options["checksum"] or "").lower()
-    if options["checksum"] is not None and not (
+    checksum = (options.checksum or "").lower()
+    if options.checksum is not None and not (
         len(checksum) in ALGORITHM_BY_LENGTH and re.fullmatch("[0-9a-f]+", checksum)
     ):
         raise click.BadParameter("give a whole MD5, SHA-256 or SHA-512 in hex", param_hint="--checksum")
-    url = options["url"] or ""
+    url = options.url or ""
     if url and not (url.startswith("https://") and re.fullmatch(patterns.IMAGE_URL, url)):
         raise click.BadParameter("give https://HOST/FILE, without a login or a query", param_hint="--url")
-    if len(options["ignore"]) > 64 or not all(0 < len(name) <= 256 for name in options["ignore"]):
+    if len(options.ignore) > 64 or not all(0 < len(name) <= 256 for name in options.ignore):
         raise click.BadParameter("give up to 64 names of 1 to 256 characters", param_hint="--ignore")
 
-    window = parse_window(options["at"], options["until"], now=now)
-    pauses = window is None if options["pause"] is None else options["pause"]
-    soak_s = _parse_soak(options["soak"])
-    settings = UpgradeSettings(url, window, pauses, soak_s, options["at_once"] or 1, options["ignore"])
-    devices, excluded, canaries = (
-        tuple(map(build_object_name, options[key])) for key in ("devices", "exclude", "canary")
-    )
-    return UpgradeRequest(read_image(image, checksum=checksum), devices, options["group"], excluded, canaries, settings)
+    window = parse_window(options.at, options.until, now=now)
+    pauses = window is None if options.pause is None else options.pause
+    soak_s = _parse_soak(options.soak)
+    settings = UpgradeSettings(url, window, pauses, soak_s, options.at_once or 1, options.ignore)
+    devices = tuple(map(build_object_name, options.devices))
+    excluded = tuple(map(build_object_name, options.exclude))
+    canaries = tuple(map(build_object_name, options.canary))
+    return UpgradeRequest(read_image(image, checksum=checksum), devices, options.group, excluded, canaries, settings)
 
 
 def parse_window(at: str | None, until: str | None, *, now: datetime) -> tuple[datetime, datetime] | None:

@@ -270,8 +270,8 @@ def test_a_second_replacement_that_is_not_signed_leaves_the_login_of_the_one_tha
 
 
 def test_the_history_of_the_old_chassis_is_asked_of_the_system_that_was_named(network, monkeypatch, tmp_path):
-    def open_history(_name, **place):
-        asked.append((place["kubeconfig"], place["context"]))
+    def open_history(_name, source):
+        asked.append((source.kubeconfig, source.context))
         raise NotFound("no history")
 
     asked = []

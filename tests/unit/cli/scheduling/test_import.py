@@ -10,6 +10,7 @@ import yaml
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
+from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster
 from tests.doubles.apiserver.request import Request
@@ -61,11 +62,15 @@ def test_bad_input_gets_an_error_that_names_it(capsys, options, named):
 
 
 def test_an_uncommitted_edit_and_another_cluster_are_refused(directory):
-    access = dict.fromkeys(
-        ("username", "password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
-    )
     request = SetupRequest(
-        directory=directory, path="", namespace="ml", key=None, confirmed=True, timeout_s=1, url="", git_access=access
+        directory=directory,
+        path="",
+        namespace="ml",
+        key=None,
+        confirmed=True,
+        timeout_s=1,
+        url="",
+        git_access=GitAccess(),
     )
     setup = RepositorySetup(request, name="topology")
     setup.plan_files({"a.yaml": b"# first\n"})

@@ -7,7 +7,9 @@ import pytest
 import yaml
 
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
-from gitops_ctl.cli.commands.bootstrap import _parse_options
+from gitops_ctl.cli.commands.bootstrap import BootstrapOptions, _BootstrapFlags, _parse_options
+from gitops_ctl.cli.option_groups import group_options
+from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.sync.drift.diff import FieldDifference
@@ -138,9 +140,14 @@ def test_the_product_begins_with_its_crds() -> None:
     assert kinds.index("CustomResourceDefinition") < kinds.index("Deployment")
 
 
+def parse(**changes: object) -> BootstrapOptions:
+    command = group_options("access", GitAccess)(group_options("options", _BootstrapFlags)(_parse_options))
+    return command(**{"grant": False, "wait": False, "timeout": 1.0, "local": False, **OPTIONS, **changes})
+
+
 def test_a_password_ends_where_its_line_ends(tmp_path: Path) -> None:
     (tmp_path / "password").write_text(" spaces count \n")
-    wish = _parse_options({**OPTIONS, "username": "controller", "password_file": tmp_path / "password"})
+    wish = parse(username="controller", password_file=tmp_path / "password")
     assert wish.tenant.credentials == {"username": "controller", "password": " spaces count "}
     assert wish.remote.credentials is not None
     assert "spaces count" not in repr(wish)
@@ -170,13 +177,13 @@ def test_a_password_ends_where_its_line_ends(tmp_path: Path) -> None:
 )
 def test_options_that_do_not_fit_together_are_rejected(options: dict[str, object], said: str) -> None:
     with pytest.raises(Refused, match=said):
-        _parse_options({**OPTIONS, **options})
+        parse(**options)
 
 
 def test_a_file_that_is_no_utf_8_is_a_mistake_of_usage(tmp_path: Path) -> None:
     (tmp_path / "password").write_text("hidden", encoding="utf-16")
     with pytest.raises(Refused, match="the file is not valid UTF-8"):
-        _parse_options({**OPTIONS, "username": "controller", "password_file": tmp_path / "password"})
+        parse(username="controller", password_file=tmp_path / "password")
 
 
 def test_the_sync_is_printed_as_it_would_be_committed() -> None:
