@@ -16,7 +16,7 @@ class DefaultGroup(click.Group):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        return super().resolve_command(ctx, args if args[0] in self.commands else [self.default, *args])
+        return super().resolve_command(ctx, args if args[0] in self.list_commands(ctx) else [self.default, *args])
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         if args:
@@ -26,6 +26,6 @@ class DefaultGroup(click.Group):
         return super().parse_args(ctx, [self.default, *args] if is_short else args)
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
-        if incomplete.startswith("-"):
-            return self.commands[self.default].shell_complete(ctx, incomplete)
+        if incomplete.startswith("-") and (default := self.get_command(ctx, self.default)):
+            return default.shell_complete(ctx, incomplete)
         return super().shell_complete(ctx, incomplete)

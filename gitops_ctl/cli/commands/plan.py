@@ -1,90 +1,38 @@
 """`gitops-ctl plan`: preview a commit, a software rollout or a scheduling change."""
 
-import shlex
-from pathlib import Path
+from pkgutil import resolve_name
+from typing import Final
 
 import click
 
-from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
-from gitops_ctl.cli.commit.command import enforce_option, unconfirmed_option
-from gitops_ctl.cli.commit.flow import preview_change
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.default_group import DefaultGroup
-from gitops_ctl.cli.namesakes import format_command, format_device_diff, has_device
-from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.rollout.plan_command import rollout
-from gitops_ctl.cli.scheduling.plan_command import topology
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.trust.checkout import open_checkout
 
-_EXIT_CHANGES = 2
+_COMMANDS: Final = {
+    "commit": "gitops_ctl.cli.commit.plan_command:plan_commit",
+    "rollout": "gitops_ctl.cli.rollout.plan_command:rollout",
+    "topology": "gitops_ctl.cli.scheduling.plan_command:topology",
+}
 
 
 class _PlanGroup(DefaultGroup):
+    """Imports only the subcommand that is used, since each needs another domain."""
+
     default = "commit"
 
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        return list(_COMMANDS)
 
-class _PlanCommitCommand(click.Command):
-    """Keeps its arguments, so that it can name the `commit` command that does what it has shown."""
-
-    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        ctx.obj = format_command(["commit", *args])
-        return super().parse_args(ctx, args)
+    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        with pause_gc():
+            command: click.Command = resolve_name(_COMMANDS.get(cmd_name, _COMMANDS[self.default]))
+        return command
 
 
-@click.group(cls=_PlanGroup, commands=[rollout, topology], subcommand_metavar="[COMMAND] [ARGS]...")
+@click.group(cls=_PlanGroup, subcommand_metavar="[COMMAND] [ARGS]...")
 def plan() -> None:
     """Show what a commit would do before you make it.
 
     Without a command, this is `plan commit`: it shows what `gitops-ctl commit` would send to each device, and changes
     nothing. The options of `plan commit` work too, as in `gitops-ctl plan --enforce`.
     """
-
-
-@plan.command(
-    "commit", cls=_PlanCommitCommand, short_help="Show what `commit` would send to each device (the default)."
-)
-@click.argument("devices", nargs=-1, metavar="[DEVICE]...")
-@enforce_option
-@unconfirmed_option
-@policy_path_option
-@checkout_option
-@cluster_options
-def plan_commit(
-    *,
-    devices: tuple[str, ...],
-    enforce: bool,
-    unconfirmed: tuple[str, ...],
-    policy_path: str,
-    directory: Path,
-    target: ClusterTarget,
-) -> int:
-    """Show what `gitops-ctl commit` would send to each device, if it were given the same options.
-
-    The data is resolved and checked, but no file, branch or device changes. If Git names a signing key, the change is
-    also tried against the trust policy. For scripts, there is `gitops-ctl nac diff -o json`.
-
-    Exit code: 2 if there is something to commit, 0 if there is nothing, 1 if it would be refused.
-    """
-    if devices and not enforce:
-        raise _build_argument_error(devices[0], directory)
-
-    enforced = devices if enforce else None
-    with open_checkout(directory) as checkout, pause_gc():
-        if not preview_change(checkout, target, policy_path=policy_path, enforced=enforced, unconfirmed=unconfirmed):
-            return 0
-    echo("", f"Nothing was changed. To sign this, run `{click.get_current_context().obj}`.")
-    return _EXIT_CHANGES
-
-
-def _build_argument_error(word: str, directory: Path) -> Refused:
-    """Return the error for a word that is no subcommand and comes without --enforce."""
-    if has_device(directory, word):
-        message = "DEVICE needs --enforce; the plan always has the edits of all devices"
-        hint = f"to see those of one, run `{format_device_diff(directory, word)}`"
-    else:
-        message = f"{shlex.quote(word)} is neither a command of `plan` nor a device of this checkout"
-        hint = "run `gitops-ctl plan` alone, `gitops-ctl plan rollout FILE` or `gitops-ctl plan topology`"
-    return Refused(message, code=ErrorCode.USAGE, hint=hint)
