@@ -158,6 +158,7 @@ class DeviceContext:
         written_until_s: when the last configuration write ended; infinite during one.
         neighbors: the managed devices that it saw at its last read for a network check.
         neighbor_checks: how many of its own changes have had a check of those.
+        check_due_s: when such a check ends its wait for the timers; infinite once it has asked the neighbors.
     """
 
     def __init__(
@@ -177,6 +178,7 @@ class DeviceContext:
         self.written_until_s = -math.inf
         self.neighbors: Collection[str] = ()
         self.neighbor_checks = 0
+        self.check_due_s = math.inf
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
         self.on_new_login: Callable[[], None] = lambda: None

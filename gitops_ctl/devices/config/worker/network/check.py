@@ -82,6 +82,8 @@ class NetworkCheck:
 
     async def wait(self) -> None:
         self.on_wait(self.settle_s)
+        if self.neighbors is not None:
+            self.neighbors.announce_check(in_s=self.settle_s, grace_s=self.grace_s)
         await self.clock.sleep(self.settle_s)
 
     async def judge(self, session: object) -> tuple[TransactionReason, str] | None:

@@ -5,6 +5,7 @@ that it was their way to the management network. They are read without their loc
 """
 
 import asyncio
+import math
 from collections import Counter
 from collections.abc import Mapping, Sequence, Set
 from enum import Enum, auto
@@ -38,6 +39,9 @@ from gitops_ctl.devices.worker.device_context import DeviceContext
 
 MAX_NEIGHBORS: Final = 64
 _EXCUSE_TIMEOUT_S: Final = 10.0
+_SHARE_WAIT_S: Final = 3.0
+"""How long after it is due a check waits for others, to share its login to a neighbor with them."""
+_SHARE_POLL_S: Final = 0.1
 
 log = structlog.get_logger(__name__)
 
@@ -63,6 +67,7 @@ class ManagedNeighbors:
         self._ignore: Sequence[str] = ()
         self._before: dict[str, NetworkState] = {}
         self._started_s = 0.0
+        self._share_until_s = -math.inf
 
     async def read_before(self, own: NetworkState, ignore: Sequence[str]) -> list[HealthEntry]:
         """Read the managed neighbors before the change, keep their state, and return their live routing sessions.
@@ -77,11 +82,39 @@ class ManagedNeighbors:
         if (context := self._find_context(self._device.name)) is not None:
             context.neighbors = found
             context.neighbor_checks += 1
+            context.check_due_s = math.inf
 
         names = sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS]
         readings = await self._read_all(dict.fromkeys(names, NeighborQuery.STATE))
         self._before = {name: reading.value for name, reading in readings.items() if reading.is_complete}
         return [entry for state in self._before.values() for entry in state.entries if self._is_watched(entry)]
+
+    def announce_check(self, *, in_s: float, grace_s: float) -> None:
+        """Tell the checks of other devices when this one asks the neighbors again.
+
+        Its own wait for them stays within `grace_s`, which the rollback timer allows for.
+        """
+        due_s = self._deps.worker.clock.boot_s() + in_s
+        self._share_until_s = due_s + min(grace_s, _SHARE_WAIT_S)
+        self._set_due(due_s)
+
+    def _set_due(self, due_s: float) -> None:
+        if (context := self._find_context(self._device.name)) is not None:
+            context.check_due_s = due_s
+
+    async def _wait_for_others(self, name: str) -> None:
+        """Wait briefly while the check of another device next to the neighbor `name` is about to ask it too."""
+        clock = self._deps.worker.clock
+        if clock.boot_s() >= self._share_until_s or (neighbor := self._find_context(name)) is None:
+            return
+
+        others = [self._find_context(other) for other in neighbor.neighbors if other != self._device.name]
+        writing = [other for other in others if other is not None and other.written_until_s == math.inf]
+        while clock.boot_s() < self._share_until_s and any(
+            other.check_due_s < self._share_until_s for other in writing
+        ):
+            await clock.sleep(_SHARE_POLL_S)
+        await asyncio.sleep(0)  # the last of them asks from tasks that it has only just created
 
     def _is_watched(self, entry: HealthEntry) -> bool:
         return entry.is_up and entry.type in ROUTING_TYPES and not is_ignored(entry, self._ignore)
@@ -91,6 +124,9 @@ class ManagedNeighbors:
 
         `after` is the device's state now. A virtual address that gives way to that of a neighbor is returned too.
         """
+        self._share_until_s = -math.inf  # the change may be broken, so it waits for no other check
+        self._set_due(math.inf)
+
         shared = {name: self._select_shared(name, lost) for name in filter(self._is_untouched, self._before)}
         readings: Mapping[str, DeviceReading[NetworkState]] = {}
         try:
@@ -140,6 +176,7 @@ class ManagedNeighbors:
         """
         names = sorted(filter(self._is_untouched, self._find_devices(own.after.entries) & self._before.keys()))
         queries = {name: _choose_query(self._before[name]) for name in names}
+        self._set_due(math.inf)
         readings = await self._read_all(queries)
 
         losses: list[str] = []
@@ -239,7 +276,10 @@ class ManagedNeighbors:
     async def _read_all(self, queries: Mapping[str, NeighborQuery]) -> dict[str, DeviceReading[NetworkState]]:
         """Ask these neighbors at the same time, sharing each read with the other checks that wait for it."""
         share = self._deps.neighbor_reads.run
-        reads = (share((name, query), partial(self._read, name, query)) for name, query in queries.items())
+        reads = (
+            share((name, query), partial(self._read, name, query), wait_for_others=partial(self._wait_for_others, name))
+            for name, query in queries.items()
+        )
         readings = await asyncio.gather(*reads)
         return {name: reading for name, reading in zip(queries, readings, strict=True) if reading is not None}
 
@@ -253,7 +293,7 @@ class ManagedNeighbors:
             if query is NeighborQuery.LOGIN:
                 return DeviceReading(NetworkState())
             reading = await read_network(session)
-            device.context.neighbors = self._find_devices(reading.value.entries)
+            device.context.neighbors = self._find_devices(reading.value.entries) | {self._device.name}
             return reading
 
         key = NamespacedName(self._device.namespace, name)

@@ -27,9 +27,16 @@ class SharedReads(Generic[T]):
     def __init__(self) -> None:
         self._queues: WeakValueDictionary[Hashable, _ReadQueue[T]] = WeakValueDictionary()
 
-    async def run(self, key: Hashable, read: Callable[[], Awaitable[T]]) -> T:
+    async def run(
+        self,
+        key: Hashable,
+        read: Callable[[], Awaitable[T]],
+        *,
+        wait_for_others: Callable[[], Awaitable[None]] | None = None,
+    ) -> T:
         """Return the result of a read that began after this call: that of another caller, or else of `read`.
 
+        `wait_for_others` is awaited before `read` begins, so that more callers can share it.
         If a read raises or is cancelled, the next caller makes its own.
         """
         queue = self._queues.setdefault(key, _ReadQueue())
@@ -40,6 +47,8 @@ class SharedReads(Generic[T]):
                 if number > begun_before:
                     return result
 
+            if wait_for_others is not None:
+                await wait_for_others()
             queue.begun += 1
             result = await read()
             queue.last = (queue.begun, result)

@@ -32,7 +32,7 @@ class DirectNeighbors(ManagedNeighbors):
 
     def __init__(self, name, writers, clock, busy):
         keys = [NamespacedName("campus", other) for other in writers]
-        contexts = {key: SimpleNamespace(key=key) for key in keys}
+        contexts = {key: SimpleNamespace(key=key, neighbors=(), neighbor_checks=0) for key in keys}
         directory = DeviceDirectory((other, DeviceAliases()) for other in writers)
         devices = SimpleNamespace(directory=directory, find_context=contexts.get)
         deps = SimpleNamespace(devices=devices, worker=SimpleNamespace(clock=clock), neighbor_reads=SharedReads())

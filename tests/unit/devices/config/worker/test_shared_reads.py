@@ -93,6 +93,20 @@ def test_the_login_after_one_change_serves_the_read_before_the_next(tmp_path, is
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.parametrize(("apart_s", "logins"), [(1, 2), (4, 4)])
+def test_checks_that_are_due_close_together_share_the_login_after_their_changes(tmp_path, apart_s, logins):
+    async def scenario(rig):
+        counts = await declare_star(rig, "abc")
+        for name in "abc":
+            await rig.grant(name=name)
+            await rig.clock.sleep(apart_s)
+
+        assert [await write(rig, name) for name in "abc"] == ["Applied"] * 3
+        assert counts.logins[DEVICE] == logins
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_a_neighbor_with_a_kept_session_must_still_accept_a_new_login(tmp_path):
     async def scenario(rig):
         counts = await declare_star(rig, ["a", "b"])
