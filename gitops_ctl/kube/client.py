@@ -384,7 +384,7 @@ class KubeClient:
                 raise Conflict(error.message, subject=error.subject) from error
             raise
 
-    async def patch_merge(
+    async def patch_merge(  # noqa: PLR0913  each is a parameter of the request
         self,
         path: str,
         body: bytes | JsonObject,
@@ -393,10 +393,16 @@ class KubeClient:
         dry_run: bool = False,
         account: str | None = None,
         subresource: str = "",
+        metadata_only: bool = False,
     ) -> JsonObject:
-        """Send a JSON merge patch and return the resulting object. Null removes a field, and lists are replaced."""
+        """Send a JSON merge patch and return the resulting object. Null removes a field, and lists are replaced.
+
+        With `metadata_only`, the server returns only the object's metadata.
+        """
         query = build_write_query(manager, dry_run=dry_run)
         request = ApiRequest("patch", "PATCH", path, query, _encode_body(body), MERGE_PATCH, account=account)
+        if metadata_only:
+            request.accept = METADATA_ONLY.format("")
         return await self._write(request, manager, subresource, dry_run=dry_run)
 
     async def replace(

@@ -262,21 +262,34 @@ class GrantReconciler:
         state = entry.value.state
         path = DEVICE_CONFIGS[state.kind].path(*state.key)
         read = Precondition(entry.uid, entry.version)
+        has_event = self._needs_event(state.grant, grant)
 
         # Absent fields are sent as null, because a merge patch would keep their old values.
         patch: JsonObject = {"grant": grant.model_dump(mode="json", by_alias=True)}
         try:
-            written = await patch_status(client, path, read, patch, manager=FIELD_MANAGER_CONFIG)
+            written = await patch_status(
+                client, path, read, patch, manager=FIELD_MANAGER_CONFIG, metadata_only=not has_event
+            )
         except (Conflict, NotFound):
             return False
 
         version = ExpectedWrite(entry.uid, view_config(written).metadata.resource_version, client.clock.boot_s())
         self._expectations.record_write(fleet_key, target=state.key, written=version)
 
-        # The worker announces each write too, which is enough for a large change.
-        if self._notices.until_s is None or grant.reason != GrantReason.ADMITTED:
-            _emit_grant_event(self._deps.emit, written, before=state.grant, after=grant)
+        if has_event:
+            _emit_grant_event(self._deps.emit, written, grant)
         return True
+
+    def _needs_event(self, before: Grant | None, after: Grant) -> bool:
+        """Return True if a grant has a new reason or generation, and permits a write or needs a person's attention.
+
+        Events for routine waiting would flood the cluster.
+        """
+        if before is not None and (before.generation, before.reason) == (after.generation, after.reason):
+            return False
+        if after.reason == GrantReason.ADMITTED and self._notices.until_s is not None:
+            return False  # the worker announces each write too, which is enough for a large change
+        return after.reason in WARNING_REASONS or after.reason in SLOT_REASONS
 
 
 def _split_by_effect(grants: _Grants, entries: _Entries) -> tuple[_Grants, _Grants, _Grants]:
@@ -298,15 +311,9 @@ def _split_by_effect(grants: _Grants, entries: _Entries) -> tuple[_Grants, _Gran
     return withdrawals, permissions, others
 
 
-def _emit_grant_event(emit: Emit, config: JsonObject, *, before: Grant | None, after: Grant) -> None:
-    """Emit an Event if a grant has a new reason or generation, and permits a write or needs a person's attention.
-
-    Events for routine waiting would flood the cluster.
-    """
-    if before is not None and (before.generation, before.reason) == (after.generation, after.reason):
-        return
-    if after.reason in WARNING_REASONS:
-        emit(config, "Warning", after.reason, after.message)
-    elif after.reason in SLOT_REASONS:
-        signer = f" by {after.signer}" if after.signer else ""
-        emit(config, "Normal", after.reason, f"granted commit {(after.commit or '')[:12]}{signer}: {after.message}")
+def _emit_grant_event(emit: Emit, config: JsonObject, grant: Grant) -> None:
+    if grant.reason in WARNING_REASONS:
+        emit(config, "Warning", grant.reason, grant.message)
+    else:
+        signer = f" by {grant.signer}" if grant.signer else ""
+        emit(config, "Normal", grant.reason, f"granted commit {(grant.commit or '')[:12]}{signer}: {grant.message}")

@@ -92,9 +92,17 @@ async def swap_status(
 
 
 async def patch_status(
-    client: KubeClient, path: str, read: JsonObject | Precondition, patch: JsonObject, *, manager: str
+    client: KubeClient,
+    path: str,
+    read: JsonObject | Precondition,
+    patch: JsonObject,
+    *,
+    manager: str,
+    metadata_only: bool = False,
 ) -> JsonObject:
     """Merge `patch` into the status if the object is still the one that was `read`, and return the stored object.
+
+    With `metadata_only`, only its metadata is returned, which is less work for a large object.
 
     Raises:
         Conflict: the object changed; nothing was written.
@@ -105,7 +113,7 @@ async def patch_status(
         read = Precondition(get_str(read, "metadata", "uid"), get_str(read, "metadata", "resourceVersion"))
     version = {} if read.resource_version is None else {"resourceVersion": read.resource_version}
     body: JsonObject = {"metadata": {"uid": read.uid, **version}, "status": patch}
-    return await client.patch_merge(path, body, manager=manager, subresource="status")
+    return await client.patch_merge(path, body, manager=manager, subresource="status", metadata_only=metadata_only)
 
 
 async def replace_status(
