@@ -48,7 +48,8 @@ def migrate_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOu
     """
     # A new receipt makes the observation out of date, so nothing is decided from it.
     context = read_receipts(inputs)
-    if context.stop is not None or context.observe:
+    can_decide = context.stop is None and not context.observe
+    if not can_decide:
         return context.outcome()
 
     # Verify the changed machines once the worker has finished all requests.
