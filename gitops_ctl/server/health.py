@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.notify.trouble.model import Trouble
 from gitops_ctl.server.backup_schedule import read_last_backup
@@ -70,8 +70,9 @@ async def run_checks(directory: SystemDirectory, *, clock: Clock) -> AsyncIterat
     has_store = directory.etcd.exists()
     replaced = find_replaced_processes(read_replacements(directory), now=clock.wall(), within=_REPLACED_WARNING)
 
-    # Begun now, so that its wait and that of the probes do not add up.
+    # Begun now, so that their waits and that of the probes do not add up.
     store = asyncio.create_task(_check_store(directory, state))
+    notifications = asyncio.create_task(_check_notifications(directory, state, clock.wall()))
     try:
         yield "processes", await _check_processes(directory, state) + _build_problems("processes", replaced)
         yield "certificates", list(_check_certificates(directory, clock.wall())) if has_store else []
@@ -83,10 +84,13 @@ async def run_checks(directory: SystemDirectory, *, clock: Clock) -> AsyncIterat
         if damaged := list_damaged_devices(directory):
             message = f"the history of {format_list(damaged)} is damaged"
             yield "history", [SystemProblem("history", True, message, format_repair_hint(directory))]
+        # No row says OK, since only a message would prove that.
+        if undelivered := await notifications:
+            yield "notifications", undelivered
         if state is not None:
             yield "store", await store
     finally:
-        await cancel_tasks(store)
+        await cancel_tasks(store, notifications)
 
 
 def _check_directory(directory: SystemDirectory) -> SystemProblem | None:
@@ -229,6 +233,29 @@ def _check_encryption(directory: SystemDirectory) -> Iterator[SystemProblem]:
 
 def _build_problems(check: str, troubles: Sequence[Trouble]) -> list[SystemProblem]:
     return [SystemProblem(check, trouble.is_error, trouble.message, trouble.fix) for trouble in troubles]
+
+
+async def _check_notifications(
+    directory: SystemDirectory, state: SystemState | None, now: datetime
+) -> list[SystemProblem]:
+    if state is None or not directory.endpoints.exists():
+        return []
+
+    from gitops_ctl.notify.options import load_settings  # noqa: PLC0415 - keeps --help fast
+    from gitops_ctl.server.monitoring.undelivered import count_undelivered  # noqa: PLC0415
+
+    try:
+        load_settings(directory.endpoints)
+    except Refused as error:
+        return [SystemProblem("notifications", True, f"{error.subject}: {error.message}", error.hint)]
+
+    counts = await count_undelivered(directory, state, now=now, timeout_s=_PROBE_TIMEOUT_S)
+    command = "sudo gitops-ctl notify-test" if directory.is_server else directory.format_command("notify-test")
+    fix = f"run `{command}` for the cause; delivery is tried again within five minutes"
+    return [
+        SystemProblem("notifications", False, f"{count} not delivered to the endpoint {name}", fix)
+        for name, count in sorted(counts.items())
+    ]
 
 
 async def _check_store(directory: SystemDirectory, state: SystemState | None) -> list[SystemProblem]:

@@ -132,6 +132,7 @@ class SystemDirectory:
         self.controllers = path / "controllers"
         self.notifications = path / "notifications"
         self.endpoints = self.notifications / "endpoints.yaml"
+        self.notification_record = self.notifications / "record.json"
         self.logs = path / "logs"
         self.admin_kubeconfig = path / "admin.kubeconfig"
         self.state_file = path / "system.json"

@@ -75,7 +75,7 @@ class MachineWatch:
                 await cancel_tasks(sending)
 
     async def _detect(self) -> None:
-        await self._notifier.resume(RecordFile(self._directory.notifications / "record.json"))
+        await self._notifier.resume(RecordFile(self._directory.notification_record))
         self._is_resumed.set()
 
         duties: dict[str, Callable[[], Awaitable[float | None]]] = {

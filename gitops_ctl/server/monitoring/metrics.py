@@ -77,14 +77,15 @@ class ServerMetrics:
     async def _scrape(self, _request: web.Request) -> web.Response:
         children = {name: status for name, status in self._list_statuses().items() if status.get("metrics")}
         async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=_TIMEOUT_S)) as session:
-            answers = await asyncio.gather(*(_fetch(session, status) for status in children.values()))
+            answers = await asyncio.gather(*(fetch_metrics(session, status) for status in children.values()))
 
         texts = dict(zip(children, answers, strict=True))
         texts["supervisor"] = generate_latest(self._registry).decode()
         return web.Response(text=merge_metrics(texts))
 
 
-async def _fetch(session: aiohttp.ClientSession, status: ProcessStatus) -> str:
+async def fetch_metrics(session: aiohttp.ClientSession, status: ProcessStatus) -> str:
+    """Return the metrics of a process, or "" if it does not answer."""
     if not status["pid"]:
         return ""
     try:
