@@ -98,6 +98,14 @@ def test_no_switch_of_a_source_with_stale_resolved_files_is_green_and_only_the_s
     assert [wait.steps[0].format_command() for wait in list_waits(snapshot)] == ["gitops-ctl check"]
 
 
+def test_a_refused_login_gets_the_commands_that_allow_another_try():
+    (wait,) = list_waits(take_snapshot(CASES["wrong password"][0]))
+    assert [step.format_command() for step in wait.steps] == [
+        "gitops-ctl device login --stored-only -n team-a",
+        "gitops-ctl reconcile access-1 --retry-login -n team-a",
+    ]
+
+
 def test_the_worst_configuration_stands_for_its_switch():
     second = a_checked_config("banners", spec={"deviceRef": {"name": "access-1"}}, lastDeviceCheck=LONG_AGO)
     (row,) = build_device_rows(take_snapshot(a_checked_config(), second)).values()

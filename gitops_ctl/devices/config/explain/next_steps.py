@@ -112,6 +112,13 @@ class DeviceSteps:
             return (build_checkout_step("To write without a rollback:", "commit", "--allow-unconfirmed", self._device),)
         if reason == ConfigReason.VALUE_UNVERIFIED:
             return (self._build_diff_step(),)
+        if reason == ErrorCode.DEVICE_CREDENTIAL_REFUSED.reason:
+            # A plain `reconcile` does not send a rejected password again.
+            caution = "If the stored login works again (another failure can lock the account):"
+            return (
+                self._build_step("If the device's password has changed:", "device", "login", "--stored-only"),
+                self._build_step(caution, "reconcile", self._name, "--retry-login"),
+            )
         retry = self._build_retry_step("Correct the cause. To try again now:")
         if reason in (ErrorCode.DEVICE_HOST_KEY_REFUSED.reason, ErrorCode.DEVICE_CHASSIS_DIFFERS.reason):
             return (build_checkout_step("If you replaced the switch:", "device", "replace", self._device), retry)
