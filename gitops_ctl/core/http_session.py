@@ -9,6 +9,7 @@ taken effect.
 
 import asyncio
 import io
+import os
 import re
 import ssl
 from collections.abc import AsyncIterator, Mapping
@@ -40,12 +41,13 @@ class NotSent(Exception):
     """No connection could be opened, so the request had no effect.
 
     `is_untrusted` means that the server's certificate was rejected. `proxy_status` is the HTTP status with which a
-    proxy refused the tunnel.
+    proxy refused the tunnel. `cause` says why in words that quote nothing, if it is known.
     """
 
-    def __init__(self, *, is_untrusted: bool = False, proxy_status: str = "") -> None:
+    def __init__(self, *, is_untrusted: bool = False, proxy_status: str = "", cause: str = "") -> None:
         self.is_untrusted = is_untrusted
         self.proxy_status = proxy_status
+        self.cause = cause
 
 
 class ConnectionBroken(Exception):
@@ -129,10 +131,21 @@ class _Connector(aiohttp.TCPConnector):
         except aiohttp.ClientHttpProxyError as error:
             raise NotSent(proxy_status=str(error.status)) from None
         except aiohttp.ClientError as error:  # also a proxy that breaks off before the tunnel is open
-            raise NotSent(is_untrusted=isinstance(error, aiohttp.ClientConnectorCertificateError)) from None
+            is_untrusted = isinstance(error, aiohttp.ClientConnectorCertificateError)
+            raise NotSent(is_untrusted=is_untrusted, cause=_describe_connect_error(error)) from None
         if connection.transport is not None and connection.protocol is not None:
             connection.transport.set_protocol(cast("asyncio.Protocol", _NoContentSplitter(connection.protocol)))
         return connection
+
+
+def _describe_connect_error(error: aiohttp.ClientError) -> str:
+    if isinstance(error, aiohttp.ClientConnectorDNSError):
+        return "the host name does not resolve"
+    if isinstance(error, aiohttp.ClientSSLError):
+        return "the TLS handshake failed; check that the port serves https"
+    if isinstance(error, aiohttp.ClientConnectorError) and error.errno:
+        return os.strerror(error.errno)
+    return ""
 
 
 class HttpSession:

@@ -71,7 +71,7 @@ class Endpoint(StrictModel):
         try:
             build_client_context(text.encode(errors="ignore"))
         except (OSError, ValueError):
-            raise ValueError("must contain a PEM certificate") from None
+            raise ValueError("must contain a PEM certificate: the text itself, not the name of a file") from None
         return text
 
     @model_validator(mode="after")
@@ -79,7 +79,10 @@ class Endpoint(StrictModel):
         if bool(self.webhook) == bool(self.chat):
             raise ValueError("set either webhook or chat")
         if self.webhook and len(self.key) < MIN_KEY_BYTES:
-            raise ValueError(f"a webhook needs a signingKey of at least {MIN_KEY_BYTES} bytes in base64")
+            raise ValueError(
+                f"a webhook needs a signingKey of at least {MIN_KEY_BYTES} bytes in base64; "
+                "`openssl rand -base64 32` makes one"
+            )
         if self.chat and self.signing_key:
             raise ValueError("only a webhook has a signingKey")
         return self
@@ -124,12 +127,17 @@ def parse_settings(content: bytes, *, path: Path) -> NotificationSettings:
         raise _build_error("the file is not valid YAML", f"{path}:{parsed.diagnostics[0].line}")
     document = parsed.value
     if not isinstance(document, dict):
-        raise _build_error("the file must be a mapping with the key endpoints", str(path))
+        raise _build_error("the file must be a mapping with the key endpoints", str(path), hint=_describe_form())
     try:
         return parse(NotificationSettings, document)
     except Refused as error:
-        raise _build_error(error.message.replace("Value error, ", ""), str(path)) from None
+        raise _build_error(error.message.replace("Value error, ", ""), str(path), hint=_describe_form()) from None
 
 
-def _build_error(message: str, subject: str) -> Refused:
-    return Refused(message, code=ErrorCode.NOTIFICATIONS_INVALID, subject=subject)
+def _describe_form() -> str:
+    keys = ", ".join(field.alias or name for name, field in Endpoint.model_fields.items())
+    return f"correct the file; `endpoints` is a list, with the keys {keys}; see docs/howto/monitoring.md#notifications"
+
+
+def _build_error(message: str, subject: str, *, hint: str = "") -> Refused:
+    return Refused(message, code=ErrorCode.NOTIFICATIONS_INVALID, subject=subject, hint=hint)

@@ -72,7 +72,7 @@ async def _post_webhook(request: JsonObject) -> JsonObject:
             return {"problem": "its certificate is not trusted; set ca"}
         if proxy is not None:
             raise build_proxy_error(proxy, server="it", response=error.proxy_status) from None
-        return {"problem": "no connection"}
+        return {"problem": f"no connection: {error.cause}".removesuffix(": ")}
 
 
 class _StatusCollector(logging.Handler):

@@ -41,6 +41,10 @@ def notify_test(file: Path | None, names: tuple[str, ...], directory: Path | Non
 
     settings = load_settings(path)
     known = [endpoint.name for endpoint in settings.endpoints]
+    if not known:
+        raise Refused(
+            "it lists no endpoint, so nothing was sent", code=ErrorCode.NOTIFICATIONS_INVALID, subject=str(path)
+        )
     if unknown := [name for name in names if name not in known]:
         raise click.UsageError(f"{path} has no endpoint {unknown[0]!r}, only: {', '.join(known)}")
 
@@ -49,6 +53,8 @@ def notify_test(file: Path | None, names: tuple[str, ...], directory: Path | Non
     for name, failure in failures.items():
         if failure:
             hint = "correct the endpoint, or make it reachable"
+            if file is None:
+                hint = f"make the endpoint reachable, or correct your file and run `{_format_update(system)}`"
             report_error(TransientError(failure, code=ErrorCode.NOTIFICATION_FAILED, subject=str(path), hint=hint))
         else:
             echo(f"{name}: delivered")
@@ -64,7 +70,12 @@ def _find_endpoints(system: SystemDirectory) -> Path:
     if system.is_server:
         require_root()
     if not system.endpoints.exists():
-        command = "sudo gitops-ctl server install" if system.is_server else system.format_command("up")
-        hint = f"run `{command} --notifications-file FILE`, or test a file with `gitops-ctl notify-test FILE`"
+        hint = f"run `{_format_update(system)}`, or test a file with `gitops-ctl notify-test FILE`"
         raise Refused("no notification endpoints are kept", code=ErrorCode.USAGE, subject=str(system.path), hint=hint)
     return system.endpoints
+
+
+def _format_update(system: SystemDirectory) -> str:
+    """Return the command that replaces the system's copy of the endpoints."""
+    command = "sudo gitops-ctl server install" if system.is_server else system.format_command("up")
+    return f"{command} --notifications-file FILE"

@@ -70,3 +70,18 @@ def test_the_line_breaks_of_a_block_scalar_are_not_part_of_a_url_or_key(tmp_path
 def test_empty_documents_are_ignored(tmp_path, form):
     (tmp_path / "endpoints.yaml").write_text(form.format(listing(HOOK)))
     assert [endpoint.name for endpoint in load_settings(tmp_path / "endpoints.yaml").endpoints] == ["a"]
+
+
+@pytest.mark.parametrize(
+    ("endpoint", "advice"),
+    [
+        ({"name": "a", "webhook": HOOK["webhook"]}, "openssl rand -base64 32"),
+        ({"name": "a", "url": HOOK["webhook"]}, "webhook"),
+        ({**HOOK, "signing_key": KEY}, "signingKey"),
+    ],
+)
+def test_an_error_says_what_to_write(tmp_path, endpoint, advice):
+    (tmp_path / "endpoints.yaml").write_text(listing(endpoint))
+    with pytest.raises(Refused) as caught:
+        load_settings(tmp_path / "endpoints.yaml")
+    assert advice in f"{caught.value.message} {caught.value.hint}"
