@@ -7,7 +7,7 @@
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 
 A guest does not hold the lock. It never waits for a write, and gives its place up to one. So two neighbors that are
-written together cannot block each other, and no guest holds up a confirm or a rollback.
+written together cannot block each other. Guests do wait for each other, so a slow one delays the check of a neighbor.
 """
 
 import asyncio
@@ -111,13 +111,18 @@ class DeviceSessions:
         self._needs[session] = is_needed
 
     def for_guests(
-        self, *, reuses_kept: bool = False, keep_while: Callable[[], bool] = lambda: False
+        self,
+        *,
+        reuses_kept: bool = False,
+        keep_while: Callable[[], bool] = lambda: False,
+        on_turn: Callable[[float], None] = lambda _waited_s: None,
     ) -> NetconfSessionFactory:
         """Return the factory for a reader that does not hold the device's lock. Its sessions can raise SessionsTaken.
 
         Each session is a new login. With `reuses_kept` it is the kept session, and Unavailable is raised without one.
+        `on_turn` gets the seconds that a session has waited for other guests.
         """
-        return _GuestSessions(self, reuses_kept, keep_while)
+        return _GuestSessions(self, reuses_kept, keep_while, on_turn)
 
     def has_kept(self, endpoint: SshEndpoint) -> bool:
         """Return True if a session with this address and login is kept, and is not known to have ended."""
@@ -132,7 +137,9 @@ class DeviceSessions:
     @asynccontextmanager
     async def _open_for_guest(self, endpoint: SshEndpoint, guest: "_GuestSessions") -> AsyncIterator[NetconfSession]:
         places = self._get_places(endpoint)
+        asked_s = self._clock.boot_s()
         async with _admit_guest(places, endpoint.name):
+            guest.on_turn(self._clock.boot_s() - asked_s)
             if guest.reuses_kept:
                 opened = self._take_kept(places, endpoint)
             else:
@@ -193,6 +200,7 @@ class _GuestSessions:
     sessions: DeviceSessions
     reuses_kept: bool
     keep_while: Callable[[], bool]
+    on_turn: Callable[[float], None]
 
     def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:
         return self.sessions._open_for_guest(endpoint, self)

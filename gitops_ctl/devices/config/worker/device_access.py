@@ -91,7 +91,7 @@ class DeviceAccess:
         After a transient error, it is retried for up to ten seconds, so it must not change the running configuration.
         The check of a neighbor would otherwise have only one chance.
         """
-        return await self._retry(partial(self.keeper.read, partial(self._run_in_session, read)))
+        return await self._retry(partial(self.keeper.read, partial(self._run_in_session, read)), self._plan_retries())
 
     async def read_as_neighbor(
         self, read: Callable[[ConfigSession], Awaitable[T]], *, changed: str, needs_login: bool
@@ -110,18 +110,26 @@ class DeviceAccess:
                 async with asyncio.timeout(_KEPT_READ_S):
                     return await self._run_in_session(read, kept)
 
-        return await self._retry(partial(self._run_in_session, read, sessions.for_guests(keep_while=is_needed)))
+        retries = self._plan_retries()
+
+        def extend_retries(waited_s: float) -> None:
+            retries.until_s += waited_s  # the wait for other readers must not use up the tries
+
+        guest = sessions.for_guests(keep_while=is_needed, on_turn=extend_retries)
+        return await self._retry(partial(self._run_in_session, read, guest), retries)
 
     async def _run_in_session(self, read: Callable[[ConfigSession], Awaitable[T]], client: NetconfSessionFactory) -> T:
         async with self.driver.connect(client, self.endpoint) as session:
             return await read(session)
 
-    async def _retry(self, read: Callable[[], Awaitable[T]]) -> T:
+    def _plan_retries(self) -> Retries:
         def note_retry(cause: str) -> None:
             log.info("trying again", device=self.endpoint.name, action="read the state", cause=cause)
 
         clock = self.deps.worker.clock
-        retries = Retries(clock, clock.boot_s() + _STATE_RETRY_S, note_retry)
+        return Retries(clock, clock.boot_s() + _STATE_RETRY_S, note_retry)
+
+    async def _retry(self, read: Callable[[], Awaitable[T]], retries: Retries) -> T:
         async with self._report_errors():
             while True:
                 try:

@@ -145,3 +145,26 @@ def test_neighbors_that_are_written_together_have_three_sessions_at_most(tmp_pat
         assert (set(results), counts.peak) == ({"Applied"}, 3)
 
     run_with_worker(tmp_path, scenario, history_sessions=10)
+
+
+def test_a_check_that_has_waited_for_its_turn_on_a_neighbor_still_retries_a_failed_login(tmp_path):
+    async def scenario(rig):
+        await declare_star(rig, ["a", "b"])
+        await rig.grant(name="a")
+        await rig.wait_for_reason("Checking", name="a")
+        rig.switch.end_sessions()
+        logins = []
+
+        def admit_connection():
+            """The first login is that of `b`, for a slow read. The second is that of `a`, and fails."""
+            logins.append(rig.clock.boot_s())
+            if len(logins) == 1:
+                rig.delays["get"] = 50
+            return len(logins) != 2
+
+        rig.switch.admit_connection = admit_connection
+        await rig.grant(name="b")
+        assert await write(rig, "a") == "Applied"
+        assert logins[1] - logins[0] >= 50
+
+    run_with_worker(tmp_path, scenario)
