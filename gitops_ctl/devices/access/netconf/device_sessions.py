@@ -7,10 +7,12 @@
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 
 A guest does not hold the lock. It never waits for a write, and gives its place up to one. So two neighbors that are
-written together cannot block each other. Guests do wait for each other, so a slow one delays the check of a neighbor.
+written together cannot block each other. Guests take turns. An *urgent* one checks a change that is live, and a slow
+guest that is not urgent gives its place up to it.
 """
 
 import asyncio
+import math
 from collections.abc import AsyncIterator, Callable
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from contextvars import Context
@@ -31,6 +33,8 @@ KEEP_S: Final = 120.0
 """How long after its login a session is kept. An older one says too little about whether a login works now."""
 GUEST_GRACE_S: Final = 3.0
 """How long a guest may go on once a write needs its place. The answer to an aborted login would be unknown."""
+URGENT_WAIT_S: Final = 20.0
+"""How long a guest may go on while an urgent one waits. That is enough for a ping or a usual read."""
 _PLACES: Final = 2
 _POLL_S: Final = 5.0
 
@@ -39,6 +43,10 @@ class SessionsTaken(BlockedError):
     """A guest has no place on a device, because that is being written."""
 
     code = ErrorCode.NETCONF_UNAVAILABLE
+
+
+class GuestInterrupted(SessionsTaken):
+    """A guest had to give its place up to an urgent one. It may ask again at once."""
 
 
 @dataclass(slots=True)
@@ -56,6 +64,7 @@ class _DevicePlaces:
     Attributes:
         own: how many sessions the holder of the device's lock has open, or is opening.
         guest_deadline: aborts the present guest.
+        urgent: how many urgent guests wait or have their turn.
         keeping: the task that holds `kept`. It closes that session once `released` is set.
     """
 
@@ -63,13 +72,31 @@ class _DevicePlaces:
     own: int = 0
     guest_turn: asyncio.Lock = field(default_factory=asyncio.Lock)
     guest_deadline: asyncio.Timeout | None = None
+    is_guest_urgent: bool = False
+    urgent: int = 0
     kept: _OpenSession | None = None
     keeping: asyncio.Task[None] | None = None
     released: asyncio.Event = field(default_factory=asyncio.Event)
 
-    def dismiss_guest(self) -> None:
-        if self.guest_deadline is not None and self.guest_deadline.when() is None:
-            self.guest_deadline.reschedule(asyncio.get_running_loop().time() + GUEST_GRACE_S)
+    def dismiss_guest(self, grace_s: float) -> None:
+        end_s = asyncio.get_running_loop().time() + grace_s
+        if self.guest_deadline is not None and end_s < (self.guest_deadline.when() or math.inf):
+            self.guest_deadline.reschedule(end_s)
+
+    def limit_urgent_wait(self) -> None:
+        if self.urgent and not self.is_guest_urgent:
+            self.dismiss_guest(URGENT_WAIT_S)
+
+    @asynccontextmanager
+    async def take_guest_turn(self, *, is_urgent: bool) -> AsyncIterator[None]:
+        self.urgent += is_urgent
+        try:
+            self.limit_urgent_wait()
+            async with self.guest_turn:
+                self.is_guest_urgent = is_urgent
+                yield
+        finally:
+            self.urgent -= is_urgent
 
     async def end_keeping(self) -> None:
         self.released.set()
@@ -95,7 +122,7 @@ class DeviceSessions:
         try:
             places.released.set()
             if places.own >= _PLACES:
-                places.dismiss_guest()
+                places.dismiss_guest(GUEST_GRACE_S)
 
             opened = await self._log_in(places, endpoint)
             async with opened.closer:
@@ -114,6 +141,7 @@ class DeviceSessions:
         self,
         *,
         reuses_kept: bool = False,
+        is_urgent: bool = False,
         keep_while: Callable[[], bool] = lambda: False,
         on_turn: Callable[[float], None] = lambda _waited_s: None,
     ) -> NetconfSessionFactory:
@@ -122,7 +150,7 @@ class DeviceSessions:
         Each session is a new login. With `reuses_kept` it is the kept session, and Unavailable is raised without one.
         `on_turn` gets the seconds that a session has waited for other guests.
         """
-        return _GuestSessions(self, reuses_kept, keep_while, on_turn)
+        return _GuestSessions(self, reuses_kept, is_urgent, keep_while, on_turn)
 
     def has_kept(self, endpoint: SshEndpoint) -> bool:
         """Return True if a session with this address and login is kept, and is not known to have ended."""
@@ -138,7 +166,7 @@ class DeviceSessions:
     async def _open_for_guest(self, endpoint: SshEndpoint, guest: "_GuestSessions") -> AsyncIterator[NetconfSession]:
         places = self._get_places(endpoint)
         asked_s = self._clock.boot_s()
-        async with _admit_guest(places, endpoint.name):
+        async with _admit_guest(places, endpoint.name, is_urgent=guest.is_urgent):
             guest.on_turn(self._clock.boot_s() - asked_s)
             if guest.reuses_kept:
                 opened = self._take_kept(places, endpoint)
@@ -199,6 +227,7 @@ class DeviceSessions:
 class _GuestSessions:
     sessions: DeviceSessions
     reuses_kept: bool
+    is_urgent: bool
     keep_while: Callable[[], bool]
     on_turn: Callable[[float], None]
 
@@ -207,10 +236,10 @@ class _GuestSessions:
 
 
 @asynccontextmanager
-async def _admit_guest(places: _DevicePlaces, name: str) -> AsyncIterator[None]:
+async def _admit_guest(places: _DevicePlaces, name: str, *, is_urgent: bool) -> AsyncIterator[None]:
     """Run the block after the earlier guests. Raise SessionsTaken if a write has both places, or comes to need them."""
     message = "a write of its configuration needs the worker's sessions"
-    async with places.guest_turn:
+    async with places.take_guest_turn(is_urgent=is_urgent):
         if places.own >= _PLACES:
             raise SessionsTaken(message, subject=name)
 
@@ -218,10 +247,13 @@ async def _admit_guest(places: _DevicePlaces, name: str) -> AsyncIterator[None]:
         try:
             async with deadline:
                 places.guest_deadline = deadline
+                places.limit_urgent_wait()
                 yield
         except TimeoutError:
             if not deadline.expired():
                 raise
+            if not is_urgent and places.own < _PLACES:
+                raise GuestInterrupted("the check of a change needs the worker's session", subject=name) from None
             raise SessionsTaken(message, subject=name) from None
         finally:
             places.guest_deadline = None

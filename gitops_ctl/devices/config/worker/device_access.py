@@ -13,6 +13,7 @@ from gitops_ctl.core.errors import Forbidden, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
+from gitops_ctl.devices.access.netconf.device_sessions import GuestInterrupted
 from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.access.suppression import log_and_suppress
@@ -115,8 +116,16 @@ class DeviceAccess:
         def extend_retries(waited_s: float) -> None:
             retries.until_s += waited_s  # the wait for other readers must not use up the tries
 
-        guest = sessions.for_guests(keep_while=is_needed, on_turn=extend_retries)
-        return await self._retry(partial(self._run_in_session, read, guest), retries)
+        guest = sessions.for_guests(is_urgent=needs_login, keep_while=is_needed, on_turn=extend_retries)
+
+        async def read_to_end() -> T:
+            # Without its state from before the change, the neighbor would be left out of the check.
+            while True:
+                with log_and_suppress(GuestInterrupted, action="read a neighbor", device=self.endpoint.name):
+                    return await self._run_in_session(read, guest)
+                retries.until_s = self.deps.worker.clock.boot_s() + _STATE_RETRY_S
+
+        return await self._retry(read_to_end, retries)
 
     async def _run_in_session(self, read: Callable[[ConfigSession], Awaitable[T]], client: NetconfSessionFactory) -> T:
         async with self.driver.connect(client, self.endpoint) as session:

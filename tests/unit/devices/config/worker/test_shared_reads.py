@@ -6,6 +6,7 @@ from contextlib import contextmanager
 
 import pytest
 
+from gitops_ctl.devices.access.netconf.device_sessions import URGENT_WAIT_S
 from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
 from tests.support.devices.config.network import UPLINK
 from tests.support.devices.config.worker import DEVICE, open_session, run_with_worker
@@ -165,6 +166,30 @@ def test_a_check_that_has_waited_for_its_turn_on_a_neighbor_still_retries_a_fail
         rig.switch.admit_connection = admit_connection
         await rig.grant(name="b")
         assert await write(rig, "a") == "Applied"
-        assert logins[1] - logins[0] >= 50
+        assert logins[1] - logins[0] >= URGENT_WAIT_S
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_read_that_hangs_gives_way_to_the_check_of_a_live_change_and_is_repeated(tmp_path):
+    async def scenario(rig):
+        await declare_star(rig, ["a", "b"])
+        await rig.grant(name="a")
+        await rig.wait_for_reason("Checking", name="a")
+        rig.switch.end_sessions()
+        delays = iter([119])
+
+        def admit_connection():
+            rig.delays["get"] = next(delays, 0)
+            return True
+
+        rig.switch.admit_connection = admit_connection
+        await rig.grant(name="b")
+        assert await write(rig, "a") == "Applied"
+
+        # The check of `b` still covers the neighbor.
+        await rig.wait_for_reason("Checking", name="b")
+        rig.switch.admit_connection = lambda: False
+        assert await write(rig, "b") == "RolledBack"
 
     run_with_worker(tmp_path, scenario)
