@@ -85,7 +85,7 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
         health = await _apply_with_hooks(context, applying, planned)
 
         # Delete what Git no longer declares. This follows the applies, so that a replacement exists first.
-        if context.window_left_s <= 0:
+        if context.window_left_s <= 0:  # the window may have opened or closed since the plan
             applying.interrupted = True
         prune_result = await prune(deps, _build_prune_context(context), applying)
 

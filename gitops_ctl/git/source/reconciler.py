@@ -244,7 +244,7 @@ class GitSourceReconciler:
 
         # Add the alarms. They do not change the verdict.
         result = self._add_staleness(context, result)
-        result = self._add_resolved_files(context, result)
+        result = self._add_outdated_files(context, result)
         result = self._add_expiring_keys(context, result)
 
         # Store the verdict before it has any effect, so that a restarted manager knows it.
@@ -285,7 +285,7 @@ class GitSourceReconciler:
         condition = build_keys_condition(policy, now=self._deps.clock.wall())
         return replace(result, snapshot=replace(result.snapshot, expiring_keys=condition))
 
-    def _add_resolved_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
+    def _add_outdated_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
         """Request a background check for stale generated files, and add its current condition to the result."""
         checker = self._deps.resolved_files
         check = context.state.resolved_files

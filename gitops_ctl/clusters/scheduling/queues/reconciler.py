@@ -130,8 +130,8 @@ class QueueReconciler:
         # Choose one step towards them: an update in place, or the next one of drain, switch and release.
         decision = plan_queue_write(queue, desired, now=deps.clock.wall(), options=deps.options)
         if not queue.is_deleted:
-            decision = self._expire_consent(queue, decision, state)
-            decision = self._record_tolerations(queue, decision)
+            decision = self._expire_drain_consent(queue, decision, state)
+            decision = self._record_old_tolerations(queue, decision)
 
         # The write fails if the queue has changed since it was read. The caller then starts again.
         if decision.write is not None:
@@ -139,11 +139,11 @@ class QueueReconciler:
             state.is_deletion_handled = queue.is_deleted
 
         await self._write_condition(obj, decision.condition, state)
-        self._record_members(queue, desired, decision, state)
+        self._remember_node_flavors(queue, desired, decision, state)
         self._emit_events(obj, decision.events, state)
         return decision.requeue_s
 
-    def _expire_consent(self, queue: ManagedQueue, decision: QueueDecision, state: _QueueState) -> QueueDecision:
+    def _expire_drain_consent(self, queue: ManagedQueue, decision: QueueDecision, state: _QueueState) -> QueueDecision:
         """Record a consent as used once no change has needed it for a while, or a label change could use it later."""
         managed = decision.write or queue.managed
         used = use_consent(queue, managed)
@@ -157,7 +157,7 @@ class QueueReconciler:
             return replace(decision, requeue_s=decision.requeue_s or APPROVAL_S)
         return replace(decision, write=used)
 
-    def _record_tolerations(self, queue: ManagedQueue, decision: QueueDecision) -> QueueDecision:
+    def _record_old_tolerations(self, queue: ManagedQueue, decision: QueueDecision) -> QueueDecision:
         caches = self._deps.caches
         managed = decision.write or queue.managed
         recorded = record_old_tolerations(queue, managed, caches.objects(caches.flavors))
@@ -339,7 +339,7 @@ class QueueReconciler:
         state.events = {event.reason: event.message for event in events}
 
     @staticmethod
-    def _record_members(
+    def _remember_node_flavors(
         queue: ManagedQueue, desired: DesiredQueue, decision: QueueDecision, state: _QueueState
     ) -> None:
         """Remember each Node's flavor once the groups match the plan."""
