@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [api, app, cli, clusters, controllers, core, devices, documents, git, kube, lab, server, sync, trust]
+        area: [api, app, cli, clusters, core, devices, documents, git, kube, lab, network_controllers, server, sync, trust, workflows]
     uses: ./.github/workflows/run.yml
     with:
       command: make soak AREA=${{ matrix.area }}
