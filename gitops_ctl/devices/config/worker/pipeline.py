@@ -120,7 +120,7 @@ class ConfigPipeline:
         store = self._store
         try:
             _require_driver(store)
-            await store.take_over()
+            await store.inherit_former_ownership()
 
             # An interrupted write, a pause and an undo each take the place of the comparison.
             if attempt := store.read_attempt():

@@ -140,7 +140,7 @@ class ConfigStore:
         async with self._writing:
             return self._take_grant(await self._reader.fetch(self.key))
 
-    async def take_over(self) -> None:
+    async def inherit_former_ownership(self) -> None:
         """Copy the ownership and known secrets of a renamed device's former configuration; raises ConfigBlocked.
 
         It does so only if an annotation names that object, and before this one has ever been compared with the device.

@@ -213,7 +213,10 @@ class _Transaction:
         state.mode = session.mode
 
     async def apply_change(self, prepare: Prepare) -> TransactionOutcome | None:
-        """Take the device through the five steps, and roll the change back if it is refused or fails a check."""
+        """Take the device through the five steps, and roll the change back if it is refused or fails a check.
+
+        Returns None if the result is unknown. The caller then recovers it by reading the device.
+        """
         state = self._state
 
         # 1. Lock, read, and let the caller plan from that read.
