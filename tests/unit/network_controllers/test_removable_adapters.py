@@ -9,9 +9,7 @@ import pytest
 
 from gitops_ctl.network_controllers import installed_adapters
 
-PACKAGES = sorted(
-    path.parent.name for path in Path(installed_adapters.__file__).parents[1].glob("controllers/adapters/*/adapter.py")
-)
+PACKAGES = sorted(path.parent.name for path in Path(installed_adapters.__file__).parent.glob("adapters/*/adapter.py"))
 ROOT = Path(__file__).parents[3]
 # The parts of an adapter that lack its name; CONTRIBUTING.md lists them.
 OTHER_PARTS = {

@@ -31,7 +31,7 @@ def test_a_manager_without_the_switch_has_no_such_room(tmp_path: Path) -> None:
     async def scenario(harness: DeviceHarness) -> None:
         rooms = rooms_of(harness.admin, tmp_path, None)
         assert rooms.domains.fleet is None
-        assert [domain.name for domain in rooms.domains.enabled] == ["cni"]
+        assert [domain.name for domain in rooms.domains.enabled] == ["cluster_operations"]
 
     with_device_harness(scenario)
 

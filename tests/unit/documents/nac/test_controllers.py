@@ -69,7 +69,7 @@ DESCRIPTOR = Descriptor(
 @pytest.fixture(autouse=True)
 def project(tmp_path, monkeypatch):
     adapters = AdapterRegistry([Registration(DESCRIPTOR, FloorAdapter)])
-    for module in ("app.projects.check", "cli.nac.resolve_controller"):
+    for module in ("workflows.projects.check", "cli.nac.resolve_controller"):
         monkeypatch.setattr(f"gitops_ctl.{module}.ADAPTERS", adapters)
     monkeypatch.chdir(tmp_path)
     Path(".git").mkdir()
