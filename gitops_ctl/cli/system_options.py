@@ -1,5 +1,6 @@
 """The options that `up` and `server install` share, and that a local system remembers."""
 
+import asyncio
 import os
 import re
 import socket
@@ -17,7 +18,9 @@ from gitops_ctl.api import patterns
 from gitops_ctl.cli.history_option import history_option
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.run.device_options import image_source_allow_option
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.ports import format_url
@@ -103,10 +106,17 @@ def _read_endpoints(_context: click.Context, _option: click.Parameter, value: st
         raise click.BadParameter("give a file, since a URL is a secret; see docs/howto/monitoring.md#notifications")
 
     from gitops_ctl.notify.options import parse_settings, read_settings_file  # noqa: PLC0415 - keeps `up` small
+    from gitops_ctl.notify.trial import list_invalid_chats  # noqa: PLC0415
 
     content = read_settings_file(Path(value))
-    if not parse_settings(content, path=Path(value)).endpoints:
+    settings = parse_settings(content, path=Path(value))
+    if not settings.endpoints:
         raise click.BadParameter(f"{value} lists no endpoint; to send nothing, use --no-notifications")
+    if invalid := asyncio.run(list_invalid_chats(settings, clock=SystemClock())):
+        raise click.BadParameter(
+            f"{value}: the `chat` of {format_list(invalid)} is not a valid Apprise URL; "
+            "https://pypi.org/project/apprise/ has the form for each service"
+        )
     return content
 
 

@@ -86,6 +86,7 @@ class _StatusCollector(logging.Handler):
 
 
 def _send_chat(request: JsonObject) -> JsonObject:
+    """Send one message to a chat, and return `{}` or the problem. A request without a body only checks the URL."""
     import apprise  # noqa: PLC0415 - a webhook does not need it
 
     collector = _StatusCollector(logging.WARNING)
@@ -94,7 +95,9 @@ def _send_chat(request: JsonObject) -> JsonObject:
     asset = apprise.AppriseAsset(app_id="gitops-ctl", image_url_mask="", image_url_logo="", http_redirects=False)
     services = apprise.Apprise(asset=asset)
     if not services.add(get_str(request, "chat")):
-        return {"problem": "chat is not a valid Apprise URL"}
+        return {"problem": "chat is not a valid Apprise URL", "isInvalid": True}
+    if "body" not in request:
+        return {}
 
     ca = get_str(request, "ca")
     with memory_file(ca.encode()) as ca_file:  # the disk may be full

@@ -46,6 +46,10 @@ class ChildSender:
                 retry_after_s=get_int(response, "retryAfter") or None,
             )
 
+    async def is_invalid_chat(self, url: str) -> bool:
+        """Return True if the chat library rejects the URL. Nothing is sent."""
+        return "isInvalid" in await self._run_child({"chat": url})
+
     def _build_request(self, endpoint: Endpoint, notifications: Sequence[Notification], cluster: str) -> JsonObject:
         common: JsonObject = {
             "ca": endpoint.ca,

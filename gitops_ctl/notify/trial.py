@@ -1,4 +1,4 @@
-"""Send a test message to the endpoints of a settings file."""
+"""Try the endpoints of a settings file: check the URLs of chats, or send a test message."""
 
 import asyncio
 from collections.abc import Collection
@@ -10,6 +10,16 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
 from gitops_ctl.notify.options import Endpoint, NotificationSettings
 from gitops_ctl.notify.sender import ChildSender
+
+
+async def list_invalid_chats(settings: NotificationSettings, *, clock: Clock) -> list[str]:
+    """Return the names of the endpoints whose `chat` no message could be sent to. No service is contacted."""
+    sender = ChildSender(clock)
+    return [
+        endpoint.name
+        for endpoint in settings.endpoints
+        if endpoint.chat and await sender.is_invalid_chat(endpoint.chat)
+    ]
 
 
 async def send_trial(settings: NotificationSettings, names: Collection[str], *, clock: Clock) -> dict[str, str]:

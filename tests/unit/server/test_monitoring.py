@@ -86,6 +86,16 @@ def test_a_wrong_option_changes_nothing(up, system, file, options, capsys):
     assert TOKEN not in capsys.readouterr().err
 
 
+@pytest.mark.parametrize("url", [f"slak://{TOKEN}", f"https://chat.example.net/{TOKEN}", TOKEN])
+def test_a_chat_that_no_message_could_reach_is_refused_by_name(up, system, file, url, capsys):
+    write_settings(file, {"name": "right", "chat": "json://chat.example.net"}, {"name": "misspelt", "chat": url})
+
+    assert up(f"--notifications-file={file}") == 1
+    assert not system.path.exists()
+    printed = capsys.readouterr().err
+    assert ("misspelt" in printed, "right" in printed, TOKEN in printed) == (True, False, False)
+
+
 def test_a_running_system_takes_other_endpoints_but_cannot_drop_them(up, system, file):
     assert up(f"--notifications-file={file}") == 0
     write_settings(file, {"name": "other", "chat": "json://chat.example.net"})
