@@ -2,6 +2,7 @@
 
 import signal
 
+import structlog
 from hypothesis import settings
 
 from gitops_ctl.app.registry import register_domains
@@ -88,6 +89,9 @@ __all__ = [
 register_domains()
 
 guard_ast_parse()
+
+# structlog's default draws each traceback with all local variables, which can block a test's event loop for seconds.
+structlog.dev.ConsoleRenderer.get_active().exception_formatter = structlog.dev.plain_traceback
 
 # A script's background job ignores SIGINT, and so would each command that a test stops with Ctrl-C.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:

@@ -6,7 +6,6 @@ from itertools import accumulate
 from typing import Any
 
 import pytest
-from structlog.testing import capture_logs
 
 from gitops_ctl.kube.runtime.informer import InformerState
 from tests.support.kube.clocks import JumpingClock
@@ -257,14 +256,6 @@ async def test_a_handler_that_raises_stops_nothing_and_its_key_is_rescued(
     assert result.informer.health.state is InformerState.STOPPED
 
 
-@pytest.fixture
-def captured_logs():
-    """structlog's default renderer draws a traceback with all local variables, which can block the loop for seconds."""
-    with capture_logs():
-        yield
-
-
-@pytest.mark.usefixtures("captured_logs")
 async def test_an_object_that_cannot_be_taken_hides_its_kind_until_it_is_fixed(
     server: KubeServer, hold: asyncio.Event
 ) -> None:
