@@ -4,16 +4,22 @@ The reference is one switch at a time, as releases without `devicesAtOnce` work.
 the run, from its edit to its save. That leaves out the time between two writes, so it is less than they would need.
 """
 
-import argparse
-import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
 from gitops_ctl.kube.resources import DEVICE
 from tests.support.runner.processes import until
-from tools.bench.figures import Figure, Report, Target, table
-from tools.bench.fleet_change import Outcome, list_totals, report_outcomes, start_product
+from tools.bench.figures import Figure, Report, Target
+from tools.bench.fleet_change import (
+    Outcome,
+    Product,
+    build_parser,
+    list_totals,
+    report_outcomes,
+    run_one_size,
+    start_product,
+)
 from tools.bench.fleet_change_switches import Change, serve_switches
 
 _SWITCHES_PER_PAIR = 20
@@ -48,13 +54,18 @@ def _has_neighbors(device: Any) -> bool:
     return bool(device.get("status", {}).get("healthObservation", {}).get("network", {}).get("complete"))
 
 
+def wait_for_neighbors(product: Product) -> None:
+    """Wait until the manager knows the neighbors of each switch, and so can plan waves."""
+    until(lambda: all(map(_has_neighbors, product.server.list_objects(DEVICE.path()))), timeout_s=1500)
+
+
 def measure_campus(directory: Path, report: Report, *, devices: int, rounds: int) -> list[Outcome]:
     cables = build_campus(devices)
     ours = []
     serial_s = []
     overlaps = 0
     with serve_switches(devices, cables) as fleet, start_product(directory, fleet, is_fresh=True) as product:
-        until(lambda: all(map(_has_neighbors, product.server.list_objects(DEVICE.path()))), timeout_s=1500)
+        wait_for_neighbors(product)
         for number in range(rounds):
             ours.append(product.apply(Change(number, "acl", 2.0)))
             spans = fleet.list_write_spans()
@@ -71,16 +82,7 @@ def measure_campus(directory: Path, report: Report, *, devices: int, rounds: int
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="python -m tools.bench.campus", description="One size of the campus.")
-    parser.add_argument("--devices", type=int, default=20)
-    parser.add_argument("--rounds", type=int, default=1)
-    parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
-    options = parser.parse_args()
-    report = Report()
-    with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
-        directory = (options.directory or Path(temporary)).absolute()
-        measure_campus(directory, report, devices=options.devices, rounds=options.rounds)
-    print(table(report.figures))
+    run_one_size(measure_campus, build_parser("campus", "One size of the campus.").parse_args())
 
 
 if __name__ == "__main__":

@@ -466,20 +466,32 @@ def measure_fleet_growth(directory: Path, report: Report, *, devices: int, round
     report_outcomes(report, what, large, devices=devices * 10)
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="python -m tools.bench.fleet_change", description="Beside Nornir.")
-    parser.add_argument("variants", nargs="+", choices=VARIANTS, help="one commit for each; may be repeated")
+def build_parser(program: str, description: str) -> argparse.ArgumentParser:
+    """Return the options of a command that measures one size of a fleet."""
+    parser = argparse.ArgumentParser(prog=f"python -m tools.bench.{program}", description=description)
     parser.add_argument("--devices", type=int, default=20)
     parser.add_argument("--rounds", type=int, default=1)
-    parser.add_argument("--alone", action="store_true", help="leave Nornir out")
     parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
-    options = parser.parse_args()
+    return parser
+
+
+def run_one_size(measure: Callable[..., object], options: argparse.Namespace) -> None:
+    """Run a benchmark with the options of `build_parser`, and print its table."""
     report = Report()
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
         directory = (options.directory or Path(temporary)).absolute()
-        measure = measure_product_alone if options.alone else measure_fleet_change
-        measure(directory, report, devices=options.devices, variants=options.variants, rounds=options.rounds)
+        measure(directory, report, devices=options.devices, rounds=options.rounds)
     print(table(report.figures))
+
+
+def main() -> None:
+    parser = build_parser("fleet_change", "Beside Nornir.")
+    parser.add_argument("variants", nargs="+", choices=VARIANTS, help="one commit for each; may be repeated")
+    parser.add_argument("--alone", action="store_true", help="leave Nornir out")
+    options = parser.parse_args()
+
+    measure = measure_product_alone if options.alone else measure_fleet_change
+    run_one_size(partial(measure, variants=options.variants), options)
 
 
 if __name__ == "__main__":

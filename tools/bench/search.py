@@ -16,6 +16,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history.model import StateOrigin
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from tools.bench.figures import Figure, Report, Target
+from tools.bench.releases import extract_release
 
 Timings: TypeAlias = dict[str, dict[str, float]]
 """What `search_timer` measured, by the text of the search."""
@@ -75,15 +76,6 @@ def fill_history(repository: HistoryRepository, devices: int) -> None:
         repository.append(device, build_switch(number), StateOrigin(release="17.15"), datetime.now(UTC))
 
 
-def _extract_reference(directory: Path) -> None:
-    """Write the package of the reference release into a new directory."""
-    archive = subprocess.run(["git", "archive", REFERENCE, "gitops_ctl"], cwd=_ROOT, capture_output=True, check=False)
-    if archive.returncode:
-        raise RuntimeError(f"commit {REFERENCE} is not in this checkout; use a clone with the whole Git history")
-    directory.mkdir(parents=True)
-    subprocess.run(["tar", "-xf", "-"], cwd=directory, input=archive.stdout, check=True)
-
-
 def _time_searches(source: Path, history: Path, texts: Sequence[str]) -> Timings:
     """Search in a new process, with the package that is in the directory `source`."""
     command = [sys.executable, "-P", str(Path(__file__).with_name("search_timer.py")), str(history), *texts]
@@ -111,7 +103,7 @@ def measure_search(report: Report, directory: Path, *, devices: int, rounds: int
     The first search also builds the index, which a worker does in advance.
     """
     released = directory / REFERENCE
-    _extract_reference(released)
+    extract_release(REFERENCE, released)
     history = directory / "history.git"
     fill_history(HistoryRepository(history), devices)
 

@@ -1,0 +1,15 @@
+"""The code of an earlier release, from the Git history of this checkout."""
+
+import subprocess
+from pathlib import Path
+
+_ROOT = Path(__file__).resolve().parents[2]
+
+
+def extract_release(commit: str, directory: Path) -> None:
+    """Write the package of a release into a new directory."""
+    archive = subprocess.run(["git", "archive", commit, "gitops_ctl"], cwd=_ROOT, capture_output=True, check=False)
+    if archive.returncode:
+        raise RuntimeError(f"commit {commit} is not in this checkout; use a clone with the whole Git history")
+    directory.mkdir(parents=True)
+    subprocess.run(["tar", "-xf", "-"], cwd=directory, input=archive.stdout, check=True)
