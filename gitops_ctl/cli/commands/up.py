@@ -63,7 +63,7 @@ _directory = click.option(
     type=click.Choice([provider.value for provider in Provider]),
     default=Provider.AUTO.value,
     show_default=True,
-    help="auto uses kind if a container engine is running, otherwise local processes.",
+    help="auto uses kind if it is installed and its container engine runs, otherwise local processes.",
 )
 @click.option("--foreground", is_flag=True, help="Run in the foreground until Ctrl-C.")
 @click.option(
@@ -105,8 +105,8 @@ def up(  # noqa: PLR0913 - one parameter per option
     """Start Kubernetes and the manager on this machine, and print the kubeconfig.
 
     The first available option is used: the cluster in --kubeconfig, the programs in KUBEBUILDER_ASSETS, a kind cluster
-    if a container engine is running, or programs downloaded once from conda-forge (112 MB; on platforms other than
-    x86-64 they are built from Go modules).
+    if kind is installed and its container engine runs, or programs downloaded once from conda-forge (112 MB; on
+    platforms other than x86-64 they are built from Go modules).
 
     Nothing is installed into a cluster given with --kubeconfig; use `gitops-ctl bootstrap` for that. kind is not used
     with --foreground, or with --audit, --nodes, --forge, --devices, --controllers, --history, --listen or the options

@@ -100,7 +100,8 @@ def rollout() -> None:
     """Approve, pause, resume, cancel, activate, invalidate or recover a software rollout.
 
     Each command edits the rollout's document in this checkout, for you to sign. Nothing is committed or pushed. NAME is
-    the rollout's name, or NAMESPACE/NAME. Your name and the time come from your signature.
+    the rollout's name, or NAMESPACE/NAME; `approve` takes the rollout's file instead. Your name and the time come from
+    your signature.
 
     Exit code 2: the checkout was changed; 0: no change was needed; 1: rejected.
     """

@@ -58,7 +58,7 @@ def _parse_syncs(_context: click.Context, _parameter: click.Parameter, values: t
     return frozenset((namespace, name) for namespace, name in keys)
 
 
-@click.command()
+@click.command(short_help="Preview a change of racks and job queues.")
 @click.argument("path", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path())
 @_file_option("nodes", "Output of `kubectl get nodes -o yaml`. With this option, no cluster is queried.")
 @_file_option("flavors", "ResourceFlavors, in the same format.")
