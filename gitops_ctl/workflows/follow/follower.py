@@ -317,7 +317,7 @@ class ProgressEstimator:
     def __init__(self, started_s: float) -> None:
         self._writing_since_s: dict[NamespacedName, float] = {}
         self._durations_s: list[float] = []
-        self._observed_s = self._shown_s = started_s
+        self._observed_s = self._shown_s = self._last_done_s = started_s
         self._done: set[NamespacedName] | None = None
         self._shown_done = 0
 
@@ -331,10 +331,17 @@ class ProgressEstimator:
                 self._durations_s.append(now_s - self._writing_since_s.get(key, self._observed_s))
         for key in (key for key, stage in stages.items() if stage is CommitStage.WRITING):
             self._writing_since_s.setdefault(key, self._observed_s)
+        if done != self._done:
+            self._last_done_s = now_s
         self._done = done
         self._observed_s = now_s
+
         if len(done) in (self._shown_done, len(stages)) or now_s - self._shown_s < _PROGRESS_INTERVAL_S:
             return False
+        # The devices of a wave end together. A line from before the next wave would have no estimate.
+        if CommitStage.WRITING not in stages.values() and now_s - self._last_done_s < _PROGRESS_INTERVAL_S:
+            return False
+
         self._shown_done = len(done)
         self._shown_s = now_s
         return True

@@ -120,6 +120,16 @@ def test_the_time_left_is_a_typical_write_times_the_remaining_waves():
     assert "left" not in estimator.describe(failed, {}, FLEET)
 
 
+@pytest.mark.parametrize(
+    ("then_s", "writing"), [(61, 2), (70, 0)], ids=["the next wave begins", "the next wave is held"]
+)
+def test_the_line_after_a_wave_waits_a_moment_for_the_next_wave(then_s, writing):
+    estimator = ProgressEstimator(0)
+    seen = [(1, build_steps(0, 1)), (60, build_steps(1, 0)), (then_s, build_steps(1, writing))]
+
+    assert [estimator.observe(steps, now_s) for now_s, steps in seen] == [False, False, True]
+
+
 @pytest.mark.parametrize("stage", [CommitStage.BLOCKED, CommitStage.FAILED, CommitStage.HALTED])
 def test_a_device_that_has_stopped_does_not_count_as_done(stage):
     steps = [*build_steps(3, 2)[:-1], FollowStep("IOSXEConfig", *KEYS[-1], stage)]
