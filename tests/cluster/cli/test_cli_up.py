@@ -50,12 +50,12 @@ class Local:
     def nothing_runs(self) -> bool:
         return processes_of(str(self.directory)) == []
 
-    async def holder(self) -> str:
-        """Return the holder of the Lease, or ""."""
+    async def read_held_lease(self) -> Any:
+        """Return the spec of the Lease, or None while nobody holds it."""
         config = await load_cluster(self.directory / "admin.kubeconfig", allow_exec=False)
         async with KubeClient(config, component="tests", clock=SystemClock()) as client:
             lease: Any = await client.find(LEASE) or {}
-        return str(lease.get("spec", {}).get("holderIdentity", ""))
+        return lease["spec"] if lease.get("spec", {}).get("holderIdentity") else None
 
 
 @pytest.fixture(scope="module")
@@ -76,7 +76,7 @@ def local_system(control_plane: ControlPlaneHandle, tmp_path_factory: pytest.Tem
 async def test_up_installs_the_product_and_runs_its_manager_until_down(local_system: Local) -> None:
     state = await local_system.up()
     assert is_running(state["manager"])
-    leader = await until(local_system.holder, what="the manager leads")
+    first = await until(local_system.read_held_lease, what="the manager leads")
     done = await run_cli("status", "-o", "json", kubeconfig=Path(state["kubeconfig"]))
     assert (done.code, done.json["items"], done.err) == (0, [], "")
 
@@ -86,11 +86,9 @@ async def test_up_installs_the_product_and_runs_its_manager_until_down(local_sys
 
     again = await local_system.up()
 
-    async def leads() -> bool:
-        return await local_system.holder() not in ("", leader)
-
-    assert await local_system.holder() != leader, "the Lease was not released"
-    await until(leads, what="the next manager leads")
+    # Each run has the same identity, so only a Lease that was released changes hands.
+    second = await until(local_system.read_held_lease, what="the next manager leads")
+    assert second["leaseTransitions"] == first["leaseTransitions"] + 1, "the Lease was not released"
     assert is_running(again["manager"])
 
 
