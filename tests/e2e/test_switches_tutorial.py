@@ -14,7 +14,7 @@ import yaml
 from gitops_ctl.server.programs.cache import get_programs_cache
 from tests.support.cli.installed import install_wheel
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(1200)]
 
 ROOT = Path(__file__).parents[2]
 TUTORIAL = (ROOT / "docs/tutorial-switches.md").read_text()

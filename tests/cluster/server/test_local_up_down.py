@@ -52,6 +52,12 @@ class LocalSystem:
         command = [sys.executable, "-m", "gitops_ctl", *self._arguments("up", "--foreground")]
         return subprocess.Popen(command, env=self._environment)
 
+    def wait_for_program(self, name: str) -> None:
+        def is_started() -> bool:
+            return any(name in _program(pid) for pid in processes_of(str(self.directory)))
+
+        until(is_started, timeout_s=120, what=f"{name} is started")
+
     def nothing_runs(self) -> bool:
         return processes_of(str(self.directory)) == []
 
@@ -132,7 +138,7 @@ def test_kill_9_of_the_supervisor_leaves_no_process_and_the_next_up_works(shared
 
 def test_kill_9_of_a_supervisor_that_is_still_starting_leaves_no_process(system: LocalSystem) -> None:
     process = system.start_in_foreground()
-    until(lambda: any("kube-apiserver" in _program(pid) for pid in processes_of(str(system.directory))))
+    system.wait_for_program("kube-apiserver")
     process.kill()
     process.wait()
     until(system.nothing_runs, timeout_s=10)
@@ -169,7 +175,7 @@ def test_a_system_that_has_an_owner_ends_with_it(control_plane: ControlPlaneHand
 
 def test_down_also_stops_a_system_that_is_still_starting(system: LocalSystem) -> None:
     process = system.start_in_foreground()
-    until(lambda: any("etcd" in _program(pid) for pid in processes_of(str(system.directory))))
+    system.wait_for_program("etcd")
     assert system.run("down").err == "stopped\n"
     assert process.wait(timeout=20) == 0
     assert system.nothing_runs()
@@ -177,7 +183,7 @@ def test_down_also_stops_a_system_that_is_still_starting(system: LocalSystem) ->
 
 def test_an_up_beside_another_up_waits_and_gets_the_same_system_which_ctrl_c_stops(system: LocalSystem) -> None:
     process = system.start_in_foreground()
-    until(lambda: any("etcd" in _program(pid) for pid in processes_of(str(system.directory))))
+    system.wait_for_program("etcd")
     assert system.up()["supervisor"] == process.pid
     process.send_signal(signal.SIGINT)
     assert process.wait(timeout=20) == 0
