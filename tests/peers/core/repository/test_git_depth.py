@@ -199,6 +199,8 @@ async def test_a_pull_request_is_checked_on_a_shallow_clone_as_on_the_whole_hist
 def a_heavy_history(repo, *, megabytes):
     """One commit for each ten MB of content that does not compress, and a short tail; ids of the tail."""
     repo.git("config", "core.compression", "0")
+    # The serving Git would search random bytes for deltas, for minutes and in vain.
+    repo.git("config", "pack.window", "0")
     for _ in range(megabytes // 10):
         repo.commit({"blob": os.urandom(10 * MIB)})
     repo.commit({}, delete=["blob"])
