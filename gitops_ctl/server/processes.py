@@ -122,6 +122,14 @@ def get_timer_slack_environment() -> Mapping[str, str]:
     return ONE_CORE_ENVIRONMENT if os.environ.get("GOMAXPROCS") == "1" else {}
 
 
+def get_pinning_environment() -> Mapping[str, str]:
+    """Return the environment that keeps a Python process with many threads on one core, unless the operator opts out.
+
+    Its threads take turns at the interpreter lock anyway. Each turn that passes to another core has to wake that core.
+    """
+    return {} if os.environ.get("GITOPS_CTL_WORKER_CORES") == "all" else {"GITOPS_CTL_PIN_TO_CORE": "1"}
+
+
 def build_child_argv(argv: tuple[str, ...]) -> tuple[str, ...]:
     """Wrap `argv` so that the program dies with this process."""
     return (sys.executable, "-I", "-S", str(_SHIM), str(os.getpid()), *argv)

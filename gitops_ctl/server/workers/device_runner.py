@@ -11,7 +11,7 @@ from pathlib import Path
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.nodes.workers.plan import Plane
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.server.processes import PYTHON_MALLOC_ENVIRONMENT, RestartingProcess
+from gitops_ctl.server.processes import PYTHON_MALLOC_ENVIRONMENT, RestartingProcess, get_pinning_environment
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.device import (
     WorkerHost,
@@ -78,7 +78,11 @@ class DeviceWorkerRunner(WorkerRunner):
         return options
 
     async def _start_process(self, pod: WorkerPod, kubeconfig: Path) -> None:
-        host = WorkerHost(self._namespace, self._home, PYTHON_MALLOC_ENVIRONMENT, {self._plane: self._list_options()})
+        environment = dict(PYTHON_MALLOC_ENVIRONMENT)
+        if self._plane is Plane.NETWORK:
+            environment.update(get_pinning_environment())
+
+        host = WorkerHost(self._namespace, self._home, environment, {self._plane: self._list_options()})
         spec = host.build_process(self._plane, pod, kubeconfig=kubeconfig)
         spec = replace(spec, log=self._directory.logs / spec.log.name)
         self._process = self._build_process(pod, spec)

@@ -1,5 +1,8 @@
 """A device worker's process and token follow its Pod. See also tests/e2e/test_up_devices.py."""
 
+import asyncio
+import os
+import sys
 from dataclasses import replace
 
 import pytest
@@ -7,6 +10,7 @@ import pytest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.nodes.workers.plan import Plane
 from gitops_ctl.server.managed_topology import load_topology_objects
+from gitops_ctl.server.processes import build_child_argv
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers import device_runner
 from gitops_ctl.server.workers import runner as runner_module
@@ -62,6 +66,20 @@ async def test_the_process_starts_with_its_pod_is_replaced_with_it_and_ends_with
     last_values = dict(word.split("=", 1) for word in host.spec.argv if word.startswith("--"))
     assert last_values["--evidence-freshness"] == "60"
     assert last_values["--journal-dir"] == str(tmp_path / "devices/lab/worker-network/journal")
+
+
+@pytest.mark.parametrize("cores", ["", "all"])
+async def test_the_network_worker_runs_on_one_core_unless_the_operator_opts_out(host, runner, cores, monkeypatch):
+    monkeypatch.setenv("GITOPS_CTL_WORKER_CORES", cores)
+    await runner.reconcile(POD)
+
+    script = "import os; print(len(os.sched_getaffinity(0)), os.sched_getscheduler(0))"
+    argv = build_child_argv((sys.executable, "-c", script))
+    child = await asyncio.create_subprocess_exec(*argv, env=host.spec.environment, stdout=asyncio.subprocess.PIPE)
+    printed, _ = await child.communicate()
+
+    inherited = [len(os.sched_getaffinity(0)), os.sched_getscheduler(0)]
+    assert list(map(int, printed.split())) == (inherited if cores else [1, os.SCHED_BATCH])
 
 
 async def test_the_token_is_renewed_before_it_expires_without_a_restart_also_after_a_failure(host, runner):
