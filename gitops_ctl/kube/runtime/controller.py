@@ -113,19 +113,15 @@ class Controller(Generic[K]):
         await self.queue.clock.sleep(self._intervals.drain_s)
 
     async def _run_workers(self) -> None:
+        """Start a task for each key while a worker is free. Idle tasks would all wake at each event of the queue."""
+        free = asyncio.Semaphore(self._workers)
         async with asyncio.TaskGroup() as group:
-            if self._workers == ONE_PER_KEY:
-                with suppress(QueueClosed):
-                    while True:
-                        group.create_task(self._process(await self.queue.get()))
-            else:
-                for _ in range(self._workers):
-                    group.create_task(self._run_worker())
-
-    async def _run_worker(self) -> None:
-        with suppress(QueueClosed):
-            while True:
-                await self._process(await self.queue.get())
+            with suppress(QueueClosed):
+                while True:
+                    await free.acquire()
+                    key = await self.queue.get()
+                    task = group.create_task(self._process(key))
+                    task.add_done_callback(lambda _task: free.release())
 
     async def _process(self, key: K) -> None:
         try:

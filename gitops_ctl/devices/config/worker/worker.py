@@ -116,8 +116,7 @@ class ConfigWorker:
             "iosxeconfig",
             self.queue,
             reconciler.reconcile,
-            # The queue sets the limit. Idle tasks, one for each place, would all wake at each of its events.
-            workers=ONE_PER_KEY,
+            workers=ONE_PER_KEY,  # the queue sets the limit
             intervals=RetryIntervals(blocked_s=poll_s, terminal_s=20 * poll_s),
         )
         try:

@@ -147,6 +147,28 @@ async def test_a_wait_that_nothing_interrupts_takes_its_time() -> None:
     assert results == [False]
 
 
+async def test_no_more_keys_than_workers_run_and_a_failure_frees_its_worker() -> None:
+    started = []
+    clock = SteppedClock()
+    go = asyncio.Event()
+
+    async def reconcile(key: str) -> None:
+        started.append(key)
+        await go.wait()
+        raise Refused("x")
+
+    queue = a_queue(clock, workers=4)
+    async with running(reconcile, queue, workers=2):
+        for key in "abc":
+            queue.add(key)
+        await clock.advance(0)
+        assert started == ["a", "b"]
+
+        go.set()
+        await clock.advance(0)
+        assert started == ["a", "b", "c"]
+
+
 async def test_H14_a_stop_lets_running_passes_end_and_starts_no_other() -> None:
     clock, ended, go = SteppedClock(), [], asyncio.Event()
 
