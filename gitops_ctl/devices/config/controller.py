@@ -32,6 +32,8 @@ _DEBOUNCE_S_PER_OBJECT: Final = 0.0005
 """A reconcile costs time in proportion to the fleet; a delay in the same proportion bounds its share of the CPU."""
 _WIDE_WAVE_FACTOR: Final = 4
 """The progress of a wide wave is collected for so much longer. The workers have enough other slots meanwhile."""
+_MIN_WIDE_WAVE_S: Final = 1.0
+"""Less would plan a fleet of a few hundred again for almost every write."""
 MAX_QUIET_WAIT_S: Final = 900
 """How long other work waits for a large change. That is enough for 2,000 switches."""
 _RETRY_INTERVALS: Final = RetryIntervals(blocked_s=30.0, terminal_s=60.0)
@@ -156,7 +158,7 @@ class ConfigController(ManagedController):
 
         is_wide_wave = len(self._reconciler.reserved) > LARGE_CHANGE
         if is_wide_wave and new is not None and _is_routine_progress(new.state):
-            self._enqueue(delay_factor=_WIDE_WAVE_FACTOR)
+            self._enqueue(is_routine=True)
         else:
             self._enqueue()
 
@@ -164,10 +166,14 @@ class ConfigController(ManagedController):
         self._reconciler.invalidate()
         self._enqueue()
 
-    def _enqueue(self, *, delay_factor: int = 1) -> None:
-        if self.informer.cache:
-            delay_s = len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT * delay_factor
-            self.queue.add_after(_FLEET, delay_s, lane=Lane.FRESH)
+    def _enqueue(self, *, is_routine: bool = False) -> None:
+        if not self.informer.cache:
+            return
+
+        delay_s = len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT
+        if is_routine:
+            delay_s = max(delay_s * _WIDE_WAVE_FACTOR, _MIN_WIDE_WAVE_S)
+        self.queue.add_after(_FLEET, delay_s, lane=Lane.FRESH)
 
 
 def _is_routine_progress(config: ConfigState) -> bool:
