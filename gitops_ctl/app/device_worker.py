@@ -214,7 +214,7 @@ class NetworkPlane:
             takeovers=Takeovers(volume / "ownership"),
             known_secrets=KnownSecretFiles(volume / "known-secrets"),
             transcripts=TranscriptFiles(volume / "transcripts"),
-            load_mask_key=key.load,
+            load_mask_key=key.fetch,
             fetch_origins=lambda device: self.configs.fetch_origins(device),  # noqa: PLW0108  it is built next
             copy_mask_key=self._key_copy.update if deps.share.number == 1 else fetch_key,
             observe_write=metrics.observe_config_write,

@@ -98,7 +98,7 @@ class ConfigWorkerDependencies:
     undo_files: UndoFiles
     known_secrets: KnownSecretFiles
     transcripts: TranscriptFiles
-    load_mask_key: Callable[[], bytes]
+    load_mask_key: Callable[[], Awaitable[bytes]]
     fetch_origins: Callable[[str], Awaitable[SecretOrigins]]
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
@@ -116,7 +116,7 @@ class ConfigWorkerDependencies:
         try:
             if self.copy_mask_key is not None:
                 await self.copy_mask_key()
-            return await asyncio.to_thread(self.load_mask_key)
+            return await self.load_mask_key()
         except OSError as error:
             raise ConfigBlocked(
                 ConfigReason.VOLUME_UNUSABLE, f"the worker cannot keep its key on its volume: {error}"

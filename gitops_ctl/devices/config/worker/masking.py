@@ -54,6 +54,10 @@ class MaskKeyFile:
         """
         return self.adopt(b"")
 
+    async def fetch(self) -> bytes:
+        """Like `load`, but for the event loop. Only the first read needs a thread."""
+        return self._key or await asyncio.to_thread(self.load)
+
     def adopt(self, key: bytes) -> bytes:
         """Return the key in the file. If it has none, first store `key`, or a random one if that is not 32 bytes."""
         with self._lock:
