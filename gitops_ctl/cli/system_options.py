@@ -1,6 +1,5 @@
 """The options that `up` and `server install` share, and that a local system remembers."""
 
-import asyncio
 import os
 import re
 import socket
@@ -15,6 +14,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 
 from gitops_ctl.api import patterns
+from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.history_option import history_option
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.run.device_options import image_source_allow_option
@@ -112,7 +112,7 @@ def _read_endpoints(_context: click.Context, _option: click.Parameter, value: st
     settings = parse_settings(content, path=Path(value))
     if not settings.endpoints:
         raise click.BadParameter(f"{value} lists no endpoint; to send nothing, use --no-notifications")
-    if invalid := asyncio.run(list_invalid_chats(settings, clock=SystemClock())):
+    if invalid := run_async(list_invalid_chats(settings, clock=SystemClock())):
         raise click.BadParameter(
             f"{value}: the `chat` of {format_list(invalid)} is not a valid Apprise URL; "
             "https://pypi.org/project/apprise/ has the form for each service"

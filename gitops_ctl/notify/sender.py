@@ -4,6 +4,7 @@ Name lookups, TLS and the chat library thus never use the manager's event loop, 
 """
 
 import json
+import logging
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -23,6 +24,8 @@ SEND_MODULE: Final = "gitops_ctl.notify.send_child"
 _VARIABLES: Final = ("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY", "SSL_CERT_FILE", "SSL_CERT_DIR")
 _MAX_RESPONSE_BYTES: Final = 4096
 _MEMORY_DIRECTORY: Final = Path("/dev/shm")  # noqa: S108 - the child gets a private directory in it
+_LOG: Final = logging.getLogger(__name__)
+"""Not structlog, which would write to the standard output of a command."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,9 +49,14 @@ class ChildSender:
                 retry_after_s=get_int(response, "retryAfter") or None,
             )
 
-    async def is_invalid_chat(self, url: str) -> bool:
-        """Return True if the chat library rejects the URL. Nothing is sent."""
-        return "isInvalid" in await self._run_child({"chat": url})
+    async def is_invalid_chat(self, endpoint: Endpoint) -> bool:
+        """Return True if the chat library rejects the endpoint's URL. Nothing is sent."""
+        response = await self._run_child({"chat": endpoint.chat})
+        if "isInvalid" in response:
+            return True
+        if problem := get_str(response, "problem"):
+            _LOG.warning("the chat URL of %s was not checked: %s", endpoint.name, problem)
+        return False
 
     def _build_request(self, endpoint: Endpoint, notifications: Sequence[Notification], cluster: str) -> JsonObject:
         common: JsonObject = {

@@ -15,11 +15,9 @@ from gitops_ctl.notify.sender import ChildSender
 async def list_invalid_chats(settings: NotificationSettings, *, clock: Clock) -> list[str]:
     """Return the names of the endpoints whose `chat` no message could be sent to. No service is contacted."""
     sender = ChildSender(clock)
-    return [
-        endpoint.name
-        for endpoint in settings.endpoints
-        if endpoint.chat and await sender.is_invalid_chat(endpoint.chat)
-    ]
+    chats = [endpoint for endpoint in settings.endpoints if endpoint.chat]
+    results = await asyncio.gather(*map(sender.is_invalid_chat, chats))
+    return [endpoint.name for endpoint, is_invalid in zip(chats, results, strict=True) if is_invalid]
 
 
 async def send_trial(settings: NotificationSettings, names: Collection[str], *, clock: Clock) -> dict[str, str]:

@@ -96,6 +96,18 @@ def test_a_chat_that_no_message_could_reach_is_refused_by_name(up, system, file,
     assert ("misspelt" in printed, "right" in printed, TOKEN in printed) == (True, False, False)
 
 
+def test_a_chat_that_could_not_be_checked_is_named_in_a_warning(up, file, monkeypatch, caplog):
+    async def fail():
+        raise OSError(errno.EAGAIN, "no more processes")
+
+    monkeypatch.setattr("gitops_ctl.notify.sender._start_sender", fail)
+    write_settings(file, {"name": "operations", "chat": f"json://chat.example.net/{TOKEN}"})
+
+    assert up(f"--notifications-file={file}") == 0
+    assert [(entry.levelname, entry.args[0]) for entry in caplog.records] == [("WARNING", "operations")]
+    assert TOKEN not in caplog.text
+
+
 def test_a_running_system_takes_other_endpoints_but_cannot_drop_them(up, system, file):
     assert up(f"--notifications-file={file}") == 0
     write_settings(file, {"name": "other", "chat": "json://chat.example.net"})
