@@ -37,7 +37,7 @@ def test_released_workers_change_a_campus_in_the_waves_of_the_new_manager(tmp_pa
     change = Change(0, "acl", 0.0)
 
     with serve_switches(SWITCHES, cables) as fleet, start_product(tmp_path, fleet, is_fresh=True) as product:
-        wait_for_neighbors(product)
+        wait_for_neighbors(product.server)
         outcome = product.apply(change)
 
         assert fleet.list_lacking(change) == []

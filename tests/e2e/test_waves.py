@@ -7,12 +7,11 @@ from itertools import combinations
 
 import pytest
 
-from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from tests.support.cluster.server import NAMESPACE, run_server
 from tests.support.cluster.watched_site import WatchedSwitch
-from tests.support.runner.processes import until
+from tools.bench.campus import wait_for_neighbors
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -60,13 +59,7 @@ def test_one_setting_gives_waves_that_follow_the_cabling(tmp_path):
         devices = [f"{name}=127.0.0.1:{switches.add(switch).port}" for name, switch in build_campus(log).items()]
         server.onboard(devices, username=switches.username, password=switches.password)
 
-        def are_neighbors_read():
-            found = (
-                item["status"].get("healthObservation", {}) for item in server.list_objects(DEVICE.path(NAMESPACE))
-            )
-            return all(health.get("network", {}).get("complete") for health in found)
-
-        until(are_neighbors_read, timeout_s=120)
+        wait_for_neighbors(server, timeout_s=120)
         (server.checkout / "data/banner.nac.yaml").write_text(BANNER)
         preview = server.run("commit", "--yes", "--push", "--enforce").out
         assert "9 devices are written in 5 waves" in preview  # a quarter is two

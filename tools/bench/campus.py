@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Any
 
 from gitops_ctl.kube.resources import DEVICE
+from tests.support.cluster.server import Server
 from tests.support.runner.processes import until
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.fleet_change import (
     Outcome,
-    Product,
     build_parser,
     list_totals,
     report_outcomes,
@@ -54,9 +54,9 @@ def _has_neighbors(device: Any) -> bool:
     return bool(device.get("status", {}).get("healthObservation", {}).get("network", {}).get("complete"))
 
 
-def wait_for_neighbors(product: Product) -> None:
+def wait_for_neighbors(server: Server, *, timeout_s: float = 1500) -> None:
     """Wait until the manager knows the neighbors of each switch, and so can plan waves."""
-    until(lambda: all(map(_has_neighbors, product.server.list_objects(DEVICE.path()))), timeout_s=1500)
+    until(lambda: all(map(_has_neighbors, server.list_objects(DEVICE.path()))), timeout_s=timeout_s)
 
 
 def measure_campus(directory: Path, report: Report, *, devices: int, rounds: int) -> list[Outcome]:
@@ -65,7 +65,7 @@ def measure_campus(directory: Path, report: Report, *, devices: int, rounds: int
     serial_s = []
     overlaps = 0
     with serve_switches(devices, cables) as fleet, start_product(directory, fleet, is_fresh=True) as product:
-        wait_for_neighbors(product)
+        wait_for_neighbors(product.server)
         for number in range(rounds):
             ours.append(product.apply(Change(number, "acl", 2.0)))
             spans = fleet.list_write_spans()
