@@ -9,7 +9,7 @@ worker would use it again for a repair.
 """
 
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
@@ -62,12 +62,15 @@ class NoticeDelay:
         notices = {key: grant for key, grant in grants.items() if _is_notice(configs[key], grant)}
         urgent = {key: grant for key, grant in grants.items() if key not in notices}
 
-        self._moving |= _list_moving_commits(fleet)
+        self._moving |= _list_moving_commits(fleet, at=fleet.now)
         self._update_period(now_s, has_many=len(notices) > LARGE_CHANGE, is_done=_is_done(grants, fleet))
         if self.until_s is None:
             self._moving = set()
             self._held_since_s = {}
             return grants
+
+        # A new period counts the writes under way too. Its only reconcile may come between two waves.
+        self._moving |= _list_moving_commits(fleet, at=fleet.now + timedelta(seconds=PERIOD_S))
 
         held = {_identify(key, grant) for key, grant in notices.items()}
         self._steps += len(urgent) + len(held - self._held_since_s.keys())
@@ -113,8 +116,8 @@ def _identify(key: NamespacedName, grant: Grant) -> _NoticeId:
     return key, grant.generation, grant.commit
 
 
-def _list_moving_commits(fleet: FleetState) -> set[str | None]:
-    """Return the commits that are being written in waves.
+def _list_moving_commits(fleet: FleetState, *, at: datetime) -> set[str | None]:
+    """Return the commits that are being written in waves, by a write that is not yet slow at the time `at`.
 
     With one device at a time, the others wait long. They are told so, with the setting that raises the limit.
     """
@@ -124,7 +127,7 @@ def _list_moving_commits(fleet: FleetState) -> set[str | None]:
         if not config.is_writing or config.outcome is not None or grant is None:
             continue
         pace = fleet.paces.get(config.key)
-        if pace is not None and pace.limit > 1 and not has_expired(grant.since, fleet.now, SLOW_WRITE):
+        if pace is not None and pace.limit > 1 and not has_expired(grant.since, at, SLOW_WRITE):
             commits.add(grant.commit)
     return commits
 

@@ -58,6 +58,14 @@ def test_each_device_gets_two_grants_and_the_last_follows_the_last_write_at_once
     assert campus.delay.until_s is None
 
 
+def test_a_period_that_ends_between_two_waves_is_followed_by_another():
+    campus = Campus()
+    campus.write_wave()
+    campus.now += timedelta(seconds=PERIOD_S)
+    assert campus.start_wave() == ["sw01", "sw02"]
+    assert campus.grant("core") is None
+
+
 def test_a_core_with_a_plan_does_not_overtake_the_access_switches():
     campus = Campus()
     campus.set("core", plan=a_plan())
