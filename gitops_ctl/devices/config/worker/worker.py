@@ -210,6 +210,7 @@ class ConfigWorker:
         """Enqueue a configuration whose inputs have changed, and update what the worker tracks of its device."""
         worker = self._deps.worker
         old, new = change.values
+        self._delays.note_write(change.key, is_writing=new is not None and new.is_writing)
         for name in {config.device for config in (old, new) if config and worker.share.has(config.device)}:
             self._update_progress(name, is_step=_get_stage(old) != _get_stage(new))
             if self._recorder is not None:
@@ -230,7 +231,6 @@ class ConfigWorker:
         The first specs of a large change look like a small one. But the manager answers a small change at once.
         """
         self._delays.note_event(key)
-        self._delays.end_grant_wait(key)
         has_new_spec = old is not None and new is not None and old.generation != new.generation
 
         if new is not None and new.may_write:

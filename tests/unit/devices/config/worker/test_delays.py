@@ -3,8 +3,8 @@
 import pytest
 
 from gitops_ctl.core.json_value import get_int
-from gitops_ctl.devices.config.worker import worker
-from gitops_ctl.devices.config.worker.delays import compute_routine_delay_s
+from gitops_ctl.devices.config.worker import delays, worker
+from gitops_ctl.devices.config.worker.delays import GRANT_WAIT_S, compute_routine_delay_s
 from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 
@@ -41,6 +41,32 @@ def test_a_periodic_comparison_waits(tmp_path, end):
         assert rig.switch.requests.count("get-config") == 1
 
     run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("end", ["wave", "limit", "change by hand"])
+def test_a_device_without_a_grant_is_left_alone_during_a_long_wave(tmp_path, monkeypatch, end):
+    async def scenario(rig):
+        await rig.add_switch("canary")
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        await rig.clock.sleep(15)
+        rig.switch.requests.clear()
+
+        await rig.declare(build_vlans(20), grant=False)
+        checks = {"mode": "undo", "settleSeconds": 120}
+        await rig.declare({"system": {"ip_routing": True}}, name="canary", deviceRef={"name": "canary"}, checks=checks)
+        await rig.clock.sleep(80)
+        assert "get-config" not in rig.switch.requests
+
+        if end == "wave":
+            await rig.wait_for_reason("InSync", name="canary", within_s=60)
+        elif end == "change by hand":
+            rig.switch.edit("<hostname>edited</hostname>")
+        await rig.wait_for_reason("GrantPending", within_s=GRANT_WAIT_S + 5)
+
+    if end == "limit":
+        monkeypatch.setattr(delays, "MAX_ROUTINE_DELAY_S", 90)
+    run_with_worker(tmp_path, scenario, history_sessions=2)
 
 
 @pytest.mark.parametrize(("is_ready", "expected"), [("False", [1, 2]), ("True", [2, 3])])
