@@ -7,8 +7,8 @@
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 
 A guest does not hold the lock. It never waits for a write, and gives its place up to one. So two neighbors that are
-written together cannot block each other. Guests take turns. An *urgent* one checks a change that is live, and a slow
-guest that is not urgent gives its place up to it.
+written together cannot block each other. Guests take turns. An *urgent* one checks a change that is live. It goes
+first, and a slow guest that is not urgent gives its place up to it.
 """
 
 import asyncio
@@ -92,9 +92,14 @@ class _DevicePlaces:
         self.urgent += is_urgent
         try:
             self.limit_urgent_wait()
-            async with self.guest_turn:
-                self.is_guest_urgent = is_urgent
-                yield
+            while True:
+                async with self.guest_turn:
+                    if is_urgent or not self.urgent:
+                        self.is_guest_urgent = is_urgent
+                        yield
+                        return
+                # Queue again, behind the urgent guests. A cancelled one counts until its task has run.
+                await asyncio.sleep(0)
         finally:
             self.urgent -= is_urgent
 
@@ -247,7 +252,6 @@ async def _admit_guest(places: _DevicePlaces, name: str, *, is_urgent: bool) -> 
         try:
             async with deadline:
                 places.guest_deadline = deadline
-                places.limit_urgent_wait()
                 yield
         except TimeoutError:
             if not deadline.expired():

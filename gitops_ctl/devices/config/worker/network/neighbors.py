@@ -275,13 +275,20 @@ class ManagedNeighbors:
 
     async def _read_all(self, queries: Mapping[str, NeighborQuery]) -> dict[str, DeviceReading[NetworkState]]:
         """Ask these neighbors at the same time, sharing each read with the other checks that wait for it."""
-        share = self._deps.neighbor_reads.run
-        reads = (
-            share((name, query), partial(self._read, name, query), wait_for_others=partial(self._wait_for_others, name))
-            for name, query in queries.items()
-        )
-        readings = await asyncio.gather(*reads)
+        readings = await asyncio.gather(*(self._read_shared(name, query) for name, query in queries.items()))
         return {name: reading for name, reading in zip(queries, readings, strict=True) if reading is not None}
+
+    async def _read_shared(self, name: str, query: NeighborQuery) -> DeviceReading[NetworkState] | None:
+        def is_failure(reading: DeviceReading[NetworkState] | None) -> bool:
+            # Before the change, a failure leaves the neighbor out of the check. So each check then gets its own try.
+            return query is not NeighborQuery.STATE and reading is not None and not reading.is_complete
+
+        return await self._deps.neighbor_reads.run(
+            (name, query),
+            partial(self._read, name, query),
+            wait_for_others=partial(self._wait_for_others, name),
+            is_failure=is_failure,
+        )
 
     async def _read(self, name: str, query: NeighborQuery) -> DeviceReading[NetworkState] | None:
         """Ask a neighbor. If it does not answer, the reading is incomplete. For a login alone, the state is empty.

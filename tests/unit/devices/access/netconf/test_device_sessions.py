@@ -108,3 +108,17 @@ def test_the_kept_sessions_of_a_fleet_are_limited(monkeypatch):
 
     monkeypatch.setattr(device_sessions, "MAX_KEPT_SESSIONS", 2)
     run(scenario)
+
+
+def test_the_check_of_a_live_change_goes_before_the_guests_that_wait():
+    async def scenario(sessions, _client):
+        order = []
+
+        async def read(name):
+            await use(sessions.for_guests(is_urgent=name == "urgent"), 5)
+            order.append(name)
+
+        await asyncio.gather(*map(read, ["first", "second", "third", "urgent"]))
+        assert order == ["first", "urgent", "second", "third"]
+
+    run(scenario)

@@ -40,6 +40,27 @@ def test_a_read_serves_only_the_checks_that_asked_before_it_began(cancelled, exp
     assert run_virtually(main()) == expected
 
 
+def test_a_failed_read_also_answers_the_checks_that_have_waited_for_it():
+    async def main():
+        reads = SharedReads()
+        results = iter(["failed", "answered"])
+
+        async def read():
+            await asyncio.sleep(75)
+            return next(results)
+
+        async def ask(at_s):
+            await asyncio.sleep(at_s)
+            return await reads.run("dist-1", read, is_failure=lambda result: result == "failed")
+
+        async def ask_twice():
+            return [await ask(0), await ask(0)]
+
+        return await asyncio.gather(ask_twice(), ask(1), ask(2))
+
+    assert run_virtually(main()) == [["failed", "answered"], "failed", "failed"]
+
+
 class SessionCounts:
     def __init__(self):
         self.logins = Counter()
