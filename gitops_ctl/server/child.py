@@ -4,7 +4,7 @@ Run by path as `python -I -S child.py PARENT_PID PROGRAM [ARGUMENT ...]`, so it 
 starts in milliseconds. It replaces `preexec_fn`, which can deadlock when the parent has threads.
 
 `GITOPS_CTL_TIMER_SLACK_NS` in the environment sets the program's timer slack. `GITOPS_CTL_PIN_TO_CORE=1` keeps all its
-threads on one core.
+threads on one core. The program then finds the cores for its own children in `GITOPS_CTL_CHILD_CORES`.
 """
 
 import ctypes
@@ -39,6 +39,7 @@ def main() -> None:
 def _pin_to_core(core: int) -> None:
     """Keep this process and its later threads on one core, where a thread that wakes does not preempt another."""
     try:
+        os.environ["GITOPS_CTL_CHILD_CORES"] = " ".join(map(str, os.sched_getaffinity(0)))
         os.sched_setaffinity(0, {core})
         os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
     except (OSError, ValueError) as error:

@@ -8,6 +8,7 @@ waits without any data, and exits if the pipe to its parent closes.
 """
 
 import asyncio
+import logging
 import os
 import shutil
 import signal
@@ -141,7 +142,19 @@ async def start_child(
     except BaseException:
         shutil.rmtree(home, ignore_errors=True)
         raise
+    _allow_all_cores(process.pid)
     return Child(process, home)
+
+
+def _allow_all_cores(pid: int) -> None:
+    """Let a child leave the one core that `gitops_ctl.server.child` may have given to this process."""
+    cores = os.environ.get("GITOPS_CTL_CHILD_CORES")
+    if not cores:
+        return
+    try:
+        os.sched_setaffinity(pid, map(int, cores.split()))
+    except (OSError, ValueError) as error:
+        logging.getLogger(__name__).info("a child stays on the core of its parent: %s", error)
 
 
 async def _read_up_to(stream: asyncio.StreamReader | None, limit: int) -> bytes:

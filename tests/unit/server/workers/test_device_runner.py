@@ -82,6 +82,24 @@ async def test_the_network_worker_runs_on_one_core_unless_the_operator_opts_out(
     assert list(map(int, printed.split())) == (inherited if cores else [1, os.SCHED_BATCH])
 
 
+async def test_a_git_child_of_the_network_worker_may_use_all_cores(host, runner):
+    await runner.reconcile(POD)
+    script = """
+import asyncio, os
+from gitops_ctl.core.sandbox.child import start_child
+async def main():
+    child = await start_child("json.tool", name="test")
+    print(len(os.sched_getaffinity(child.process.pid)))
+    await child.close()
+asyncio.run(main())
+"""
+    argv = build_child_argv((sys.executable, "-c", script))
+    worker = await asyncio.create_subprocess_exec(*argv, env=host.spec.environment, stdout=asyncio.subprocess.PIPE)
+    printed, _ = await worker.communicate()
+
+    assert (worker.returncode, int(printed)) == (0, len(os.sched_getaffinity(0)))
+
+
 async def test_the_token_is_renewed_before_it_expires_without_a_restart_also_after_a_failure(host, runner):
     await runner.reconcile(POD)
     host.now_s, host.is_disk_full = TOKEN_LIFETIME_S * 0.6, True
