@@ -142,7 +142,7 @@ class LazyGroup(click.Group):
     ) -> tuple[str | None, click.Command | None, list[str]]:
         name = args[0]
         if name not in COMMANDS and not name.startswith("-") and not ctx.resilient_parsing:
-            raise Refused(_describe_unknown(name), code=ErrorCode.USAGE, hint="see `gitops-ctl --help-all`")
+            raise _build_unknown_error(name)
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
@@ -166,15 +166,19 @@ class LazyGroup(click.Group):
         return [*items, *click.Command.shell_complete(self, ctx, incomplete)]
 
 
-def _describe_unknown(name: str) -> str:
-    """Return the message for a command that does not exist, with those of a similar name."""
+def _build_unknown_error(name: str) -> Refused:
+    """Return the error for a command that does not exist, with those of a similar name."""
     from difflib import get_close_matches  # noqa: PLC0415 - only a typo needs it
 
     message = f"No such command {name!r}."
+    if name in ("revert", "rollback", "undo"):
+        hint = "to take a commit back, run `git revert --no-commit COMMIT`, then `gitops-ctl commit`"
+        return Refused(message, code=ErrorCode.USAGE, hint=hint)
+
     similar = dict.fromkeys(OLD_SPELLINGS.get(match, match) for match in get_close_matches(name, COMMANDS))
     if similar:
         message += f" Did you mean {' or '.join(map(repr, similar))}?"
-    return message
+    return Refused(message, code=ErrorCode.USAGE, hint="see `gitops-ctl --help-all`")
 
 
 def _show_all_commands(context: click.Context, _option: click.Parameter, is_given: bool) -> None:

@@ -59,7 +59,10 @@ class RestoreCommand(NamesakeCommand):
         words += ["--to", "WHEN"]
         parsed = _parse_command(context, words)
         if parsed and _names_device(parsed):
-            return f"{start} `{format_command(words)}`, with an age such as 2h or an id from `gitops-ctl history`"
+            listing = ["history", parsed.params["device"], *_list_checkout_option(parsed.params["directory"])]
+            return (
+                f"{start} `{format_command(words)}`, with an age such as 2h or an id from `{format_command(listing)}`"
+            )
         return ""
 
 
@@ -95,7 +98,7 @@ def format_device_diff(directory: Path, device: str = "") -> str:
 
 def has_device(directory: Path, name: str = "") -> bool:
     """Return True if the checkout that contains `directory` has a resolved file of this device, or else of any."""
-    # Only a command that has failed needs these, and they are slow to import.
+    # Only a hint needs these, and they are slow to import.
     from gitops_ctl.documents.nac.device import build_object_name  # noqa: PLC0415
     from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415
     from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree  # noqa: PLC0415
@@ -103,7 +106,7 @@ def has_device(directory: Path, name: str = "") -> bool:
     try:
         with open_checkout(directory) as checkout:
             resolved = find_resolved_files(open_work_tree(checkout.path))
-    except (GitopsError, OSError):  # the caller reports its own error, without the hint
+    except (GitopsError, OSError):  # the caller goes on without the hint
         return False
 
     known = {Path(path).stem for paths in resolved.devices.values() for path in paths}

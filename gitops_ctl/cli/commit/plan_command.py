@@ -48,7 +48,8 @@ def plan_commit(
     """Show what `gitops-ctl commit` would send to each device, if it were given the same options.
 
     The data is resolved and checked, but no file, branch or device changes. If Git names a signing key, the change is
-    also tried against the trust policy. For scripts, there is `gitops-ctl nac diff -o json`.
+    also tried against the trust policy. `gitops-ctl nac diff -o cli` prints the edits as IOS commands, and
+    `gitops-ctl nac diff -o json` prints them for scripts.
 
     Exit code: 2 if there is something to commit, 0 if there is nothing, 1 if it would be refused.
     """

@@ -35,7 +35,6 @@ from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 T = TypeVar("T")
 _SETUP_HINT: Final = f"start the system with --history; if that is a URL, run `git config {SETTING} URL` here"
 _TIME_HINT: Final = "give a time such as 2026-03-01T14:30, or an age such as 2h or 7d"
-_ENTRY_HINT: Final = f"{_TIME_HINT}, or the id of an entry of this device from `gitops-ctl history`"
 
 location_option = click.option(
     "--history",
@@ -100,7 +99,8 @@ class DeviceHistory:
         named = [entry for entry in self.entries if len(when) >= 7 and entry.id.startswith(when)]
         if len(named) == 1:
             return named[0]
-        at = parse_time(when, now, hint=_ENTRY_HINT)
+        hint = f"{_TIME_HINT}, or a value of the column ID in `gitops-ctl history {self.device.name}`"
+        at = parse_time(when, now, hint=hint)
         if (entry := next((entry for entry in self.entries if entry.at <= at), None)) is None:
             first = self.entries[-1]
             message = f"the history of {self.device.name} begins at {to_rfc3339(first.at)}, after {when}"

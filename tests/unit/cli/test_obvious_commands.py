@@ -63,6 +63,7 @@ def test_the_name_of_a_device_leads_to_the_command_for_devices(network, tmp_path
         "--to",
         "WHEN",
     ]
+    assert find_hint(refuse(network, "restore", "access-1").err, "history") == ["history", "access-1"]
     assert "nac diff" not in network.run("diff", "no-device", "-n", "network", code=1).err
 
     monkeypatch.chdir(tmp_path)
@@ -100,6 +101,7 @@ def test_with_review_on_plan_proposes_nothing_and_approve_leads_to_the_review(ne
         ("approve review/phones", ["review approve review/phones", "upgrade --approve"]),
         ("approve missing.yaml", ["approve --help"]),
         ("approve missing planHash=x", ["approve --help"]),
+        ("rollback", ["commit"]),
         ("rollout approve spring", ["upgrade --approve"]),
     ],
 )
