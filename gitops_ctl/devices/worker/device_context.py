@@ -35,6 +35,7 @@ from gitops_ctl.devices.model.worker_revision import DeviceSecrets, worker_revis
 from gitops_ctl.devices.worker.change_progress import ChangeProgress
 from gitops_ctl.devices.worker.credentials import DeviceCredentials, build_credentials
 from gitops_ctl.devices.worker.identity import WorkerIdentity
+from gitops_ctl.devices.worker.sample_turns import SampleTurns
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE
@@ -135,6 +136,7 @@ class NetworkWorkerDependencies(DeviceWorkerDependencies):
     open_shell: ShellFactory = LabShell
     share: WorkerShare = field(default_factory=WorkerShare)
     changes: ChangeProgress = field(default_factory=ChangeProgress)
+    sample_turns: SampleTurns = field(default_factory=SampleTurns)
     read_only: bool = False
     block_on_unsaved: bool = True
     freshness_s: int = DEFAULT_OBSERVATION_AGE_S

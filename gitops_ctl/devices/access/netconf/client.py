@@ -175,7 +175,7 @@ class NetconfSessionFactory(Protocol):
 
 
 class NetconfClient:
-    """Opens NETCONF sessions, at most `max_sessions` at once. The default exceeds a worker's device count."""
+    """Opens NETCONF sessions, at most `max_sessions` at once."""
 
     def __init__(self, *, limits: NetconfLimits | None = None, max_sessions: int = MAX_SESSIONS) -> None:
         silence_library_logs()

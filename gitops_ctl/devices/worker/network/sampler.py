@@ -65,6 +65,9 @@ class NetworkSampler:
         Raises:
             GitopsError: the sample cannot be written.
         """
+        return await self._sample_if_due(has_turn=False)
+
+    async def _sample_if_due(self, *, has_turn: bool) -> float | None:
         device = self._context.device
         credentials = self._context.credentials
         if device is None or credentials is None or not _needs_samples(device):
@@ -79,6 +82,10 @@ class NetworkSampler:
             return left_s
         if not is_ready and (wait_s := self._compute_wait_s(requirements, overdue_s=-left_s)):
             return wait_s
+        if not is_ready and not has_turn:
+            async with self._deps.sample_turns.take():
+                # The device or its login may have changed during the wait.
+                return await self._sample_if_due(has_turn=True)
 
         sample = await self._collect(device, credentials, requirements)
         await self._write(device, sample)

@@ -5,7 +5,8 @@ import pytest
 from gitops_ctl.core.json_value import get_int
 from gitops_ctl.devices.config.worker import delays, worker
 from gitops_ctl.devices.config.worker.delays import GRANT_WAIT_S, compute_routine_delay_s
-from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
+from gitops_ctl.devices.worker import sample_turns
+from tests.support.devices.config.worker import DEVICE, build_vlans, open_session, run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 
 
@@ -69,18 +70,48 @@ def test_a_device_without_a_grant_is_left_alone_during_a_long_wave(tmp_path, mon
     run_with_worker(tmp_path, scenario, history_sessions=2)
 
 
+async def request_samples(rig, name, is_ready):
+    at = "2026-01-01T00:00:00Z"
+    ready = {"type": "TopologyReady", "status": is_ready, "reason": "Set", "message": "", "lastTransitionTime": at}
+    health = {"observedAt": at, "deviceConditionsHash": "sha256:" + "a" * 64}
+    status = {"healthObservation": health, "conditions": [ready]}
+    await rig.admin.patch_merge(f"{DEVICES}/{name}/status", {"status": status})
+
+
+@pytest.mark.parametrize(("is_ready", "expected"), [("False", [2, 4, 5]), ("True", [5, 5, 5])])
+def test_routine_samples_take_turns_and_a_slow_one_gives_its_turn_up(tmp_path, monkeypatch, is_ready, expected):
+    async def scenario(rig):
+        for name in "abcde":
+            await rig.add_switch(name)
+        await rig.clock.sleep(15)
+        contacted = set()
+
+        def open_slow_session(device, *arguments):
+            contacted.add(device.name)
+            rig.delays["get"] = 60
+            return open_session(device, *arguments)
+
+        rig.open_session = open_slow_session
+        for name in "abcde":
+            await request_samples(rig, name, is_ready)
+        await rig.clock.sleep(2)
+
+        for count in expected:
+            assert len(contacted) == count
+            await rig.clock.sleep(sample_turns.TURN_S)
+
+    monkeypatch.setattr(sample_turns, "MAX_TURNS", 2)
+    run_with_worker(tmp_path, scenario)
+
+
 @pytest.mark.parametrize(("is_ready", "expected"), [("False", [1, 2]), ("True", [2, 3])])
 def test_a_sample_waits_a_third_of_its_maximum_age_unless_a_rollout_can_begin(tmp_path, is_ready, expected):
     async def scenario(rig):
-        at = "2026-01-01T00:00:00Z"
-        ready = {"type": "TopologyReady", "status": is_ready, "reason": "Set", "message": "", "lastTransitionTime": at}
-        health = {"observedAt": at, "deviceConditionsHash": "sha256:" + "a" * 64}
-        path = f"{DEVICES}/{DEVICE}"
-        await rig.admin.patch_merge(f"{path}/status", {"status": {"healthObservation": health, "conditions": [ready]}})
+        await request_samples(rig, DEVICE, is_ready)
 
         for seconds, sequence in zip((180, 60), expected, strict=True):
             await move_change(rig, seconds)
-            device = await rig.admin.get(path)
+            device = await rig.admin.get(f"{DEVICES}/{DEVICE}")
             assert get_int(device, "status", "healthObservation", "network", "sampleSequence") == sequence
 
     run_with_worker(tmp_path, scenario)

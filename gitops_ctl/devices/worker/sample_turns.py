@@ -1,0 +1,31 @@
+"""Limits how many routine samples a network worker collects at once.
+
+After a restart or a large change, the samples of all devices are due together. They would take every NETCONF session,
+and a write would wait behind them for its second login.
+"""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import ExitStack, asynccontextmanager
+from typing import Final
+
+MAX_TURNS: Final = 32
+TURN_S: Final = 10.0
+"""A sample that takes longer goes on without its turn, so that unreachable devices do not hold up the others."""
+
+
+class SampleTurns:
+    """Lets samples begin in the order in which they ask."""
+
+    def __init__(self) -> None:
+        self._free = asyncio.Semaphore(MAX_TURNS)
+
+    @asynccontextmanager
+    async def take(self) -> AsyncIterator[None]:
+        """Wait for a turn, and hold it until the block ends or `TURN_S` has passed."""
+        await self._free.acquire()
+        with ExitStack() as turn:
+            turn.callback(self._free.release)
+            timer = asyncio.get_running_loop().call_later(TURN_S, turn.close)
+            turn.callback(timer.cancel)
+            yield
