@@ -73,9 +73,6 @@ def diff(  # noqa: PLR0913 - one parameter per option
         if not as_sync and lacks_permissions(comparison):
             account = "use --as-sync if you may impersonate its ServiceAccount"
             echo(f"hint: you lack permissions that the Sync may have; {account}", err=True)
-        if has_device(directory):
-            advice = "`gitops-ctl plan` shows what your edits would send, and `gitops-ctl status` shows drift"
-            echo(f"note: this compares Kubernetes objects, not switches; {advice}", err=True)
     _warn_about_stale_files(directory, revision)
     return comparison.exit_code
 
