@@ -63,14 +63,16 @@ class NoticeDelay:
         urgent = {key: grant for key, grant in grants.items() if key not in notices}
 
         self._moving |= _list_moving_commits(fleet, at=fleet.now)
+        previous_until_s = self.until_s
         self._update_period(now_s, has_many=len(notices) > LARGE_CHANGE, is_done=_is_done(grants, fleet))
         if self.until_s is None:
             self._moving = set()
             self._held_since_s = {}
             return grants
 
-        # A new period counts the writes under way too. Its only reconcile may come between two waves.
-        self._moving |= _list_moving_commits(fleet, at=fleet.now + timedelta(seconds=PERIOD_S))
+        if self.until_s != previous_until_s:
+            # A new period counts the writes under way too. Its only reconcile may come between two waves.
+            self._moving |= _list_moving_commits(fleet, at=fleet.now + timedelta(seconds=PERIOD_S))
 
         held = {_identify(key, grant) for key, grant in notices.items()}
         self._steps += len(urgent) + len(held - self._held_since_s.keys())
