@@ -66,6 +66,16 @@ class Site:
             stdin=self.server.password,
         )
 
+    async def retire(self) -> None:
+        """A switch that stayed in the fleet without its simulator would use up the budget of `test_rollout.py`."""
+
+        async def is_gone() -> bool:
+            return not await self.cluster.get(DEVICE)
+
+        await self.repository.run(f"gitops-ctl device retire {NAME} --yes --push")
+        await self.repository.run(f"gitops-ctl follow --timeout {DEADLINE_S:g}")
+        await poll(is_gone, what="the switch has left the fleet")
+
     async def find_pod(self):
         return await self.cluster.wait_for_pod(NAMESPACE, NETWORK_WORKER)
 
@@ -115,6 +125,7 @@ async def test_changes_land_once_through_a_pod_that_is_stopped_killed_and_given_
         await stop_during_a_write(site)
         await kill_during_a_write(site)
         assert not await cluster.kubectl(f"get events -n {NAMESPACE} --field-selector reason=WorkerQuarantined -o name")
+        await site.retire()
 
 
 async def rotate_password(site: Site) -> None:
