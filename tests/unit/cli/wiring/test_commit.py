@@ -1,0 +1,46 @@
+"""What the options of `commit` and `review` sign and push."""
+
+import pytest
+
+from tests.support.trust.scenario import usual_team
+
+pytestmark = pytest.mark.quick
+
+
+def list_enforced(site):
+    return [name for name in ("sw1", "sw2", "sw3") if site.read_spec(f"configs/{name}")["driftPolicy"] == "revert"]
+
+
+def test_a_plain_commit_needs_yes_and_neither_enforces_nor_pushes(site):
+    pushed = site.read_pushed_commit()
+    site.checkout.edit("data/site.nac.yaml", "users", "staff")
+    assert "--yes" in site.refuse("commit").err
+
+    site.run("commit", "--yes")
+    assert site.read_spec("configs/sw1")["source"]["inline"]["vlan"]["vlans"] == [{"id": 10, "name": "staff"}]
+    assert list_enforced(site) == []
+    assert site.read_pushed_commit() == pushed
+
+
+def test_enforce_and_allow_unconfirmed_apply_to_the_named_switches_and_push_sends_the_commit(site):
+    site.run("commit", "--enforce", "sw1", "sw2", "--allow-unconfirmed", "sw2", "--push", "--yes")
+    assert list_enforced(site) == ["sw1", "sw2"]
+    assert "allowUnconfirmedWrites" not in site.read_spec("inventory/sw1")
+    assert site.read_spec("inventory/sw2")["allowUnconfirmedWrites"] is True
+    assert site.read_pushed_commit() == site.git("rev-parse", "HEAD")
+
+
+def test_a_proposal_is_made_withdrawn_and_landed_only_with_yes(site):
+    site.run("review", "on", "--yes")
+    reviewed = site.read_pushed_commit()
+
+    assert "--yes" in site.refuse("commit", "--enforce").err
+    site.run("commit", "--enforce", "--yes")
+    assert site.read_pushed_commit() == reviewed
+
+    as_bob = ("--key", usual_team()["bob"].path)
+    assert "--yes" in site.refuse("review", "withdraw").err
+    assert "--yes" in site.refuse("review", "approve", *as_bob).err
+    site.run("review", "approve", *as_bob, "--yes")
+    assert list_enforced(site) == ["sw1", "sw2", "sw3"]
+    assert site.read_pushed_commit() == site.git("rev-parse", "HEAD")

@@ -1,0 +1,45 @@
+"""What the options of `pause`, `resume` and `reconcile` store in the cluster."""
+
+from datetime import timedelta
+
+import pytest
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITH_LOGIN
+from gitops_ctl.api.write_holds import parse_pauses
+from gitops_ctl.kube.resources import IOSXE_CONFIG, SYNC
+
+pytestmark = pytest.mark.quick
+
+
+def list_pauses(site):
+    (sync,) = site.list_live(SYNC)
+    return parse_pauses(sync)
+
+
+def test_a_pause_has_the_named_switches_the_duration_and_the_reason(site):
+    site.run("pause", "sw1", "--for", "4h", "--reason", "incident")
+    site.run("pause")
+
+    named, whole = list_pauses(site)
+    assert (named.names, named.until - named.at, named.reason) == ({"sw1"}, timedelta(hours=4), "incident")
+    assert (whole.names, whole.until) == (set(), None)
+
+
+def test_resume_lets_a_write_go_on_only_with_yes_and_only_for_the_named_switch(site):
+    site.run("commit", "--enforce", "--push", "--yes")
+    site.run("pause", "sw1", "sw2")
+    site.manager.drift = [{"operation": "update", "pointer": "/system/hostname", "desired": "sw1", "observed": "x"}]
+
+    assert "--yes" in site.refuse("resume", "sw1").err
+    assert [pause.names for pause in list_pauses(site)] == [{"sw1", "sw2"}]
+    site.run("resume", "sw1", "--yes")
+    assert [pause.names for pause in list_pauses(site)] == [{"sw2"}]
+
+
+def test_only_retry_login_asks_to_send_a_rejected_password_again(site):
+    site.run("reconcile", "sw1", "-n", "network", "--no-wait")
+    site.run("reconcile", "sw2", "-n", "network", "--no-wait", "--retry-login")
+
+    configs = site.list_live(IOSXE_CONFIG)[:2]
+    requests = [config["metadata"]["annotations"][ANNOTATION_REQUESTED_AT] for config in configs]
+    assert [request.endswith(REQUEST_WITH_LOGIN) for request in requests] == [False, True]
