@@ -1,6 +1,5 @@
 """When a local system backs itself up, and which backup was its last complete one."""
 
-import sys
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Annotated, Final
@@ -9,6 +8,7 @@ import msgspec
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.state import SystemDirectory
 
@@ -63,7 +63,7 @@ class BackupSchedule(msgspec.Struct, frozen=True):
         """Return the command that makes one backup."""
         keys = (f"--recipient={key}" for key in self.recipients)
         options = (f"--max-mib={self.max_mib}", f"--directory={system.path}", *keys)
-        return (sys.executable, "-P", "-m", "gitops_ctl", "backup", self.directory, *options)
+        return build_python_argv("gitops_ctl", "backup", self.directory, *options)
 
 
 class LastBackup(msgspec.Struct, frozen=True):

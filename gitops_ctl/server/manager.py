@@ -4,7 +4,6 @@ The manager has the identity and permissions that the chart gives it, never an a
 works in a cluster. If it exits, it is restarted as a kubelet would do; the control plane keeps running.
 """
 
-import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import Final
@@ -14,6 +13,7 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.process import SOLE_IDENTITY_VARIABLE
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
@@ -96,7 +96,7 @@ def build_manager_spec(directory: SystemDirectory, kubeconfig: Path) -> ProcessS
         "--metrics-address=127.0.0.1:0",
         *([f"--notifications-file={directory.endpoints}"] if directory.endpoints.exists() else []),
     )
-    argv = (sys.executable, "-P", "-m", "gitops_ctl", "manager", *options)
+    argv = build_python_argv("gitops_ctl", "manager", *options)
     return ProcessSpec(
         "manager", argv, directory.logs / "manager.log", PYTHON_MALLOC_ENVIRONMENT, grace_s=20.0, probe=HEALTH_PROBE
     )

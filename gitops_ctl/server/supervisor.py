@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TerminalError
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.linux import pidfd_open
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -157,13 +158,13 @@ def spawn_detached(module: str, argument: str, *, log: Path) -> int:
 
     There is no process object, because it outlives the caller.
     """
-    argv = (sys.executable, "-P", "-m", module, argument)
+    argv = build_python_argv(module, argument)
     files = (
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
         (os.POSIX_SPAWN_OPEN, 1, str(log), os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600),
         (os.POSIX_SPAWN_DUP2, 1, 2),
     )
-    return os.posix_spawn(sys.executable, argv, os.environ, file_actions=files)
+    return os.posix_spawn(argv[0], argv, os.environ, file_actions=files)
 
 
 async def _wait_for_exit(pid: int) -> None:

@@ -1,5 +1,7 @@
 """The device workers of fb13d45f carry out a change for today's manager, as they do until an upgrade replaces them."""
 
+import sysconfig
+import venv
 from pathlib import Path
 
 import pytest
@@ -16,23 +18,38 @@ pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 SWITCHES = 18
 
 # Python runs this at each start. It gives a device worker the released package, and drops the flag that this lacks.
-SITE_CUSTOMIZE = """
-import pathlib, sys
-if sys.orig_argv[2:6] == ["-m", "gitops_ctl", "worker", "device"]:
-    release = pathlib.Path(__file__).parent / "release"
-    sys.path.insert(0, str(release))
-    sys.argv[:] = [argument for argument in sys.argv if not argument.startswith("--image-dir=")]
-    import gitops_ctl
-    with (release.parent / "started.txt").open("a") as started:
-        print(gitops_ctl.__file__, file=started)
+START_HOOK = """
+import os, pathlib, sys
+words = sys.orig_argv[sys.orig_argv.index("-m") + 1 :] if "-m" in sys.orig_argv else []
+if words[:3] == ["gitops_ctl", "worker", "device"]:
+    arguments = [word for word in words[1:] if not word.startswith("--image-dir=")]
+    os.execv(sys.executable, [sys.executable, "-I", pathlib.Path(sys.prefix, "worker.py"), *arguments])
 """
+RELEASED_WORKER = """
+import pathlib, sys
+sys.path.insert(0, str(pathlib.Path(sys.prefix, "release")))
+import gitops_ctl.__main__
+with pathlib.Path(sys.prefix, "started.txt").open("a") as started:
+    print(gitops_ctl.__file__, file=started)
+gitops_ctl.__main__.main()
+"""
+
+
+def create_interpreter(directory: Path) -> Path:
+    """Return a Python that has our packages and runs `START_HOOK`. A worker would ignore a hook on PYTHONPATH."""
+    venv.create(directory, symlinks=True)
+    packages = Path(sysconfig.get_path("purelib", "venv", vars={"base": str(directory)}))
+    ours = sysconfig.get_path("purelib")
+    (packages / "start_hook.py").write_text(START_HOOK)
+    (packages / "ours.pth").write_text(f"import site, start_hook; site.addsitedir({ours!r})\n")
+    (directory / "worker.py").write_text(RELEASED_WORKER)
+    return directory / "bin/python"
 
 
 def test_released_workers_change_a_campus_in_the_waves_of_the_new_manager(tmp_path, monkeypatch):
     site = tmp_path / "site"
     extract_release("fb13d45f", site / "release")
-    (site / "sitecustomize.py").write_text(SITE_CUSTOMIZE)
-    monkeypatch.setenv("PYTHONPATH", str(site))
+    monkeypatch.setattr("tests.support.cluster.server._PROGRAM", (str(create_interpreter(site)), "-m", "gitops_ctl"))
     cables = build_campus(SWITCHES)
     change = Change(0, "acl", 0.0)
 

@@ -42,7 +42,8 @@ UNUSED = (
 )
 WITH_SOURCE = (
     "gitops_ctl/api",  # the docstrings of its fields become the descriptions in schemas
-    "gitops_ctl/server/child.py",  # is run by its path
+    "gitops_ctl/core/sandbox/launcher.py",  # is run by its path
+    "gitops_ctl/server/child.py",  # so is this
     "certifi",  # MPL
     "paramiko",  # LGPL
 )

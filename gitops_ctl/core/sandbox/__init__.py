@@ -4,5 +4,6 @@
 * `function.Sandbox` serves many short calls synchronously: CEL rules and policies.
 * `program.run_program` runs Helm or Kustomize, within the restrictions of `confinement`.
 * `commands.run_commands` runs a render plugin, which may write files and start programs.
+* `interpreter.build_python_argv` is the command line of every Python child, also of the manager and the workers.
 * `limits` has what runs inside a child. It stays cheap to import, because every child pays for it.
 """

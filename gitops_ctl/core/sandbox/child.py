@@ -12,12 +12,13 @@ import logging
 import os
 import shutil
 import signal
-import sys
 import tempfile
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
+
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 
 MAX_STDERR_BYTES: Final = 16 * 1024
 
@@ -125,11 +126,7 @@ async def start_child(
     home = Path(tempfile.mkdtemp(prefix=f"gitops-ctl-{name}-", dir=scratch))
     try:
         process = await asyncio.create_subprocess_exec(
-            sys.executable,
-            "-I",
-            "-m",
-            module,
-            *arguments,
+            *build_python_argv(module, *arguments),
             stdin=asyncio.subprocess.PIPE,
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.PIPE if capture_stderr else asyncio.subprocess.DEVNULL,

@@ -18,6 +18,7 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.confinement import isolate_process
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.core.sandbox.program import run_program
 
@@ -59,10 +60,9 @@ def run_commands(
         if not next(samples) % _SAMPLES_PER_DISK_CHECK:
             _check_disk(root, limits.disk_bytes)
 
-    launcher = Path(sys.executable)
-    arguments = ("-I", "-m", __name__, str(limits.disk_bytes))
+    python, *arguments = build_python_argv(__name__, str(limits.disk_bytes))
     return run_program(
-        launcher, arguments, directory=root, environment={}, limits=limits, report_memory=report, has_children=True
+        Path(python), arguments, directory=root, environment={}, limits=limits, report_memory=report, has_children=True
     )
 
 

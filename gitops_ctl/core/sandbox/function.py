@@ -12,6 +12,7 @@ from collections.abc import Callable
 from multiprocessing.connection import Connection, Pipe
 from typing import Any, Final
 
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.sandbox.limits import limit_memory
 
 _MEMORY_BYTES: Final = 2 * 2**30
@@ -61,9 +62,8 @@ class Sandbox:
 
     def _start(self) -> Connection:
         parent_end, child_end = Pipe()
-        # Use -P and avoid multiprocessing: the child must not import from the working directory, which may be an
-        # untrusted checkout.
-        argv = (sys.executable, "-P", "-m", __name__, str(child_end.fileno()))
+        # Not multiprocessing, whose children import from the working directory. That may be an untrusted checkout.
+        argv = build_python_argv(__name__, str(child_end.fileno()))
         with child_end:
             process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, pass_fds=(child_end.fileno(),))
         # Kill the child even if `close` is never called.

@@ -6,13 +6,13 @@ ssh-keygen is not required. The user's Git configuration is neither read nor cha
 
 import shutil
 import subprocess
-import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.lab.git.server import GitLogin, build_git_environment, find_git
 from gitops_ctl.server.certificates import write_ssh_key
 from gitops_ctl.trust.signatures.signing import load_signer
@@ -119,7 +119,7 @@ class DemoCheckout:
 
     def run_cli(self, *arguments: str) -> tuple[int, str]:
         """Run `gitops-ctl` in the checkout and return its exit code and output, with the checkout's path as `.`."""
-        argv = [sys.executable, "-P", "-m", "gitops_ctl", *arguments]
+        argv = build_python_argv("gitops_ctl", *arguments)
         environment: Mapping[str, str] = build_git_environment(self.directory)
         done = subprocess.run(argv, cwd=self.checkout, env=environment, capture_output=True, text=True, check=False)
         return done.returncode, (done.stdout + done.stderr).replace(str(self.checkout), ".")

@@ -9,7 +9,6 @@ switches/
 
 import asyncio
 import json
-import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -18,6 +17,7 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.tasks import cancel_tasks
@@ -171,7 +171,7 @@ class SimulatedFleet:
         }
         file = self._directory / "hall.json"
         write_private(file, json.dumps(config).encode())
-        argv = (sys.executable, "-P", "-m", "gitops_ctl.lab.simulators.fleet_server", str(file))
+        argv = build_python_argv("gitops_ctl.lab.simulators.fleet_server", str(file))
         return ProcessSpec("switches", argv, self._directory / "logs/switches.log")
 
     def _read_public_key(self, name: str) -> str:

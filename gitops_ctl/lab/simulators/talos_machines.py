@@ -8,7 +8,6 @@ talos/
 
 import asyncio
 import json
-import sys
 from base64 import b64encode
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -21,6 +20,7 @@ import yaml
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.tasks import cancel_tasks
@@ -114,10 +114,7 @@ class TalosMachines:
             "key": key,
             **({"kubeconfig": kubeconfig} if kubeconfig else {}),
         }
-        argv = (
-            sys.executable,
-            "-P",
-            "-m",
+        argv = build_python_argv(
             "gitops_ctl.lab.simulators.talos.server",
             *(f"--{name}={value}" for name, value in options.items()),
         )

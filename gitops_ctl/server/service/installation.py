@@ -20,6 +20,7 @@ import gitops_ctl
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalError
 from gitops_ctl.core.progress import stderr_progress
+from gitops_ctl.core.sandbox.interpreter import PRODUCT_PARENT, list_library_directories
 from gitops_ctl.core.system.ports import format_url
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.backup_schedule import DEFAULT_DIRECTORY, SCHEDULE_FILE, BackupSchedule
@@ -58,6 +59,9 @@ def render_unit(python: str, schedule: BackupSchedule | None = None) -> str:
     """Return the text of the systemd unit that runs gitops-ctl with the Python interpreter at `python`."""
     template = Path(__file__).with_name(SERVER_UNIT.name).read_text(encoding="utf-8")
     unit = template.format(python=python, directory=SERVER_DIRECTORY, programs=PROGRAM_DIRECTORY)
+    if str(PRODUCT_PARENT) in list_library_directories():
+        # After `pip install --target` or `--user`, the service's account would not look there.
+        unit = unit.replace("\nEnvironment=", f"\nEnvironment=PYTHONPATH={PRODUCT_PARENT}\nEnvironment=", 1)
     if schedule is None:
         return unit
     # With the dash, the service also starts while the disk of the backups is missing.

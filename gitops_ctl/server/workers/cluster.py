@@ -9,7 +9,6 @@ As in a Pod, the worker may not read Secrets. It gets those that the TalosCluste
 import asyncio
 import os
 import shutil
-import sys
 from base64 import b64decode
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
@@ -20,6 +19,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, get_str
 from gitops_ctl.core.periodic import wait_for_event
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET, TALOS_CLUSTER, TALOS_MACHINE
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
@@ -145,7 +145,7 @@ class ClusterWorkerRunner:
             "--observation-write-interval=1",  # each step waits for a write, and this database has few other writers
         )
         name = f"worker-cluster-{namespace}"
-        argv = (sys.executable, "-P", "-m", "gitops_ctl", "worker", "cluster", *options)
+        argv = build_python_argv("gitops_ctl", "worker", "cluster", *options)
         log = self._directory.logs / f"{name}.log"
         spec = ProcessSpec(name, argv, log, PYTHON_MALLOC_ENVIRONMENT, grace_s=30.0, probe=HEALTH_PROBE)
         return RestartingProcess(spec, clock=self._clock, on_change=log_start)

@@ -7,7 +7,6 @@ that is bound to it.
 import asyncio
 import os
 import shutil
-import sys
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -19,6 +18,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import POD
 from gitops_ctl.network_controllers.names import WORKER_SELECTOR
@@ -46,10 +46,7 @@ class _LocalPod:
 
 def build_worker_process(pod: WorkerPod, *, root: Path, kubeconfig: Path, logs: Path) -> ProcessSpec:
     """Return the spec of the `worker controller` process that stands in for a Pod whose volumes are below `root`."""
-    argv = (
-        sys.executable,
-        "-P",
-        "-m",
+    argv = build_python_argv(
         "gitops_ctl",
         "worker",
         "controller",

@@ -4,7 +4,6 @@ The manager creates the Deployments, Kubernetes creates their Pods, and a simula
 local process then does the work, with a token that is bound to its Pod.
 """
 
-import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,6 +14,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.model.names import WORKER_TEMPLATE_DIGEST
 from gitops_ctl.kube.client import KubeClient
@@ -155,10 +155,7 @@ class WorkerHost:
         """Create the state directory of the worker for `plane`, such as `network`, and return its process spec."""
         own = self.home / f"worker-{plane}"
         own.mkdir(parents=True, exist_ok=True, mode=0o700)
-        argv = (
-            sys.executable,
-            "-P",
-            "-m",
+        argv = build_python_argv(
             "gitops_ctl",
             "worker",
             "device",

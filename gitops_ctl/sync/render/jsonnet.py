@@ -24,7 +24,7 @@ class JsonnetRun:
 
     output: str
     program: ClassVar[str] = JSONNET
-    arguments: ClassVar[tuple[str, ...]] = ("-I", "-m", "gitops_ctl.sync.render.jsonnet_child", _REQUEST)
+    arguments: ClassVar[tuple[str, ...]] = ("gitops_ctl.sync.render.jsonnet_child", _REQUEST)
 
 
 def add_evaluation(workspace: Workspace, mount: Mount, options: JsonnetOptions, *, output: str) -> JsonnetRun:

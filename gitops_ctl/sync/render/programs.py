@@ -19,6 +19,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_obje
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.commands import DiskLimitError
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget, RemoteBudget
 from gitops_ctl.core.sandbox.program import MemoryLimitError, OutputTooLargeError, run_program
@@ -31,7 +32,7 @@ from gitops_ctl.sync.render.workspace import REPOSITORY
 KUSTOMIZE: Final = "kustomize"
 HELM: Final = "helm"
 JSONNET: Final = "jsonnet"
-"""A library, which runs in a child interpreter."""
+"""A library, which runs in a child interpreter. Its first argument is the module to run."""
 PROGRAM_DIRECTORY: Final = Path(sys.prefix) / "libexec" / "gitops-ctl"
 """Where the image has the programs."""
 
@@ -75,7 +76,11 @@ class Programs:
         Raises:
             Refused: RENDER_FAILED, with the program's message.
         """
-        program = Path(sys.executable) if name == JSONNET else self.locate(name)
+        if name == JSONNET:
+            python, *arguments = build_python_argv(*arguments)
+            program = Path(python)
+        else:
+            program = self.locate(name)
         return self.supervise(name, partial(self._run_once, program, arguments, root), root=root)
 
     def supervise(

@@ -17,7 +17,7 @@ from tests.support.pods.cluster import PodCluster, is_ready, poll
 def install_command(source: Path, directory: Path) -> Path:
     """Install the `gitops-ctl` of another checkout, with our dependencies, and return the directory of the command.
 
-    PYTHONPATH would not do: its child processes ignore that, and would run our code.
+    PYTHONPATH would not do: the child processes of a release ignore that, and would run our code.
     """
     venv.create(directory, symlinks=True)
     packages = Path(sysconfig.get_path("purelib", "venv", vars={"base": str(directory)}))

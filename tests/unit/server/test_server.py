@@ -52,6 +52,16 @@ def test_a_preview_shows_each_file_and_changes_nothing(machine, tmp_path, capsys
     assert (machine, list(tmp_path.glob("*/*"))) == ([], [])
 
 
+@pytest.mark.parametrize(("directories", "expected"), [([], []), (["/opt/target"], ["PYTHONPATH=/opt/target"])])
+def test_the_unit_names_a_product_that_is_installed_outside_of_its_python(monkeypatch, directories, expected):
+    monkeypatch.setattr(installation, "PRODUCT_PARENT", Path("/opt/target"))
+    monkeypatch.setattr(installation, "list_library_directories", lambda: directories)
+
+    lines = installation.render_unit("/usr/bin/python3").splitlines()
+
+    assert [line.removeprefix("Environment=") for line in lines if "PYTHONPATH" in line] == expected
+
+
 def test_a_second_install_keeps_the_options_that_are_not_given(machine, capsys):
     earlier = SystemOptions("campus", "wan", address="::", port=7443, names=("gitops.example.net",))
     earlier.save(SystemDirectory(installation.SERVER_DIRECTORY))

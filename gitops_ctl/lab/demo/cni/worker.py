@@ -3,10 +3,10 @@
 They replace what the chart and a kubelet provide in a real cluster, with the same file layout.
 """
 
-import sys
 from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.state import SystemDirectory
@@ -53,5 +53,5 @@ def build_worker_process(  # noqa: PLR0913 - one parameter per option
         f"--observation-interval={interval_s:g}",
         f"--observation-write-interval={write_s:g}",
     )
-    argv = (sys.executable, "-P", "-m", "gitops_ctl", "worker", "cluster", *options)
+    argv = build_python_argv("gitops_ctl", "worker", "cluster", *options)
     return ProcessSpec(f"worker-{namespace}", argv, directory.logs / f"worker-{namespace}.log", grace_s=30.0)
