@@ -1,9 +1,11 @@
 """Converts the configuration of one device into data. It runs in worker processes, so it imports little."""
 
-import signal
+from collections.abc import Callable
+from typing import TypeAlias
 
 from lxml import etree
 
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.drivers.importing import load_importer
@@ -11,9 +13,11 @@ from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 
+Converted: TypeAlias = tuple[ImportResult, ImportCoverage]
+
 
 @pause_gc()
-def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> tuple[ImportResult, ImportCoverage]:
+def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> Converted:
     """Convert a running configuration into Network as Code data, and measure how much of it the data covers.
 
     The XML is parsed without limits, so it must be what this program has serialized.
@@ -24,6 +28,13 @@ def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> tu
     return imported, importer.measure_coverage(running, imported.unmapped, profile)
 
 
-def ignore_interrupts() -> None:
-    """Ignore SIGINT in a worker process. On Ctrl-C, the parent ends its workers."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
+def build_conversion_handler(_nothing: object) -> Callable[[tuple[str, bytes, DeviceProfile]], Converted | GitopsError]:
+    """Return `convert_configuration` as the handler of a `Sandbox`, which passes on results but not exceptions."""
+
+    def convert(request: tuple[str, bytes, DeviceProfile]) -> Converted | GitopsError:
+        try:
+            return convert_configuration(*request)
+        except GitopsError as error:
+            return error
+
+    return convert

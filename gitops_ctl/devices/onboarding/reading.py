@@ -5,12 +5,8 @@ mistyped password does not lock the account. Then all other devices are read, at
 """
 
 import asyncio
-import multiprocessing
-import os
-from collections.abc import Iterator, Sequence
-from concurrent.futures import Executor, ProcessPoolExecutor, ThreadPoolExecutor
-from contextlib import contextmanager
-from typing import Final
+from collections.abc import Sequence
+from contextlib import closing
 
 from lxml import etree
 
@@ -24,13 +20,9 @@ from gitops_ctl.devices.drivers.netconf import select_mode
 from gitops_ctl.devices.drivers.operations import STATE
 from gitops_ctl.devices.drivers.registry import load_capability, supports
 from gitops_ctl.devices.model.identity import canonical_identity
-from gitops_ctl.devices.onboarding.conversion import convert_configuration, ignore_interrupts
+from gitops_ctl.devices.onboarding.converter_pool import ConverterPool
 from gitops_ctl.devices.onboarding.login_gate import LoginGate
 from gitops_ctl.devices.onboarding.model import DeviceFacts, OnboardedDevice
-
-_DEVICES_PER_PROCESS: Final = 16
-"""Starting a process takes as long as converting this many access switches."""
-_MAX_PROCESSES: Final = 8
 
 
 async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, progress: ProgressDisplay) -> None:
@@ -40,28 +32,12 @@ async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, pro
         BlockedError: DEVICE_CREDENTIAL_REFUSED, a device rejected an account before any other had accepted it.
     """
     waiting = [device for device in devices if device.endpoint is not None]
-    with _open_converter(len(waiting)) as converter:
+    with closing(ConverterPool(len(waiting))) as converter:
         await _read_all(waiting, LoginGate(parallel), converter, progress)
 
 
-@contextmanager
-def _open_converter(devices: int) -> Iterator[Executor]:
-    """Yield an executor that converts configurations into data: processes for many devices, or else one thread.
-
-    Converting takes more CPU than reading. On the event loop it would let sessions time out.
-    """
-    count = min(os.cpu_count() or 1, _MAX_PROCESSES, devices // _DEVICES_PER_PROCESS)
-    # Not forked, because the sessions have threads.
-    context = multiprocessing.get_context("spawn")
-    executor = ProcessPoolExecutor(count, context, ignore_interrupts) if count > 1 else ThreadPoolExecutor(1)
-    try:
-        yield executor
-    finally:
-        executor.shutdown(cancel_futures=True)
-
-
 async def _read_all(
-    waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: Executor, progress: ProgressDisplay
+    waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: ConverterPool, progress: ProgressDisplay
 ) -> None:
     total = len(waiting)
     done = 0
@@ -96,7 +72,7 @@ def _require_login_not_rejected(device: OnboardedDevice, username: str) -> None:
         )
 
 
-async def _read_device(gate: LoginGate, converter: Executor, device: OnboardedDevice) -> DeviceFacts:
+async def _read_device(gate: LoginGate, converter: ConverterPool, device: OnboardedDevice) -> DeviceFacts:
     assert device.endpoint is not None
     serial = model = ""
     async with gate.open_session(device.endpoint) as session:
@@ -111,9 +87,7 @@ async def _read_device(gate: LoginGate, converter: Executor, device: OnboardedDe
     _require_driver(device, driver, profile.product)
     if serial:
         canonical_identity(serial)
-    imported, coverage = await asyncio.wrap_future(
-        converter.submit(convert_configuration, driver, etree.tostring(running), profile)
-    )
+    imported, coverage = await converter.convert(driver, etree.tostring(running), profile)
     # An error in the resolved data would stop the other devices too.
     for problem in load_importer(driver).check_import(imported.configuration) if device.is_imported else ():
         if problem.severity == "error":
