@@ -38,7 +38,9 @@ PROGRAM_DIRECTORY: Final = Path(sys.prefix) / "libexec" / "gitops-ctl"
 
 _MAX_MESSAGE: Final = 900
 _OUT_OF_MEMORY: Final = re.compile(
-    r"^(fatal error|runtime(/cgo)?): .*(out of memory|cannot allocate|failed to (create|reserve)|stack)", re.MULTILINE
+    r"^(fatal error|runtime(/cgo)?): "
+    r".*(out of memory|cannot allocate|failed to (create|reserve)|pthread_create|stack)",
+    re.MULTILINE,
 )
 
 ProgramLocator = Callable[[str], Path]
