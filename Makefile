@@ -1,23 +1,24 @@
-# `make` lists the targets. Each one creates .venv from the lock file when needed.
+# `make` lists the main targets. Each one creates .venv from the lock file when needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-routers demo-controllers test test-rest test-gate test-changed test-files test-all test-slow durations test-newest test-pods test-tools check sim faults bench soak peers conformance docs dist
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-routers demo-controllers test test-ci test-all test-files test-slow test-rest test-gate test-changed durations test-newest test-pods test-tools check sim faults bench soak peers conformance docs dist
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
 PYTEST := $(BIN)/python -m pytest
-# Each file runs on one worker, in the order of tests/support/runner/scheduling.py. Many tests wait for a server, so there
+# Each file runs on one worker, in the order of tests/support/runner/components.py. Many tests wait for a server, so there
 # are more workers than the two cores that this is tuned for.
 SPREAD := --dist loadfile --no-loadscope-reorder
-LEVELS := $(BIN)/python -m tools.levels
-# For the command line: options of pytest, one area, and test files.
+# For the command line: options of pytest, one area, test files, and CONTINUE=1 for test-all.
 OPTIONS :=
 AREA :=
 FILES :=
-QUICK := $(BIN)/python -m tools.peers --quick --beside $(PYTEST) -n 3 $(SPREAD) -m 'not soak' --tier quick $(OPTIONS)
+CONTINUE :=
+AREA_FILES = $(or $(wildcard $(addsuffix /$(AREA),tests tests/unit tests/cluster tests/peers)),$(error no directory of tests is named $(AREA)))
+PASSED_FILES := build/test-all-passed.txt
 IS_ROOT := $(filter 0,$(shell id -u))
-SLOW := $(PYTEST) -n 4 $(SPREAD) -m 'not soak$(if $(IS_ROOT),, and not root)'
-ROOT_NOTE := $(if $(IS_ROOT),true,echo 'left out: the test with FRR routers in network namespaces. It needs root')
+TESTS := $(PYTEST) $(SPREAD) -m 'not soak$(if $(IS_ROOT),, and not root)'
+ROOT_NOTE := $(if $(IS_ROOT),true,echo 'left out: the tests with FRR routers in network namespaces. They need root')
 # A test run starts Python thousands of times, so keep bytecode even if the environment disables it.
 export PYTHONDONTWRITEBYTECODE :=
 
@@ -33,36 +34,21 @@ CONTROLLERS ?= $(CONFORMANCE_DATA)/nac
 MORE_CONTROLLERS ?= $(wildcard $(CONFORMANCE_DATA)/nac-large)
 endif
 
+HAS_CONFORMANCE_DATA := $(YANG)$(NAC)$(CONTROLLERS)$(YANG_XR)
+
 help:
-	@echo 'make demo          the main job on this machine: Network as Code goes from a signed commit to three switches'
-	@echo 'make demo-lab      Kubernetes objects from signed commits: drift, a refused commit, a prune'
-	@echo 'make demo-cni      a cluster moves from kube-proxy to Cilium and back, with pull requests on a real Gitea'
-	@echo 'make demo-topology racks come into an inventory in Git, with a real Kueue and Node Feature Discovery'
-	@echo 'make demo-rollout  twelve switches are upgraded, approved by a pull request on a real Gitea; then one fails'
-	@echo 'make demo-routers  one commit adds a BGP session between a switch and an IOS-XR router; a wrong one is undone on both'
-	@echo 'make demo-controllers  sites and IP pools go from a drift report to a simulated Catalyst Center'
-	@echo 'make test          the main job on a real API server, guarantees, write guards, compatibility, and the cheapest other tests'
-	@echo '                   all tests of one area, slow ones included: make test AREA=devices'
-	@echo '.ci/run            what a change must pass: make check docs test test-rest test-gate test-changed'
-	@echo 'make test-rest     the other quick tests'
-	@echo 'make test-gate     more tests of the guarantees, on real components'
-	@echo 'make test-changed  the slow tests of the areas that recent commits touched, or those since CI_BASE=COMMIT'
-	@echo 'make test-all      every quick and slow test: browser, Kueue, Gitea; netconfd with CONFORMANCE_DATA=DIR'
-	@echo 'make durations     runs make test-all, and records what each file takes'
-	@echo 'make test-newest   compiles the newest Kubernetes and Gitea, and runs the tests that depend on their releases'
-	@echo 'make test-pods     builds the image and runs the chart in real Pods: on kind, or as root on a node of its own'
-	@echo 'make check         format, lint, types, layers, sizes, generated files, workflows: what a commit must pass'
-	@echo 'make sim           a fault at every I/O point of every simulation, for hours; a part: make sim ONLY=rollout'
-	@echo 'make faults        tests of docs/what-can-go-wrong.md and of the guarantees'
-	@echo 'make bench         the headline measurements, as a table and as JSON; OPTIONS=--all for the rest'
-	@echo 'make soak          the tests at full size, for hours; a part: make soak AREA=trust'
-	@echo 'make peers         builds the real components and runs the tests against them'
-	@echo 'make conformance   all of the following: make conformance CONFORMANCE_DATA=DIR'
-	@echo '                   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR [YANG_OPER=DIR] [RELEASES=DIR]'
-	@echo '                   the controller adapters on the upstream example projects: make conformance CONTROLLERS=DIR [MORE_CONTROLLERS=DIR]'
-	@echo '                   the IOS-XR driver against netconfd and libyang: make conformance YANG_XR=DIR NAC_XR=DIR'
-	@echo 'make docs          builds the documentation'
-	@echo 'make dist          builds the wheel, sdist, chart and SBOM into dist/'
+	@echo 'make demo         the main job on this machine: Network as Code goes from a signed commit to three switches'
+	@echo '                  the other jobs: demo-rollout, demo-routers, demo-controllers, demo-cni, demo-topology, demo-lab'
+	@echo 'make test         the quick tests: each guarantee, each write guard, and one signed commit that reaches a switch'
+	@echo '                  all tests of one area, slow ones included: make test AREA=devices'
+	@echo 'make check        format, lint, types, layers, sizes, generated files and workflows'
+	@echo '.ci/run           what a change must pass: make check docs test test-ci'
+	@echo 'make test-all     every level, for a release; after a failure: make test-all CONTINUE=1'
+	@echo 'make conformance  the drivers and adapters against the models of Cisco: make conformance CONFORMANCE_DATA=DIR'
+	@echo 'make bench        the headline measurements, as a table and as JSON; OPTIONS=--all for the rest'
+	@echo 'make docs         builds the documentation'
+	@echo 'make dist         builds the wheel, sdist, chart and SBOM into dist/'
+	@echo 'CONTRIBUTING.md has the other targets.'
 
 .venv/.synced: uv.lock pyproject.toml tools/setup.sh
 	@tools/setup.sh
@@ -71,7 +57,7 @@ help:
 	@tools/setup.sh runtime
 
 test-tools:
-	@tools/setup.sh test-tools
+	@tools/setup.sh test-tools $(if $(YANG)$(YANG_XR),conformance)
 
 demo: .venv/.runtime
 	@$(BIN)/gitops-ctl demo
@@ -94,49 +80,42 @@ demo-routers: .venv/.runtime
 demo-controllers: .venv/.runtime
 	@$(BIN)/gitops-ctl demo controllers
 
-# tests/levels.toml says which file is in which level or area, and tests/support/runner/tiers.py which test is quick.
+# A mark in the test's own file gives its level; see CONTRIBUTING.md. Programs are downloaded while the first tests run.
 test: .venv/.synced
 ifeq ($(AREA),)
-	@files=$$($(LEVELS) files test) && $(QUICK) $$files
+	@$(BIN)/python -m tools.peers --quick --beside $(TESTS) -n 3 --level quick $(OPTIONS)
 else
-	@$(LEVELS) area '$(AREA)'
+	@$(MAKE) test-files FILES='$(AREA_FILES)'
 endif
 
-test-rest: .venv/.synced
-	@files=$$($(LEVELS) files rest) && $(QUICK) $$files
+test-ci: .venv/.synced
+	@$(TESTS) -n 4 --level ci $(OPTIONS)
 
-test-gate: test-tools .venv/.synced
-	@files=$$($(LEVELS) files gate) && $(SLOW) --tier slow --prebuilt $(OPTIONS) $$files
+# Missing programs are named before anything runs. A failure does not stop the other tests.
+test-all: test-tools .venv/.synced
+	@$(if $(CONTINUE),,rm -f $(PASSED_FILES))
+	@$(if $(HAS_CONFORMANCE_DATA),,echo 'left out: conformance: CONFORMANCE_DATA does not name its input; see docs/howto/conformance.md')
+	@$(BIN)/python -m tools.peers --beside \
+		$(MAKE) -j1 --keep-going test-files $(if $(HAS_CONFORMANCE_DATA),conformance) OPTIONS="--passed=$(PASSED_FILES) $(OPTIONS)" \
+		|| { echo 'to run only the files that have not passed, add CONTINUE=1 to this command' >&2; exit 1; }
 
-# STARTED is when .ci/run began, as Unix time.
-test-changed: test-tools .venv/.synced
-	@$(LEVELS) changed $(if $(STARTED),--started '$(STARTED)')
-
-# For tools/levels. A test waits for the components that it needs.
+# A test waits for the components that it needs.
 test-files: test-tools .venv/.synced
-	@$(SLOW) $(OPTIONS) $(FILES)
+	@$(TESTS) -n 4 $(OPTIONS) $(FILES)
 	@$(ROOT_NOTE)
 
 test-slow: test-tools .venv/.synced
-	@$(BIN)/python -m tools.peers --beside $(SLOW) --tier slow $(OPTIONS)
+	@$(BIN)/python -m tools.peers --beside $(TESTS) -n 4 --level slow $(OPTIONS)
 	@$(ROOT_NOTE)
 
 test-newest: test-tools .venv/.synced
-	@$(PYTEST) -n 4 $(SPREAD) -m 'not soak' --tier newest
+	@$(TESTS) -n 4 --newest $(OPTIONS)
 
-# The slow tests come last, because their components are compiled meanwhile.
-test-all: test-tools .venv/.synced
-ifneq ($(YANG)$(NAC)$(CONTROLLERS)$(YANG_XR),)
-	@$(BIN)/python -m tools.peers --beside $(MAKE) -j1 test test-rest conformance test-slow AREA=
-else
-	@$(BIN)/python -m tools.peers --beside $(MAKE) -j1 test test-rest test-slow AREA=
-	@echo 'left out: conformance: CONFORMANCE_DATA does not name its input; see docs/howto/conformance.md'
-endif
+# Earlier names of targets.
+test-rest test-gate test-changed: test-ci
 
-# The components are built first, because a build would slow the tests beside it.
-durations: .venv/.synced
-	@$(BIN)/python -m tools.peers
-	@$(MAKE) test-all OPTIONS=--record-durations
+durations:
+	@$(MAKE) test-all OPTIONS=--durations=100
 
 test-pods: .venv/.synced
 	@$(BIN)/python -m tools.pods
@@ -163,8 +142,7 @@ bench: .venv/.synced
 	@$(BIN)/python -m tools.bench $(OPTIONS)
 
 soak: test-tools .venv/.synced
-	@files=$$($(if $(AREA),$(LEVELS) files '$(AREA)')) && \
-		$(PYTEST) -n auto $(SPREAD) -m 'soak or property' --hypothesis-profile random --timeout 7200 $(OPTIONS) $$files
+	@$(PYTEST) -n auto $(SPREAD) -m 'soak or property' --hypothesis-profile random --timeout 7200 $(OPTIONS) $(if $(AREA),$(AREA_FILES))
 
 peers: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers
@@ -191,7 +169,7 @@ ifneq ($(filter-out $(WITHOUT_INPUT),$(CONFORMANCE_FILES)),)
 	@GITOPS_CTL_YANG='$(abspath $(YANG))' GITOPS_CTL_NAC='$(abspath $(NAC))' GITOPS_CTL_YANG_OPER='$(abspath $(YANG_OPER))' \
 		GITOPS_CTL_YANG_RELEASES='$(abspath $(RELEASES))' GITOPS_CTL_YANG_XR='$(abspath $(YANG_XR))' GITOPS_CTL_NAC_XR='$(abspath $(NAC_XR))' \
 		GITOPS_CTL_NAC_CONTROLLERS='$(abspath $(CONTROLLERS))' GITOPS_CTL_NAC_MORE_CONTROLLERS='$(abspath $(MORE_CONTROLLERS))' \
-		$(PYTEST) -n 2 $(SPREAD) -m 'not soak' --tier slow $(OPTIONS) $(filter-out $(WITHOUT_INPUT),$(CONFORMANCE_FILES))
+		$(PYTEST) -n 2 $(SPREAD) -m 'not soak' $(OPTIONS) $(filter-out $(WITHOUT_INPUT),$(CONFORMANCE_FILES))
 endif
 	@$(foreach file,$(filter $(WITHOUT_INPUT),$(CONFORMANCE_FILES)),echo 'left out: $(file): its input is not named';) true
 

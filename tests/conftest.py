@@ -21,29 +21,8 @@ from tests.support.clusters.scheduling.nfd import nfd
 from tests.support.devices.access.spacing import spaced_connections, unspaced_connections
 from tests.support.git.forge.gitea import gitea, gitea_unsigned
 from tests.support.logs import unconfigured_logs
-from tests.support.runner.durations import pytest_add_recording, pytest_start_recording
 from tests.support.runner.hypothesis_profiles import RANDOM
-from tests.support.runner.scheduling import (
-    pytest_add_prebuilt,
-    pytest_collection,
-    pytest_collection_modifyitems,
-    pytest_configure_node,
-    pytest_constants_are_read_once,
-    pytest_make_collect_report,
-    pytest_report_unbuilt,
-    pytest_runtest_protocol,
-    pytest_sessionfinish,
-    pytest_sessionstart,
-    pytest_testnodedown,
-    pytest_xdist_make_scheduler,
-)
 from tests.support.runner.syntax_trees import guard_ast_parse
-from tests.support.runner.tiers import (
-    pytest_addoption,
-    pytest_prepare_path,
-    pytest_select_tier,
-)
-from tests.support.runner.time_limit import pytest_add_time_limit, pytest_report_time_limit
 from tests.support.simulation.counts import pytest_terminal_summary
 
 __all__ = [
@@ -59,30 +38,19 @@ __all__ = [
     "newest_control_plane",
     "nfd",
     "peer_plane",
-    "pytest_add_prebuilt",
-    "pytest_add_recording",
-    "pytest_add_time_limit",
-    "pytest_addoption",
-    "pytest_collection",
-    "pytest_collection_modifyitems",
     "pytest_configure",
-    "pytest_configure_node",
-    "pytest_constants_are_read_once",
-    "pytest_make_collect_report",
-    "pytest_prepare_path",
-    "pytest_report_time_limit",
-    "pytest_report_unbuilt",
-    "pytest_runtest_protocol",
-    "pytest_select_tier",
-    "pytest_sessionfinish",
-    "pytest_sessionstart",
-    "pytest_start_recording",
     "pytest_terminal_summary",
-    "pytest_testnodedown",
-    "pytest_xdist_make_scheduler",
     "spaced_connections",
     "unconfigured_logs",
     "unspaced_connections",
+]
+
+pytest_plugins = [
+    "tests.support.runner.components",
+    "tests.support.runner.levels",
+    "tests.support.runner.resumption",
+    "tests.support.runner.session",
+    "tests.support.runner.turns",
 ]
 
 # Rules are global to a process: register them up front, so that no test depends on which ran before it.

@@ -3,6 +3,7 @@
 #   setup.sh               all dependency groups
 #   setup.sh runtime       only what the product and its demos need
 #   setup.sh test-tools    installs nothing; also checks for the programs that `make test-all` cannot fetch
+#   setup.sh test-tools conformance    also for those of `make conformance`
 set -eu
 cd "$(dirname "$0")/.."
 MODE=${1:-dev}
@@ -45,6 +46,13 @@ if [ "$MODE" = test-tools ]; then
     need npm npm npm npm node
     command -v chromium-browser >/dev/null 2>&1 || need chromium chromium chromium chromium chromium
     need chromedriver chromium-driver chromedriver chromium-chromedriver chromedriver
+fi
+if [ "${2:-}" = conformance ]; then
+    need netconfd netconfd netconfd netconfd netconfd
+    if command -v "$PYTHON" >/dev/null 2>&1 && ! "$PYTHON" -c 'import ctypes; ctypes.CDLL("libyang.so.2")' 2>/dev/null; then
+        missing="$missing libyang"
+        packages="$packages $(named libyang2 libyang libyang libyang)"
+    fi
 fi
 if [ -n "$missing" ]; then
     echo "missing:$missing" >&2

@@ -11,5 +11,4 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       command: .ci/run
-      base: ${{ github.event.pull_request.base.sha }}
       timeout-minutes: 60

@@ -9,10 +9,6 @@ on:
       timeout-minutes:
         type: number
         default: 360
-      base:
-        description: The commit that the change starts from.
-        type: string
-        default: ""
 permissions: {}
 jobs:
   run:
@@ -25,7 +21,6 @@ jobs:
       # The routers of the tests live in network namespaces, and Chromium needs shared memory.
       options: --privileged --init --shm-size 2g
     env:
-      CI_BASE: ${{ inputs.base }}
       COMMAND: ${{ inputs.command }}
     steps:
       - name: Install what a checkout and its set-up need
@@ -35,7 +30,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # for the recent changes, and for the upgrade test
+          fetch-depth: 0 # for the tests that run a released version
           persist-credentials: false
       - run: tools/install-packages.sh
       - run: sh -c "$COMMAND"

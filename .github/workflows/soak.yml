@@ -11,7 +11,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [api, app, cli, clusters, core, devices, documents, git, kube, lab, network_controllers, server, sync, trust, workflows]
+        area:
+          [api, app, clusters, contract, core, devices, documents, doubles, e2e, git, guarantees, kube,
+           network_controllers, server, simulation, sync, trust]
     uses: ./.github/workflows/run.yml
     with:
       command: make soak AREA=${{ matrix.area }}

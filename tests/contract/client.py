@@ -181,7 +181,7 @@ def random_name(prefix: str) -> str:
 
 WITH_NEWEST = pytest.mark.parametrize(
     "real_server",
-    ["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.needs("newest")])],
+    ["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.slow, pytest.mark.needs("newest")])],
     indirect=True,
 )
 """For what the packaged Kubernetes words differently, or cannot do with its etcd."""

@@ -12,12 +12,14 @@ import pytest
 from tests.contract.client import DEFINITIONS, Api, random_name
 from tests.contract.widgets import Widgets, definition
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.runner.tiers import prefers_newest
+from tests.support.runner.needs import prefers_newest
 
 AGENT = {"User-Agent": "contract/1"}
 
 
-@pytest.fixture(params=["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.needs("either")])])
+@pytest.fixture(
+    params=["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.slow, pytest.mark.needs("either")])]
+)
 def real_server(request: pytest.FixtureRequest) -> Any:
     """The handle of a real server, None for the double. The double imitates the newest release."""
     plane = "newest_control_plane" if prefers_newest(request.config) else "control_plane"

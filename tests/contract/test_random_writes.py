@@ -14,7 +14,13 @@ from tests.contract.random_writes import Draw, comparable
 from tests.contract.widgets import definition
 from tests.doubles.apiserver import FakeApiServer
 
-pytestmark = [pytest.mark.contract, pytest.mark.cluster, pytest.mark.property, pytest.mark.needs("newest")]
+pytestmark = [
+    pytest.mark.contract,
+    pytest.mark.cluster,
+    pytest.mark.slow,
+    pytest.mark.property,
+    pytest.mark.needs("newest"),
+]
 
 STEPS = 60
 STEPS_OF_ONE_NAME = 20

@@ -7,7 +7,7 @@ import pytest
 from tests.doubles.apiserver.builtin_kinds import BUILTIN_KINDS
 from tests.doubles.apiserver.generate import FILE, rendered, select
 
-pytestmark = [pytest.mark.contract, pytest.mark.cluster]
+pytestmark = [pytest.mark.contract, pytest.mark.cluster, pytest.mark.slow]
 
 
 def test_the_file_of_shapes_is_what_the_server_says(newest_control_plane: Any) -> None:

@@ -43,7 +43,7 @@ GROUP = "/apis/nfd.k8s-sigs.io/v1alpha1"
 AMD = {"vendor_id": "AMD", "family": "23", "id": "49"}
 INTEL = {"vendor_id": "Intel", "family": "6", "id": "143"}
 # The fakes are in no group, so they do not wait for the real components to be built.
-REAL = [pytest.mark.peers, pytest.mark.needs("nfd", "kueue")]
+REAL = [pytest.mark.peers, pytest.mark.slow, pytest.mark.needs("nfd", "kueue")]
 
 
 @pytest.fixture(params=["stand-in", pytest.param("real", marks=REAL)])
@@ -469,6 +469,7 @@ def _pool_labels(plane: TopologyPlane, name: str) -> dict[str, str]:
 
 
 @pytest.mark.peers
+@pytest.mark.slow
 def test_machines_of_a_known_type_become_part_of_a_pool_and_others_do_not(peer_plane: TopologyPlane) -> None:
     peer_plane.add_machine("rule-amd", AMD)
     peer_plane.add_machine("rule-intel", INTEL, machine_cores="112")

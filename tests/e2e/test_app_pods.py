@@ -18,7 +18,7 @@ from gitops_ctl.lab.demo.rollout.workload import HOSTS
 from tests.support.devices.access.apps import list_steps, read_files, read_variables
 from tests.support.devices.upgrades.demo_site import Site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(900)]
 
 HOWTO = Path(__file__).parents[2] / "docs/howto/app-hosting.md"
 TOKEN = "t0ken that n0body&may see"

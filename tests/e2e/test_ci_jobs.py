@@ -13,7 +13,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
 
-pytestmark = pytest.mark.e2e
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 ROOT = Path(__file__).parents[2]
 STEPS = {step["name"]: step for step in yaml.safe_load((ROOT / "action.yml").read_text())["runs"]["steps"]}

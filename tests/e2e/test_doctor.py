@@ -18,7 +18,7 @@ from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.workflows.doctor.cluster import check_cluster
 from tests.support.api.documents import a_source, a_sync
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600), pytest.mark.asyncio(loop_scope="module")]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600), pytest.mark.asyncio(loop_scope="module")]
 
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 

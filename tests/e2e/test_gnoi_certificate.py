@@ -13,7 +13,7 @@ from gitops_ctl.lab.demo.rollout.repository import FIRST, NAMESPACE
 from tests.support.devices.access.provisioning import PROVISIONING, build_material, write_identity
 from tests.support.devices.upgrades.demo_site import running_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(600)]
 
 NAME, FILE = "access-a1", "clusters/campus/inventory/zone-a.yaml"
 PATH = DEVICE.path(NAMESPACE, NAME)

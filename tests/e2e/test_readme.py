@@ -14,7 +14,7 @@ from gitops_ctl.lab.git.server import find_git
 from tests.support.clusters.operations.demo import assert_printed
 from tests.support.runner.processes import processes_of, until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
 CAMPUS_STORY = (
     "control plane: Kubernetes v",

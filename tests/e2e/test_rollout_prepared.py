@@ -13,7 +13,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.lab.demo.repository import APPROVER, NETWORK
 from tests.support.devices.upgrades.demo_site import ADMIN, PAIR, PREPARING, Site, planned_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(900)]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from gitops_ctl.web.changes import show_configuration
 from gitops_ctl.web.devices import build_device_rows
 from gitops_ctl.web.snapshot import fetch_snapshot
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
 
 async def test_a_switch_and_a_router_take_and_undo_a_commit_together(tmp_path, monkeypatch):

@@ -11,7 +11,7 @@ from gitops_ctl.lab.demo.environment import create_environment
 from gitops_ctl.lab.demo.repository import NETWORK
 from tests.support.devices.config.frr import UPLINK, Router, SwitchRouter
 
-pytestmark = [pytest.mark.e2e, pytest.mark.root, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.root, pytest.mark.timeout(1200)]
 
 FILE = "network/data/routing.nac.yaml"
 DATA = """iosxe:

@@ -14,7 +14,7 @@ from tests.support.devices.config.worker import run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 from tests.support.runner.processes import until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.root]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.root]
 
 HOLD_S = 3.5
 """Every protocol of the triangle gives up on a silent neighbor after three seconds."""

@@ -12,7 +12,7 @@ from gitops_ctl.lab.simulators.gnoi.package import write_package
 from gitops_ctl.lab.simulators.iosxe.flash import put_file
 from tests.support.devices.upgrades.demo_site import running_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(600)]
 
 NAME = "access-a1"
 RELEASE = replace(FIRST, device=NAME)

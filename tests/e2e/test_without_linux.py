@@ -12,7 +12,7 @@ from tests.support.cluster.plain_api import PlainApi, install_crds
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
 
-pytestmark = pytest.mark.e2e
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 ROOT = Path(__file__).parents[2]
 WITHOUT_LINUX = """

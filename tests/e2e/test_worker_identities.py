@@ -32,7 +32,7 @@ from tests.support.cluster.control_plane import AuditLog
 from tests.support.devices.upgrades.demo_site import ONCE, PAIR, PREPARING, Site, planned_site
 from tools.render_install import chart_objects
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
 NETWORK, APP = "gitops-ctl-network-management", "gitops-ctl-app-hosting"
 MANAGER = f"system:serviceaccount:{SYSTEM_NAMESPACE}:gitops-ctl-manager"

@@ -10,7 +10,7 @@ from tests.support.simulation.faults import Fault, FaultPlan, IoPoint, Kind, Sid
 from tests.support.simulation.loop import run_virtually
 from tests.support.simulation.search import Search
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.slow]
 
 SEVERAL = (Kind.CRASH, Kind.LOST, Kind.CONFLICT, Kind.AWAY)
 

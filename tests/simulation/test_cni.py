@@ -28,7 +28,7 @@ from tests.support.simulation.search import Search
 
 __all__ = ["read_once"]
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 EVERYTHING = 1_000_000

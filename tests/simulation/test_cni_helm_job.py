@@ -33,7 +33,7 @@ from tests.support.simulation.faults import WRITES, Kind
 
 __all__ = ["read_once"]
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 KINDS = (Kind.CRASH, Kind.LOST, Kind.CONFLICT, Kind.AWAY, Kind.REPEATED, Kind.LATE)

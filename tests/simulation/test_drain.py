@@ -25,7 +25,7 @@ from tests.support.devices.upgrades.simulation.search import Search
 from tests.support.simulation.counts import JOINED, RUNS
 from tests.support.simulation.loop import run_virtually
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(3600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 GROUPS = {"faults": tuple(FAULTS), "actions": tuple(name + when for name in ACTIONS for when in ("", AT_ONCE))}

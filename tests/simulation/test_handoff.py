@@ -22,7 +22,7 @@ from tests.support.devices.nodes.simulation import (
 from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, Event
 from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(3600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 

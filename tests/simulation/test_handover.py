@@ -9,7 +9,7 @@ from tests.support.simulation.explorer import Explorer
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.scenarios import Scenario, handover
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
 
 @pytest.mark.parametrize("stride", [3, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])

@@ -30,7 +30,7 @@ from tests.support.devices.nodes.harness import (
 from tests.support.devices.nodes.objects import NAMESPACE
 from tests.support.kube.verbs import WRITE_VERBS
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.slow]
 
 Fault = Callable[[ApiRequest, Side], None]
 TOKEN = "0123456789abcdef"

@@ -13,7 +13,7 @@ from tests.support.simulation.explorer import Explorer
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.scenarios import STORIES, Scenario
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.ci, pytest.mark.timeout(600)]
 
 Explorers = Callable[[Scenario], Explorer]
 every_scenario = pytest.mark.parametrize("scenario", STORIES, ids=lambda scenario: scenario.name)

@@ -24,7 +24,7 @@ from tests.support.devices.upgrades.simulation.scenarios import STORIES, Scenari
 from tests.support.devices.upgrades.simulation.search import Restore, Search
 from tests.support.simulation.counts import JOINED, RUNS
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.ci, pytest.mark.timeout(3600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 _STOPPED = ("delay", "second manager", "former manager")

@@ -5,7 +5,7 @@ import pytest
 from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
 from tests.support.devices.upgrades.simulation.worker import NEW, OLD, THIRD
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.slow]
 
 
 def committed(harness: RolloutSimulation) -> list[str]:

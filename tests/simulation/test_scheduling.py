@@ -20,7 +20,7 @@ from tests.support.simulation.environment import Broken
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.search import Search
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 EVERYTHING = 1_000_000

@@ -30,7 +30,7 @@ from tests.support.clusters.operations.simulation.scenarios import end_of
 from tests.support.clusters.talos.read_once import read_once
 
 __all__ = ["read_once"]
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
 LIVE = "machine: {sysctls: {vm.swappiness: '10'}}"
 AT_BOOT = "machine: {env: {https_proxy: 'http://proxy.example.net:3128'}}"

@@ -20,7 +20,7 @@ from tests.support.clusters.operations.target_cluster_fakes import COMPONENTS
 from tests.support.clusters.talos.read_once import read_once
 
 __all__ = ["read_once"]
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
 UPGRADE = {"kubernetes": {"version": "1.37.1"}}
 ORDER = [*(f"{name} {component}" for component in COMPONENTS for name in VOTERS), *(f"{name} kubelet" for name in ALL)]

@@ -10,7 +10,7 @@ from tests.support.simulation.explorer import Explorer
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.scenarios import STORIES, Scenario
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(3600)]
 
 Explorers = Callable[[Scenario], Explorer]
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))

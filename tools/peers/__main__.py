@@ -26,7 +26,7 @@ from tools.peers.kueue_manager import KUEUE_MANAGER, KUEUE_WEBHOOKS
 from tools.peers.signing_tools import install_signing_tools
 from tools.peers.sops import SOPS
 
-# What the most tests wait for comes first; tests/support/runner/scheduling.py orders the tests in the same way.
+# What the most tests wait for comes first.
 _COMPILED = (KWOK, NFD, KUEUE, KUEUE_MANAGER)
 
 

@@ -23,7 +23,7 @@ from tests.support.api.violations import LARGE, Violation, full_objects, violati
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, install_crds
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 MODELS = {get_custom_kind(model).kind: model for model in ALL_KINDS}
 CRDS = {kind: build_crd(model) for kind, model in MODELS.items()}

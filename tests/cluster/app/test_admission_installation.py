@@ -8,7 +8,7 @@ import pytest
 from tests.support.cluster.chart_install import installed_chart
 from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, eventually, install_crds
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 CORE = "/api/v1/namespaces/{namespace}"
 RBAC = "/apis/rbac.authorization.k8s.io/v1"

@@ -15,7 +15,7 @@ from tests.support.cluster.chart_install import Installation, installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, Reply, eventually, install_crds
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 ALLOW = "gitops-ctl.dev/allow-prune"
 DIGEST = "sha256:" + "0a" * 32

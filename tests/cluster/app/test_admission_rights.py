@@ -15,7 +15,7 @@ from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, Reply, eventually, install_crds
 from tools.render_install import install_objects
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 OURS = "/apis/gitops-ctl.dev/v1alpha1"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/{}/leases"

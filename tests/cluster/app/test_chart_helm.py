@@ -30,7 +30,7 @@ from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
 from tools.render_install import CHART, ROOT
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
 
 SYSTEM = "gitops-ctl-system"
 MANAGER = f"/apis/apps/v1/namespaces/{SYSTEM}/deployments/gitops-ctl-manager"

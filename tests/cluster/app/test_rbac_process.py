@@ -15,7 +15,7 @@ from tests.support.cluster.manager_process import Managed, ManagerProcess, manag
 from tests.support.core.repository.servers import Fault
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(420)]
 
 
 def many(count: int) -> dict[str, str]:

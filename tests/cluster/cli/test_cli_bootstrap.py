@@ -28,7 +28,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import CommandResult, run_cli
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 TOKEN = "not-for-anybodys-eyes-42"
 API = "/apis/gitops-ctl.dev/v1alpha1"

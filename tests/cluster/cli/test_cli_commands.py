@@ -24,7 +24,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 class CliUser:

@@ -13,7 +13,7 @@ from tests.support.cluster.controllers import RunningControllers, config_map, pe
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.trust.authorization import talos
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 HIDDEN = "correct-horse-battery"
 

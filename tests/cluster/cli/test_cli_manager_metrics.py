@@ -9,7 +9,7 @@ from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 async def test_metrics_show_requests_queues_syncs_and_objects(harness: RunningControllers) -> None:

@@ -10,7 +10,7 @@ from tests.support.cluster.controllers import config_map, people, running_contro
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 RBAC = "rbac.authorization.k8s.io"
 

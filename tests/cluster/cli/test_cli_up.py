@@ -22,7 +22,7 @@ from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.runner.processes import is_running, processes_of
 from tests.support.sync.harness import RIGHTS, until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/gitops-ctl-system/leases/gitops-ctl-manager"
 

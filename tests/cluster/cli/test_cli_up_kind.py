@@ -19,7 +19,7 @@ from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.runner.processes import is_running
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 MANAGER = "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
 KIND = """#!/bin/sh

@@ -43,7 +43,7 @@ from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT, RE
 from tests.support.devices.nodes.policies import PolicyCheckedDevice, policing
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 INTERVALS = DeviceWorkerIntervals(worker_poll_s=1, heartbeat_s=5, lease_s=5, spread_s=0)
 

@@ -7,7 +7,7 @@ from tests.support.cluster.plain_api import eventually
 from tests.support.devices.config.configs import a_config, a_plan
 from tests.support.devices.upgrades.admission_policies import open_policy_harness
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 GRANT = {"grant": {"generation": 1, "state": "Granted"}}
 REPORT = {"plan": a_plan(), "ownership": "x" * 400_000, "attempt": "opaque"}

@@ -27,7 +27,7 @@ from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 from tests.support.devices.nodes.policies import PolicyCheckedDevice, policing
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 SPEC = {
     "source": {

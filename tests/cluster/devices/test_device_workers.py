@@ -36,7 +36,7 @@ from tests.support.devices.nodes.policies import PolicyCheckedDevice, policing
 from tests.support.sync.harness import until
 from tools.render_install import chart_objects
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 QUICK = (
     "--worker-poll=1",

@@ -10,7 +10,7 @@ from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, eventually
 from tools.render_install import chart_objects
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 _LABEL = {"metadata": {"labels": {"a": "b"}}}
 

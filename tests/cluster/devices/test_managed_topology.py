@@ -48,7 +48,7 @@ from tests.support.devices.nodes.objects import (
 from tests.support.sync.harness import TIMING, until
 from tools.render_install import chart_objects
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 HALL = f"{names.TOPOLOGY}hall"
 POLICY_NAME = "topology-policy"

@@ -76,7 +76,7 @@ from tests.support.devices.upgrades.requests import (
     stop,
 )
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.exclusive("device nodes")]
 
 
 def another_image(harness: PolicyHarness) -> dict[str, Any]:

@@ -38,7 +38,7 @@ from tests.support.devices.upgrades.revision import RolloutInGit
 from tests.support.sync.harness import TIMING, install_crds, until
 from tools.render_install import chart_objects
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400), pytest.mark.exclusive("device nodes")]
 
 HALL = f"{names.TOPOLOGY}hall"
 POLICY_NAME = "topology-policy"

@@ -35,7 +35,7 @@ from tests.support.api.upgrades import a_full_upgrade
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import MERGE, PlainApi, install_crds
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 STEPS = (*DEVICE_STEPS, *ROLLOUT_STEPS, *UPGRADE_STEPS)
 

@@ -13,7 +13,7 @@ from tests.support.documents.builders import document
 from tests.support.runner.cli import run_cli
 from tools.generate_builtin_schemas import TARGET, Server, generate
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: p, namespace: %s}\nspec: {serviceAccountName: default, automountServiceAccountToken: false, containers: [{name: a, image: x, %s}]}\n"
 SERVICE = "apiVersion: v1\nkind: Service\nmetadata: {name: s, namespace: %s}\nspec: {%s}\n"

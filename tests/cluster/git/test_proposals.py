@@ -16,7 +16,7 @@ from tests.support.git.proposal.controller import Tenant, tenant
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 @pytest.fixture

@@ -28,7 +28,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 @pytest.fixture

@@ -30,7 +30,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
 )
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 @dataclass

@@ -22,7 +22,7 @@ from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.cluster.controllers import SOURCE, RunningControllers, config_map, people, running_controllers  # noqa: F401
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 class Stale:

@@ -12,7 +12,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
 from tests.support.sync.harness import until
 from tests.support.trust.recovery import ratify, revert
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 async def test_rejected_commits_are_reverted_and_endorsed_without_a_force_push(harness: RunningControllers) -> None:

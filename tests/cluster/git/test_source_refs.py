@@ -10,7 +10,7 @@ import pytest
 from tests.support.cluster.controllers import PLATFORM, RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 async def test_G01_a_force_push_keeps_the_accepted_revision_until_the_branch_is_back(

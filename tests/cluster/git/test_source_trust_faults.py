@@ -24,7 +24,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
 from tests.support.core.repository.keys import GpgHome, GpgKey, SshKey
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 LONG_AGO = "2026-01-01T00:00:00Z"
 

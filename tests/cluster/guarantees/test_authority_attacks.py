@@ -36,7 +36,7 @@ from tests.support.trust.authorization import (
     talos,
 )
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 
 
 @pytest.fixture(scope="session")

@@ -19,7 +19,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     running_controllers,
 )
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.quick]
 
 
 async def refused(harness: RunningControllers, reason: str, *, commit: str) -> Any:

@@ -7,7 +7,7 @@ import pytest
 from tests.support.cluster.controllers import AUTHOR, RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.quick]
 
 OURS = ("gitops-ctl", "gitops-ctl-status")
 

@@ -27,7 +27,7 @@ from tests.support.clusters.operations.simulation.model_worker import ModelWorke
 from tests.support.runner.sockets import Place, family, remote_ends
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(420)]
 
 CLUSTER, FILE = "north", "site/north.yaml"
 ROLES = {"cp-1": "controlplane", "node-1": "worker"}

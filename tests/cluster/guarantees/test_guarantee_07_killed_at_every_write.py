@@ -18,7 +18,7 @@ from tests.support.cluster.controllers import RunningControllers, config_map, pe
 from tests.support.kube.crash import CrashTrigger
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(900)]
 
 MOST_WRITES = 40
 """More writes than any step has; a step that needs more is a finding by itself."""

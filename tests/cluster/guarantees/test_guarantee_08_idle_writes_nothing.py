@@ -17,7 +17,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
 )
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 
 
 async def until_idle(harness: RunningControllers) -> None:

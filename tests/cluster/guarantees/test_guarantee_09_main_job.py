@@ -20,7 +20,7 @@ from tests.support.cluster.planted.switches import CURRENT, FORMER, NAMESPACE, S
 from tests.support.cluster.planted.system import prepare_system, start_demos
 from tests.support.notify.endpoints import KEY, TOKEN, run_receiver, write_settings
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(600)]
 
 PUBLIC_KEYS = {"username", "known_hosts", "knownHosts", "ca.crt", "tls.crt", "host"}
 

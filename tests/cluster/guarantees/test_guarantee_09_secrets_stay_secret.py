@@ -19,7 +19,7 @@ from tests.support.core.repository.servers import Fault
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(420)]
 
 MARKS = {
     "git password": PASSWORD,

@@ -13,7 +13,7 @@ from tests.support.cluster.controllers import PLATFORM, RunningControllers, conf
 from tests.support.core.repository.servers import silent_port
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 
 ALLOWANCE_S = 5.0
 """What a busy test machine may add; a healthy push takes about one second, a broken neighbour's time-out ten or more."""
@@ -65,7 +65,6 @@ async def test_guarantee_10_a_source_whose_server_never_answers(
     assert len(status.items) == 4
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("count", [2000, pytest.param(5000, marks=pytest.mark.soak)])
 async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
     harness: RunningControllers, undisturbed_push_s: float, count: int

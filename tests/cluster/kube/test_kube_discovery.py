@@ -14,7 +14,7 @@ from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 COUNT = 60

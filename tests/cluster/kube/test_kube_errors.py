@@ -16,7 +16,7 @@ from gitops_ctl.kube.errors import (
     ServerRefused,
 )
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 def config_map(name: str = "a", **data: str) -> dict[str, Any]:

@@ -21,7 +21,7 @@ from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLos
 from tests.support.kube.holding_proxy import holding_proxy
 from tests.support.kube.leader_process import TIMING
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 @asynccontextmanager

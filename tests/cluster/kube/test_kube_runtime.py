@@ -26,7 +26,7 @@ from gitops_ctl.kube.runtime.status import write_status
 from tests.support.kube.holding_proxy import holding_proxy
 from tests.support.kube.informer import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 MAPS = Resource(GroupVersionKind("", "v1", "ConfigMap"), "configmaps", namespaced=True)
 QUICK = LeaseTiming(duration_s=3.0, renew_deadline_s=2.0, retry_s=0.4, call_s=0.8)

@@ -7,7 +7,7 @@ from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, install_crds
 from tests.support.kube.refused_status import RefusedStatusContract
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module", autouse=True)

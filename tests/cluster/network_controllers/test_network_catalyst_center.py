@@ -25,7 +25,7 @@ from tests.support.network_controllers.conformance import ApplyConformance
 from tests.support.network_controllers.engine import EngineHarness, StartEngine, start_engine, summarize
 
 __all__ = ["start_engine"]
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 USERS = f"{POOLS}/0/ip_pools_reservations/0"
 SDK_METHODS = {

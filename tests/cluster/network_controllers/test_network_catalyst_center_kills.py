@@ -11,7 +11,7 @@ from tests.support.network_controllers.catalyst_center import load_project_case
 from tests.support.network_controllers.engine import start_engine, summarize
 
 __all__ = ["start_engine"]
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
 
 LONGER_THAN_ANY_WAIT_S = 7200
 IDLE_RECONCILES = 3

@@ -10,7 +10,7 @@ from tests.support.network_controllers.catalyst_center import edit, load_project
 from tests.support.network_controllers.engine import start_engine, summarize
 
 __all__ = ["start_engine"]
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 IN_SYNC, FAILED = ("InSync", "InSync"), ("Failed", "ApplyFailed")
 EDGE, BORDER = "edge-1.example.net", "border.example.net"

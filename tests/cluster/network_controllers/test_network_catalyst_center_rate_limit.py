@@ -15,7 +15,7 @@ from tests.support.network_controllers.catalyst_center import build_case
 from tests.support.network_controllers.engine import EngineHarness, StartEngine, start_engine, summarize
 
 __all__ = ["start_engine"]
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 T = TypeVar("T")
 LIMIT, WINDOW_S = 100, 60

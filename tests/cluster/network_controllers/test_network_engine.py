@@ -23,7 +23,7 @@ from tests.support.network_controllers.engine import (
 from tests.support.network_controllers.example import DESCRIPTOR, EXAMPLE, MEMBER, TEAM, ExampleAdapter
 
 __all__ = ["start_engine"]
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 MODEL = {"format": "netascode-example", "modelVersion": "1"}
 FROM_CONFIG_MAP = {"configMapRef": {"name": "intent", "key": "data.yaml"}}

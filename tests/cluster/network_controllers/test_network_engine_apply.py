@@ -29,7 +29,7 @@ from tests.support.network_controllers.engine import (
 from tests.support.network_controllers.example import EXAMPLE, MEMBER, TEAM
 
 __all__ = ["start_engine"]
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 IN_SYNC = ("InSync", "InSync")
 ONE_TEAM = {"teams": [TEAM]}
@@ -82,6 +82,7 @@ async def test_a_kill_at_each_status_write_repeats_nothing_and_keeps_ownership(
     assert step > 4
 
 
+@pytest.mark.quick
 async def test_a_request_without_a_reply_waits_for_the_task_timeout(engine: EngineHarness) -> None:
     engine.simulator.inject(Fault.LOST_REQUEST, is_mutation)
     await engine.put_config(ONE_TEAM, mode="apply")
@@ -192,6 +193,7 @@ async def test_a_batch_stops_at_once_and_keeps_its_receipts(engine: EngineHarnes
     assert [attempt.task_id for attempt in journal.attempts.values()] == list(engine.simulator.tasks)
 
 
+@pytest.mark.quick
 async def test_a_stale_cache_sends_nothing(engine: EngineHarness) -> None:
     await engine.put_config(ONE_TEAM, mode="apply")
     await engine.converge(most=1)
@@ -203,6 +205,7 @@ async def test_a_stale_cache_sends_nothing(engine: EngineHarness) -> None:
     assert (list_writes(engine), engine.requeue_s) == (["POST team"], ERROR_RETRY_S)
 
 
+@pytest.mark.quick
 async def test_only_entries_that_the_config_created_are_pruned(engine: EngineHarness) -> None:
     simulator = engine.simulator
     simulator.add("team", name="existed")
@@ -271,6 +274,7 @@ async def test_more_entries_than_a_round_are_applied_in_batches_and_stay_owned(e
     assert list_writes(engine)[size:] == ["DELETE member"] * 10
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("reason", HOLDS)
 async def test_a_hold_between_two_writes_stops_the_second_and_nothing_is_sent_twice(engine, reason):
     await engine.put(SYNC, SYNC_NAME, spec=a_sync()["spec"])

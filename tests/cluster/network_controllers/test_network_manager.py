@@ -27,7 +27,7 @@ from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
 from tests.support.network_controllers.manager import DESCRIPTORS
 from tests.support.sync.harness import TIMING, until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 DEADLINE_S = 90
 

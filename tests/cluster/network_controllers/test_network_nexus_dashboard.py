@@ -12,7 +12,7 @@ from tests.support.network_controllers.nexus_dashboard import make_simulator
 from tests.support.network_controllers.nexus_dashboard_simulator.server import VERSION
 
 __all__ = ["start_engine"]
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 
 ADOPTION = {"enabled": True, "defaults": {"username": "reader", "credentialSecretRef": {"name": "switches"}}}
 

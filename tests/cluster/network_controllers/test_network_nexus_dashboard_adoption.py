@@ -24,7 +24,7 @@ from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
 from tests.support.network_controllers.nexus_dashboard_simulator.server import build_switch
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.exclusive("device nodes")]
 
 WORKER = "adoption-worker@example.net"
 PRUNER = "pruning-worker@example.net"

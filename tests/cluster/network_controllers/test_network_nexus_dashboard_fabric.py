@@ -10,7 +10,7 @@ from tests.support.network_controllers.engine import AdapterCase, EngineHarness,
 from tests.support.network_controllers.nexus_dashboard import build_sections, make_simulator
 
 __all__ = ["start_engine"]
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 PAIR = ("EAST1", "EAST2")
 

@@ -24,7 +24,7 @@ from tests.support.network_controllers.sdwan_simulator.server import VERSION
 from tests.support.network_controllers.sdwan_simulator.state import Group, Parcel, Router
 
 __all__ = ["start_engine"]
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 IN_SYNC, DRIFTED = ("InSync", "InSync"), ("Drifted", "Drifted")
 BOTH = [[NORTH], [SOUTH]]

@@ -11,7 +11,7 @@ from tests.support.network_controllers.sdwan import NORTH, SOUTH, TEMPLATES, WES
 from tests.support.network_controllers.sdwan_simulator.state import Router
 
 __all__ = ["start_engine"]
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 IN_SYNC, FAILED = ("InSync", "InSync"), ("Failed", "ApplyFailed")
 ALL = [("attach", [name]) for name in (NORTH, SOUTH, WEST)]

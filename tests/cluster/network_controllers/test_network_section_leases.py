@@ -19,7 +19,7 @@ from tests.support.network_controllers.engine import StartEngine, start_engine
 from tests.support.network_controllers.example import EXAMPLE
 
 __all__ = ["start_engine"]
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 UID = "3f1c2a52-6a0f-4a53-9d0e-5b9a2f6f1c11"
 DURATION_S = 70

@@ -15,7 +15,7 @@ from gitops_ctl.server.cluster.damage import find_damage, format_recovery_hint
 from gitops_ctl.server.programs.binaries import find_binaries
 from gitops_ctl.server.state import SystemDirectory
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 
 async def start_and_kill(path, **programs):

@@ -20,7 +20,7 @@ from gitops_ctl.server.state import SystemDirectory
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400)]
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import pytest
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle
 from tests.support.runner.processes import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 SETTINGS = b"\x04\x00\x00\x00\x00\x00"
 """Type, flags and stream id of the first HTTP/2 frame, which follow its length."""

@@ -23,7 +23,7 @@ from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.runner.processes import is_running, processes_of, until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
 

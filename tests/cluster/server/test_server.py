@@ -48,7 +48,7 @@ from tests.support.devices.config.nac_checkout import build_config
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400)]
 
 
 class ShiftedClock(SystemClock):

@@ -10,7 +10,7 @@ from tests.support.sync.harness import SyncHarness, sync_site, until
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 
 EDITOR = "kubectl-edit"
 

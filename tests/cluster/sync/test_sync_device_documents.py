@@ -9,7 +9,7 @@ from tests.support.devices.config.nac_checkout import PROJECT, build_config
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 def format_config(*, key, last_action="permit"):

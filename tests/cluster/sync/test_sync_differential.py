@@ -22,7 +22,7 @@ from tests.support.sync.harness import SyncHarness, document, is_served, sync_si
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 COUNT = 20
 """Objects per seed; a status must be able to list them all."""
 PLURALS = {

@@ -13,7 +13,7 @@ from tests.support.sync.render.inputs import chart, config_map, sync_document
 
 __all__ = ["people", "running_controllers"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 RENDER: Any = {"helm": {}, "hooks": "Run"}
 

@@ -7,7 +7,7 @@ from tests.support.sync.harness import SyncHarness, sync_site, until
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 async def test_what_git_says_to_ignore_outlives_a_sync_that_deletes_its_objects(site: SyncHarness) -> None:

@@ -11,7 +11,7 @@ from tests.support.sync.harness import SyncHarness, document, is_served, sync_si
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 async def both_ready(site: SyncHarness, **spec: Any) -> None:

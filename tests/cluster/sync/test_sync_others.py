@@ -17,7 +17,7 @@ from tests.support.sync.harness import SyncHarness, document, sync_site, until
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 MAIN = {"name": "main", "image": "example.net/main:1"}
 HOOKS = "admissionregistration.k8s.io/v1"
 

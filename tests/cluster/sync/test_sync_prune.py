@@ -11,7 +11,7 @@ from tests.support.sync.harness import SyncHarness, document, sync_site, until
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 PRUNE = {"enabled": True}
 ALLOW = "gitops-ctl.dev/allow-prune"
 RBAC = "rbac.authorization.k8s.io/v1"

@@ -20,7 +20,7 @@ from tests.support.sync.harness import SyncHarness, document, sync_site, until
 
 __all__ = ["sync_site"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 async def test_the_old_workload_stays_while_its_applied_successor_lacks_a_refused_object(site: SyncHarness) -> None:

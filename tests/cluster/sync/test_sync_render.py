@@ -40,7 +40,7 @@ from tests.support.sync.render.server import HOST, serve
 
 __all__ = ["people", "running_controllers"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 KUSTOMIZE: Any = {"kustomize": {}}
 

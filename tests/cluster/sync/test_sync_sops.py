@@ -15,7 +15,7 @@ from tests.support.sync.render.inputs import config_map, kustomization, manifest
 
 __all__ = ["people", "running_controllers"]
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 KEY = AgeKey()
 DECRYPTING = {"path": "app", "render": {"kustomize": {}}, "decryption": {"secretRef": {"name": "sops-age"}}}

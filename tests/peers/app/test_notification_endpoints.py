@@ -15,7 +15,7 @@ from tests.support.core.repository.servers import Authority
 from tests.support.notify.endpoints import TOKEN, a_notification, run_receiver, write_settings
 from tests.support.runner.cli import run_cli
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 @pytest.fixture

@@ -20,7 +20,7 @@ from gitops_ctl.notify.model import Topic
 from tests.support.kube.clocks import JumpingClock
 from tools.render_install import CHART
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 RULES_FILE = CHART / "monitoring" / "rules.yaml"
 ALERTS = {rule["alert"]: rule for group in yaml.safe_load(RULES_FILE.read_text())["groups"] for rule in group["rules"]}
 DASHBOARD = json.loads((CHART / "monitoring" / "dashboard.json").read_text())

@@ -38,7 +38,7 @@ from tests.support.devices.upgrades.planning import NAMESPACE, NOW
 from tests.support.kube.crash import Crash
 from tests.support.logs import captured_logs
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 NAME, ADDRESS = "edge-1", "127.0.0.1"
 
@@ -118,6 +118,7 @@ async def site(tmp_path):
         assert secret not in made.output + repr(logs)
 
 
+@pytest.mark.quick
 async def test_only_the_consent_to_this_material_installs_and_gnoi_then_works_without_the_key(site):
     assert await site.run() == ("CertificateAwaitingConsent", 0)
     assert site.status["materialDigest"] == site.consent()
@@ -165,6 +166,7 @@ async def test_bad_material_is_named_sends_nothing_and_leaves_netconf_usable(sit
     assert site.context.credentials.endpoint is not None
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("case", ["no NETCONF", "other chassis", "ID in use", "provisioned", "read-only", "paused"])
 async def test_nothing_is_installed_unless_the_switch_is_new_and_stays_reachable(site, case):
     site.consent()

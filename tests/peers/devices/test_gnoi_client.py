@@ -26,7 +26,7 @@ from tests.support.devices.access.gnoi_images import FileContent, order_of, term
 from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, until
 from tests.support.devices.access.gnoi_pki import GnoiPki
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 __all__ = ["pki"]
 

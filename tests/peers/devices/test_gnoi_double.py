@@ -17,7 +17,7 @@ from tests.support.devices.access.gnoi_peer import NEW, OLD
 from tests.support.devices.access.gnoi_pki import GnoiPki
 from tests.support.devices.access.gnoi_scenarios import FAULTS, SETTINGS, both, in_memory
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 __all__ = ["pki"]
 

@@ -17,7 +17,7 @@ from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, u
 from tests.support.devices.access.gnoi_pki import GnoiPki
 from tests.support.kube.clocks import SteppedClock
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 __all__ = ["pki"]
 

@@ -17,7 +17,7 @@ from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, start_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 __all__ = ["pki"]
 

@@ -24,7 +24,7 @@ from tests.support.devices.access.gnoi_peer import NEW, Switch, a_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
 from tools.peers.gnoi.public_target import PublicTarget
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 __all__ = ["pki"]
 

@@ -20,7 +20,7 @@ from tests.support.devices.access.gnoi_peer import OLD, a_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
 from tests.support.kube.clocks import JumpingClock
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 __all__ = ["pki"]
 

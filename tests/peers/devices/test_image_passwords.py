@@ -16,7 +16,7 @@ from gitops_ctl.devices.access.images.credentials import parse_image_login
 from gitops_ctl.devices.access.images.sources import ImageSources
 from tests.support.devices.access.sftp_server import SftpServer, sftp_server
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 CONTENT = bytes(range(256)) * 10_000
 LABELS = {"cisco.vk/purpose": "software-image-source"}
@@ -74,6 +74,7 @@ async def test_a_server_that_wants_more_than_the_secret_has_is_refused(server: S
     assert caught.value.code is ErrorCode.IMAGE_SOURCE_REFUSED
 
 
+@pytest.mark.quick
 async def test_nobody_is_named_to_a_server_with_another_host_key(server: SftpServer) -> None:
     stranger = paramiko.ECDSAKey.generate()
     text = f"[127.0.0.1]:{server.port} {stranger.get_name()} {stranger.get_base64()}\n".encode()

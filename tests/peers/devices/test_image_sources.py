@@ -25,7 +25,7 @@ from tests.support.clusters.scheduling.inventory_server import Inventory, answer
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Authority, SshGitServer, silent_port
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 CONTENT = os.urandom(3 * 2**20 + 12345)
 LOOPBACK = AddressRules.from_cidrs(["127.0.0.0/8"])

@@ -18,7 +18,7 @@ from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import LOGIN, NEW, OLD, start_switch
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["pki"]
 
 

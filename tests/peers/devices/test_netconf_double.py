@@ -11,7 +11,7 @@ from gitops_ctl.lab.simulators.iosxe.state import activate, new_device
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 NEW = "17.18.03.0.5496.1776157760"
 READS = (
     queries.read_connectivity,

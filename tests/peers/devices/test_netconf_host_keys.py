@@ -8,7 +8,7 @@ from gitops_ctl.devices.access.netconf.client import NetconfClient
 from tests.support.core.repository.keys import SshKey
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 TYPES = {"rsa": 2048, "ecdsa": 256, "ed25519": None}
 AUTHENTICATION = "userauth-request"
 

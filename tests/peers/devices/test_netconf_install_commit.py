@@ -14,7 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from gitops_ctl.lab.simulators.iosxe.state import activate, new_device
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 NEW = "17.18.03.0.5496.1776157760"
 
 

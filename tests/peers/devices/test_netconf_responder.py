@@ -11,7 +11,7 @@ from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, activate, new_devi
 from gitops_ctl.lab.simulators.netconf.framing import Wire
 from gitops_ctl.lab.simulators.netconf.subtree import apply_filter
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
 DATA = [etree.fromstring("<top xmlns='m'><row><k>1</k><v>a</v></row><row><k>2</k><v>b</v></row><other/></top>")]
 

@@ -20,7 +20,7 @@ from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 from tests.support.devices.access.netconf_password import PasswordServer
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 IMPATIENT = replace(QUICK, rpc_s=0.5, read_s=0.5)
 
 

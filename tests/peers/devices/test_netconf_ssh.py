@@ -37,7 +37,7 @@ from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.netconf_device import QUICK
 from tests.support.devices.access.sshd import run_sshd
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 AUTHENTICATION = "userauth-request"
 
 

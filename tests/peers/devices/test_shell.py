@@ -7,7 +7,7 @@ from gitops_ctl.core.errors import BlockedError, Unavailable
 from gitops_ctl.devices.access.shell import ScpRefused, SshShell
 from tests.support.devices.access.netconf_device import NetconfDevice
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,7 @@ from tests.support.git.source.checks_gitea import NAMESPACE, SOURCE, GiteaChecks
 from tests.support.sync.harness import until
 from tests.support.trust.scenario import POLICY_PATH, config_map
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 CHECK, VERDICT = "gitops-ctl/check", "gitops-ctl/verdict"
 CHANGE = {"clusters/b.yaml": config_map("b", v="1")}

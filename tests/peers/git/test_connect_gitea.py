@@ -26,7 +26,7 @@ from gitops_ctl.workflows.forge.preparation import ConnectPreparation, ConnectRe
 from tests.support.git.forge.pull_team import PullTeam
 from tests.support.git.source.checks_gitea import SOURCE, lab_on
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 def create_team(server, directory):

@@ -31,7 +31,7 @@ from tests.support.trust.recovery import ratify
 from tests.support.trust.rollouts import rollout
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 A, B, R = "clusters/a.yaml", "clusters/b.yaml", "clusters/r.yaml"
 PLACE = DocumentKey(R, ObjectId(ROLLOUT.group, ROLLOUT.kind, "demo", "r"))

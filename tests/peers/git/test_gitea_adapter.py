@@ -20,7 +20,7 @@ from tests.support.git.forge.gitea import GiteaHandle
 from tests.support.git.forge.gitea_adapter import Forge, described_by, forge_on, writes_of
 from tests.support.git.forge.openapi import Interface
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 HEAD = "gitops-ctl/cni-fabric-3f1c9a52e07b6d84"
 MARK = "<!-- gitops-ctl:check -->"

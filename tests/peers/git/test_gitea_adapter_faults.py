@@ -12,7 +12,7 @@ from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.gitea_adapter import adapter_of
 from tests.support.git.forge.proxy import FaultProxy
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 HEAD = "gitops-ctl/cni-fabric-3f1c9a52e07b6d84"
 PULLS = r"/pulls(\?.*)?$"

@@ -9,7 +9,7 @@ from tests.support.git.forge.gitea_adapter import Forge, adapter_of, described_b
 from tests.support.git.forge.openapi import Interface
 from tests.support.runner.processes import until
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 HEAD = "gitops-ctl/cni-fabric-3f1c9a52e07b6d84"
 CHANGE = {"values.yaml": "kubeProxyReplacement: true\n"}

@@ -17,7 +17,7 @@ from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.server.forge.gitea import GiteaProgram, GiteaServer, find_gitea
 from tests.support.runner.processes import is_running, processes_of, until
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")
@@ -111,7 +111,6 @@ def test_it_ends_when_its_parent_is_killed(gitea_program, tmp_path):
     assert processes_of(str(tmp_path)) == []
 
 
-@pytest.mark.slow
 def test_up_with_a_forge_prints_where_it_is_and_down_ends_it(gitea_program, tmp_path):
     directory = tmp_path / "system"
 

@@ -8,7 +8,7 @@ import pytest
 from tests.support.git.forge.gitea import GiteaHandle
 from tests.support.git.proposal.gitea import GiteaProposalHarness, gitea_harness
 
-pytestmark = [pytest.mark.peers, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(240)]
 
 STRANGER = "nobodys-address@example.net"
 

@@ -19,7 +19,7 @@ from tests.support.git.proposal.controller import ready_of
 from tests.support.git.proposal.gitea import FILE, PORT, SWITCH, GiteaProposalHarness, gitea_harness
 from tests.support.sync.harness import until
 
-pytestmark = [pytest.mark.peers, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(240)]
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from tests.support.git.forge.squash_contract import A, B, SquashContract
 from tests.support.git.forge.squashing_team import SquashingTeam
 from tests.support.trust.scenario import config_map
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")

@@ -16,7 +16,7 @@ from gitops_ctl.devices.drivers.iosxe.operational.queries import read_install_st
 from gitops_ctl.lab.simulators.switches import ImageSpec, SimulatedFleet, SwitchSpec
 from tests.support.devices.access.netconf_device import QUICK
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 ADDRESS = "127.0.0.2"
 """Not the default, which every local certificate names."""

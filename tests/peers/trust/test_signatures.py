@@ -23,7 +23,7 @@ from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.trust.scenario import person, policy_text, ssh_line, verdict_on
 from tests.support.trust.software_keys import PRESENT, VERIFIED, SoftKey
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 PAYLOAD = b"tree 4b825dc642cb6eb9a060e54bf8d69288fbee4904\n\nhello\n"
 ENVIRONMENT = {"PATH": os.environ["PATH"], "HOME": "/nonexistent", "LC_ALL": "C", "GIT_CONFIG_NOSYSTEM": "1"}
 

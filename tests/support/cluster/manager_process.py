@@ -35,7 +35,6 @@ from tests.support.cluster.rbac import denied
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Authority, HttpsGitServer
 from tests.support.runner.forks import Forked
-from tests.support.runner.scheduling import PLANE_FOLDERS
 from tests.support.sync.harness import until
 
 USER = f"system:serviceaccount:{SYSTEM_NAMESPACE}:gitops-ctl-manager"
@@ -249,7 +248,7 @@ def manager_plane(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> C
     """A second control plane of this run, for managers that run as processes."""
     base = tmp_path_factory.getbasetemp()
     shared = base if worker_id == "master" else base.parent
-    return asyncio.run(_shared_control_plane(shared / PLANE_FOLDERS["managed"], find_binaries))
+    return asyncio.run(_shared_control_plane(shared / "manager-plane", find_binaries))
 
 
 @pytest.fixture(name="managed")

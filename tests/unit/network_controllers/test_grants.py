@@ -20,8 +20,6 @@ from tests.support.api.write_holds import HOLDS, RELEASED
 from tests.support.trust.scenario import NOW, person, ssh_line, usual_team
 from tests.support.trust.sites import NAMESPACE, ROLES, RULES, SOURCE, Sites, an_object
 
-pytestmark = pytest.mark.slow
-
 MODEL = {"format": "netascode-catalyst-center", "resolved": True}
 WRITES, PENDING, DENIED = "", "GrantPending", "NotDeclared"
 

@@ -1,211 +1,165 @@
-"""Which files each level runs, and that no test file is outside all of them."""
+"""The level of a test comes from its marks alone, and a whole run can continue after a failure."""
 
+import ast
 import os
 import re
 import subprocess
 import sys
-from dataclasses import replace
+from functools import cache
+from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.support.core.repository.repositories import RepoBuilder
-from tools.levels import runs, selection
-from tools.levels.changes import RECENT_HOURS, read_changes
-from tools.levels.suite import ROOT, SLOW_DIRECTORIES, Area, Suite, load_suite, matches, read_first_level_slow_tests
-from tools.pods import CANNOT_RUN
+from tests.support.runner.levels import LEVELS, may_have_level
 
-MINUTE = 60
-POD_TEST, CONFORMANCE_TEST = "tests/pods/test_a.py", "tests/conformance/test_a.py"
+pytestmark = pytest.mark.ci
 
-
-@pytest.fixture(scope="module")
-def project():
-    return load_suite()
-
-
-@pytest.fixture(scope="module")
-def project_files():
-    directories = ("gitops_ctl", "tools", "charts", "policies", "schemas", "tests/support", "tests/doubles")
-    paths = (path for name in directories for path in (ROOT / name).rglob("*") if path.is_file())
-    return [path.relative_to(ROOT).as_posix() for path in paths if "__pycache__" not in path.parts]
-
-
-def test_every_test_file_is_in_an_area(project):
-    in_areas = project.list_matching([pattern for area in project.areas.values() for pattern in area.tests])
-    assert sorted(project.files.keys() - set(in_areas)) == []
-
-
-def test_every_source_file_touches_an_area(project, project_files):
-    patterns = [*project.shared_sources, *(pattern for area in project.areas.values() for pattern in area.sources)]
-    assert [path for path in project_files if not matches(path, patterns)] == []
-
-
-def test_every_pattern_of_the_settings_matches_a_file():
-    patterns = re.findall(r'"([^"]+)"', (ROOT / "tests/levels.toml").read_text())
-    assert patterns
-    assert [pattern for pattern in patterns if not exists(pattern.partition("::")[0])] == []
+ROOT = Path(__file__).parents[3]
+CONFTEST = """
+import pytest
+pytest_plugins = [f"tests.support.runner.{name}" for name in ("components", "levels", "resumption", "turns")]
+@pytest.fixture
+def github_interface(): ...
+"""
+MARKED_FILES = {
+    "test_plain.py": """
+import subprocess
+def test_plain(pytestconfig):
+    assert not pytestconfig.getoption("level") or subprocess.run(["gcc"]).returncode == 127
+@pytest.mark.slow
+def test_slow_function(): ...
+@pytest.mark.slow
+@pytest.mark.needs("newest")
+def test_newest(): ...
+""",
+    "test_marked.py": """
+pytestmark = [pytest.mark.filterwarnings("error"), pytest.mark.ci]
+def test_ci_file(): ...
+@pytest.mark.quick
+def test_guard(): ...
+@pytest.mark.slow
+@pytest.mark.parametrize("case", [pytest.param("first", marks=pytest.mark.quick), "second"])
+def test_sweep(case): ...
+""",
+}
 
 
-def exists(pattern):
-    directory = ROOT / pattern.partition("*")[0].rpartition("/")[0]
-    paths = directory.rglob("*") if "*" in pattern else directory.iterdir()
-    return any(matches(path.relative_to(ROOT).as_posix(), [pattern]) for path in paths)
+def write_suite(directory, files):
+    markers = "".join(f"  {name}\n" for name in (*LEVELS, "needs", "cluster", "exclusive"))
+    (directory / "pytest.ini").write_text(f"[pytest]\nmarkers =\n{markers}")
+    (directory / "conftest.py").write_text(CONFTEST)
+    for name, text in files.items():
+        (directory / name).write_text(f"import pytest\n{text}")
 
 
-def test_make_test_has_the_main_job_the_compatibility_tests_and_every_package(project):
-    files = selection.list_first_level(project)
-    packages = [f"tests/unit/{path.parent.name}/" for path in ROOT.glob("gitops_ctl/*/__init__.py")]
-    assert [place for place in packages if not any(file.startswith(place) for file in files)] == []
-    assert {"tests/e2e/test_readme.py", *project.list_matching(["tests/compatibility/*"])} <= set(files)
+def run_pytest(directory, *options):
+    """Return the exit code and the names of the tests that passed."""
+    command = [sys.executable, "-m", "pytest", "-p", "xdist.plugin", "-rp", *options]
+    environment = {**os.environ, "PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    done = subprocess.run(command, cwd=directory, env=environment, capture_output=True, text=True, check=False)
+    return done.returncode, set(re.findall(r"(?m)^PASSED \S+::test_(\S+)", done.stdout))
 
 
-def list_tests(project, prefix="test_"):
-    definition = re.compile(rf"^(?:async )?def ({prefix}\w+)", re.MULTILINE)
-    return [f"{file}::{name}" for file, text in project.files.items() for name in definition.findall(text)]
+def test_the_closest_mark_gives_each_test_one_level(tmp_path):
+    write_suite(tmp_path, MARKED_FILES)
+    expected = {
+        "quick": {"plain", "guard", "sweep[first]"},
+        "ci": {"ci_file"},
+        "slow": {"slow_function", "sweep[second]"},
+    }
+
+    for level, tests in expected.items():
+        assert run_pytest(tmp_path, "--level", level) == (0, tests)
+    assert run_pytest(tmp_path) == (0, set().union(*expected.values()))
 
 
-def is_in_a_named_file(project, test):
-    return matches(test.partition("::")[0], project.first_level_files)
+def test_a_test_that_needs_more_than_its_level_has_fails(tmp_path):
+    tests = """
+def test_plain(): ...
+@pytest.mark.needs("kueue")
+def test_compiled(): ...
+@pytest.mark.quick
+def test_not_fetched(github_interface): ...
+@pytest.mark.cluster
+def test_without_a_level(): ...
+"""
+    write_suite(tmp_path, {"test_needs.py": tests})
+    assert run_pytest(tmp_path, "--level", "quick") == (1, {"plain"})
 
 
-def test_make_test_names_a_test_of_each_guarantee_and_all_their_unit_tests(project):
+def test_a_second_run_takes_only_the_files_that_have_not_passed(tmp_path):
+    broken = "import os\ndef test_before(): ...\ndef test_mended(): assert os.path.exists('mended')\n"
+    write_suite(tmp_path, {"test_a.py": broken, "test_b.py": "def test_other(): ...\n"})
+    options = ("-n1", "--dist=loadfile", "--passed=build/passed.txt")
+
+    assert run_pytest(tmp_path, *options) == (1, {"before", "other"})
+    (tmp_path / "mended").touch()
+    assert run_pytest(tmp_path, *options) == (0, {"before", "mended"})
+    assert run_pytest(tmp_path, *options) == (0, set())
+
+
+def test_an_exclusive_file_holds_its_lock_from_its_first_test_to_its_last(tmp_path):
+    check = """
+from gitops_ctl.core.system.file_lock import lock_path
+@pytest.mark.parametrize("case", range(2))
+def test_{name}(tmp_path_factory, case):
+    with lock_path(tmp_path_factory.getbasetemp().parent / "nodes.exclusive", blocking=False) as is_free:
+        assert is_free == {is_free}
+"""
+    exclusive = 'pytestmark = pytest.mark.exclusive("nodes")' + check.format(name="held", is_free=False)
+    write_suite(tmp_path, {"test_a.py": exclusive, "test_b.py": check.format(name="free", is_free=True)})
+    passed = {"held[0]", "held[1]", "free[0]", "free[1]"}
+    assert run_pytest(tmp_path, "-n1", "--dist=loadfile", "--no-loadscope-reorder") == (0, passed)
+
+
+@cache
+def read_test_files():
+    paths = sorted(ROOT.glob("tests/**/test_*.py"))
+    return {path.relative_to(ROOT).as_posix(): path.read_text() for path in paths}
+
+
+def list_quick_guarantees(source):
+    """Return the numbers of the guarantees that have a quick case in this file."""
+    module_level = re.search(r"(?m)^pytestmark = (?:\[[^\]]*)?pytest\.mark\.(quick|ci|slow)\b", source)
+    numbers = set()
+    for node in ast.parse(source).body:
+        if found := re.match(r"test_guarantee_(\d+)", getattr(node, "name", "")):
+            decorators = " ".join(map(ast.unparse, node.decorator_list))
+            levels = re.findall(r"mark\.(quick|ci|slow)\b", decorators)
+            if "quick" in (levels or [module_level[1] if module_level else "quick"]):
+                numbers.add(int(found[1]))
+    return numbers
+
+
+def test_make_test_has_a_case_of_each_guarantee():
     page = (ROOT / "docs/explanation/guarantees.md").read_text()
-    numbers = re.findall(r"^(\d+)\. \*\*", page, re.MULTILINE)
+    numbers = {int(number) for number in re.findall(r"(?m)^(\d+)\. \*\*", page)}
+    sources = [source for source in read_test_files().values() if "def test_guarantee_" in source]
+
     assert len(numbers) >= 10
-
-    slow_tests = read_first_level_slow_tests(ROOT)
-    for number in numbers:
-        tests = list_tests(project, f"test_guarantee_{number:0>2}")
-        named = [test for test in tests if is_in_a_named_file(project, test) and matches(test, slow_tests)]
-        assert named, f"guarantee {number}"
-        assert [test for test in tests if test.startswith("tests/unit/") and test not in named] == []
+    assert set().union(*map(list_quick_guarantees, sources)) == numbers
 
 
-def test_each_slow_test_of_make_test_exists_in_one_of_its_files(project):
-    tests = list_tests(project)
-    for pattern in read_first_level_slow_tests(ROOT):
-        found = [test for test in tests if matches(test, [pattern])]
-        assert found, pattern
-        assert [test for test in found if not is_in_a_named_file(project, test)] == []
+def test_make_test_has_tests_of_every_package():
+    quick = [file for file, source in read_test_files().items() if may_have_level(source, "quick")]
+    places = [f"tests/unit/{path.parent.name}/" for path in ROOT.glob("gitops_ctl/*/__init__.py")]
+    assert [place for place in places if not any(file.startswith(place) for file in quick)] == []
 
 
-def test_the_weekly_jobs_have_every_file_with_tests_at_full_size(project):
+def test_the_weekly_jobs_are_the_areas_with_tests_at_full_size():
     jobs = yaml.safe_load((ROOT / ".github/workflows/soak.yml").read_text())["jobs"]
-    areas = [project.areas[name] for name in jobs["soak"]["strategy"]["matrix"]["area"]]
+    marked = [file for file, source in read_test_files().items() if re.search(r"mark\.(soak|property)\b", source)]
+    areas = {re.match(r"tests/(?:unit/|cluster/|peers/)?(\w+)", file)[1] for file in marked}
+
     # The conformance tests need input that a workflow does not have.
-    covered = project.list_matching(["tests/conformance/*", *(pattern for area in areas for pattern in area.tests)])
-    marked = {file for file, text in project.files.items() if re.search(r"mark\.(soak|property)\b", text)}
-    assert marked
-    assert sorted(marked - set(covered)) == []
+    assert set(jobs["soak"]["strategy"]["matrix"]["area"]) == areas - {"conformance"}
 
 
-def test_the_cheapest_files_fill_the_share_and_the_others_run_after_them():
-    seconds = {"tests/unit/a": 5, "tests/unit/b": 10, "tests/unit/c": 15, "tests/unit/listed": 70}
-    files = dict.fromkeys([*seconds, "tests/unit/new", f"{SLOW_DIRECTORIES[0]}slow"], "")
-    files[f"{SLOW_DIRECTORIES[0]}marked"] = "@pytest.mark.quick"
-    suite = Suite(files, seconds, {}, first_level_share=0.2, first_level_files=("*/listed",))
-    first = [file.rpartition("/")[2] for file in selection.list_first_level(suite)]
-    assert (first, selection.list_other_quick_files(suite)) == (["marked", "a", "b", "listed", "new"], ["tests/unit/c"])
+def test_every_file_that_runs_a_device_controller_on_the_shared_server_is_exclusive():
+    runs_controller = re.compile(r"ManagedTopology(Options|Controller)\b|import .*OneDeviceFleet\b")
+    sources = read_test_files()
+    files = [file for file in sources if file.startswith("tests/cluster/") and runs_controller.search(sources[file])]
 
-
-SMALL = Suite(
-    files={
-        **dict.fromkeys(["a/1", "a/2", "a/3", "b/1", "b/2", "c/1", "a/gate"], ""),
-        "c/user": "from pkg.a import (\n    other,\n    used,\n)",
-        POD_TEST: "from pkg.a.used import name",
-    },
-    quick_s={},
-    areas={
-        **{name: Area((f"pkg/{name}/*",), (f"{name}/*",)) for name in "abc"},
-        "pods": Area(("charts/*",), (POD_TEST,)),
-    },
-    shared_sources=("uv.lock",),
-    gate_files=("a/gate",),
-)
-
-
-@pytest.mark.parametrize(
-    ("changed", "expected"),
-    [
-        (["docs/index.md"], []),
-        (["pkg/a/x.py"], ["a/1", "a/2", "a/3"]),
-        (["pkg/a/x.py", "pkg/b/x.py"], ["a/1", "b/1", "a/2", "b/2", "a/3"]),
-        (["pkg/a/used.py"], ["c/user", "a/1", "a/2", "a/3"]),
-        (["pkg/a/used.py", "b/2", "b/deleted"], ["b/2", "c/user", "a/1", "a/2", "a/3"]),
-        (["charts/values.yaml"], [POD_TEST]),
-        (["uv.lock"], ["a/1", "b/1", "c/1", POD_TEST, "a/2", "b/2", "c/user", "a/3"]),
-    ],
-)
-def test_a_change_selects_its_tests_and_then_its_areas_in_turn(changed, expected):
-    assert selection.list_changed_tests(SMALL, changed, turn=0) == expected
-
-
-def test_each_file_comes_first_in_some_turn():
-    suite = replace(SMALL, areas={name: SMALL.areas[name] for name in "ab"})
-    orders = [selection.list_changed_tests(suite, ["uv.lock"], turn=turn) for turn in range(8)]
-    assert {file for order in orders for file in order[:2]} == set(orders[0]) == {"a/1", "a/2", "a/3", "b/1", "b/2"}
-    assert {order[0][0] for order in orders} == {"a", "b"}
-
-
-def test_recent_commits_renames_and_the_working_tree_count_as_changed(tmp_path):
-    repository = RepoBuilder(tmp_path)
-
-    def commit(name, *, hour):
-        repository.write(name, name)
-        repository.git("add", "--all")
-        date = f"@{1_800_000_000 + hour * 3600} +0000"
-        command = ["git", "-c", "user.name=author", "-c", "user.email=author@example.net", "commit", "-qm", name]
-        subprocess.run(command, cwd=tmp_path, env={**os.environ, "GIT_COMMITTER_DATE": date}, check=True)
-
-    for name in ("edited", "moved", "old"):
-        commit(name, hour=0)
-    commit("with space", hour=2)
-    (tmp_path / "moved").rename(tmp_path / "renamed")
-    commit("newest", hour=RECENT_HOURS + 1)
-    repository.write("edited", "again")
-    repository.write("untracked", "")
-    since_base = {"moved", "renamed", "newest", "edited", "untracked"}
-    assert read_changes(tmp_path, "HEAD~1").paths == since_base
-    changes = read_changes(tmp_path)
-    assert (changes.paths, changes.commit_count) == ({*since_base, "with space"}, 5)
-
-
-def run_areas(*, elapsed_min, codes=(0, 0, 0), has_data=True):
-    """Run one file of each kind, where each command takes five minutes. Return the run and its commands."""
-    commands, statuses = [], iter(codes)
-
-    def call(argv):
-        commands.append(argv)
-        return next(statuses)
-
-    run = runs.AreaRun("", 0.0, has_data, call, clock=lambda: (elapsed_min + 5 * len(commands)) * MINUTE)
-    run.run([POD_TEST, CONFORMANCE_TEST, "tests/e2e/test_a.py"])
-    return run, commands
-
-
-def test_the_time_that_is_left_is_shared():
-    run, commands = run_areas(elapsed_min=8)
-    assert (run.failed, run.left_out) == ([], [])
-    assert commands == [
-        [sys.executable, "-m", "tools.pods"],
-        ["make", "conformance", f"FILES={CONFORMANCE_TEST}", f"OPTIONS= --time-limit={5 * MINUTE}"],
-        ["make", "test-files", "FILES=tests/e2e/test_a.py", f"OPTIONS= --time-limit={10 * MINUTE}"],
-    ]
-
-
-@pytest.mark.parametrize(("elapsed_min", "limit_min"), [(10, 18), (25, 8), (33, 5), (50, 0)])
-def test_a_slow_machine_still_runs_slow_tests_unless_it_is_too_late(elapsed_min, limit_min):
-    assert runs.compute_time_limit_s(elapsed_min * MINUTE) == limit_min * MINUTE
-
-
-def test_a_failure_is_kept_while_the_other_parts_run():
-    assert run_areas(elapsed_min=0, codes=(1, 0, 2))[0].failed == ["pods", "test-files"]
-
-
-def test_each_part_that_does_not_run_is_named():
-    run, commands = run_areas(elapsed_min=0, codes=(CANNOT_RUN, 0), has_data=False)
-    assert ([line.partition(":")[0] for line in run.left_out], run.failed) == (["pods", "conformance"], [])
-    assert commands[-1][1] == "test-files"
-    run, commands = run_areas(elapsed_min=40)
-    assert (len(run.left_out), commands) == (3, [])
+    assert files
+    assert [file for file in files if 'mark.exclusive("device nodes")' not in sources[file]] == []

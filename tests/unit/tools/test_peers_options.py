@@ -17,6 +17,6 @@ def test_help_and_unknown_arguments_end_with_the_usage(argv, code, capsys):
 
 @pytest.mark.parametrize("quick", [[], ["--quick"]])
 def test_all_that_follows_beside_belongs_to_the_command(quick):
-    command = ["python", "-m", "pytest", "--help", "--quick", "-m", "not soak", "-n3", "--tier=quick", "", "AREA="]
+    command = ["python", "-m", "pytest", "--help", "--quick", "-m", "not soak", "-n3", "--level=quick", "", "AREA="]
     arguments = parse_arguments([*quick, "--beside", *command])
     assert (arguments.quick, arguments.beside) == (bool(quick), command)

@@ -31,7 +31,7 @@ from tests.support.trust.authorization import (
     talos,
 )
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
 @pytest.fixture(scope="session")

@@ -30,7 +30,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.sync.harness import until
 from tests.support.trust.authorization import APPROVER, CLUSTER, FORGE, ROBOT, SECOND_KEY, AuthorizationHarness
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 NAME = "one"
 ROLES = {"cp-1": "controlplane", "node-1": "worker"}

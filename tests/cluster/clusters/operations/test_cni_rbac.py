@@ -24,7 +24,7 @@ from tests.support.clusters.operations.simulation.environment import FakeProposa
 from tests.support.sync.harness import until
 from tools.render_install import chart_objects
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces"
 

@@ -16,7 +16,7 @@ from tests.support.clusters.operations.harness import CLUSTER, TalosClusterHarne
 from tests.support.clusters.operations.live_cluster import Live
 from tests.support.sync.harness import install_crds, until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(240)]
 
 
 def live_of(plane: TalosClusterHarness) -> Live:

@@ -12,7 +12,7 @@ from tests.support.cluster.controllers import config_map, people, running_contro
 from tests.support.documents.builders import document
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 HOWTO = Path(__file__).parents[4] / "docs/howto/app-hosting.md"
 DOCUMENTS = HOWTO.read_text().split("## Place a group of Pods\n")[1].split("```yaml\n")[1].split("```")[0]

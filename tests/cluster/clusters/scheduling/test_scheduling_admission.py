@@ -16,7 +16,7 @@ from tests.support.cluster.chart_install import CHART_LABEL, Installation, insta
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, Reply, eventually, install_crds
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 SOURCES = "/apis/worker.gpustack.ai/v1alpha1/topologysources"
 QUEUES = "/apis/kueue.x-k8s.io/v1beta2/clusterqueues"

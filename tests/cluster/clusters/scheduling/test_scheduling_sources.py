@@ -23,7 +23,7 @@ from tests.support.cluster.control_plane import AuditLog
 from tests.support.clusters.scheduling.source_harness import HALL, REGION, ZONE, snapshot
 from tests.support.sync.harness import until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 MANAGER = "gitops-ctl-scheduling"
 

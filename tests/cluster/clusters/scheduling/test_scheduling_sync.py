@@ -11,7 +11,7 @@ from gitops_ctl.core.errors import NotFound
 from tests.doubles.peer_crds import kueue_crds
 from tests.support.sync.harness import SyncHarness, document, sync_site, until  # noqa: F401
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 KUEUE = "kueue.x-k8s.io/v1beta2"
 WANTED = "topology.gpustack.ai/wanted-stop-policy"

@@ -16,7 +16,7 @@ from tests.support.api.talos import PATCHES, a_cluster, a_machine, a_patch, an_o
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, install_crds
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 PLURALS = {
     "TalosCluster": "talosclusters",

@@ -10,7 +10,7 @@ from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from tests.support.cluster.published_manifests import published_manifests
 from tests.support.documents.builders import document
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 @pytest.fixture

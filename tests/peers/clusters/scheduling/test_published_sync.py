@@ -19,7 +19,7 @@ from tests.support.cluster.control_plane import AuditLog
 from tests.support.cluster.published_manifests import published_manifests
 from tests.support.sync.harness import SyncHarness, sync_site, until  # noqa: F401
 
-pytestmark = [pytest.mark.peers, pytest.mark.cluster]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.cluster]
 
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 COHORTS = f"{CRDS}/cohorts.kueue.x-k8s.io"

@@ -29,7 +29,7 @@ from tests.support.clusters.scheduling.kueue_plane import kueue_plane
 from tests.support.runner.processes import until
 
 __all__ = ["kueue_plane"]
-pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.exclusive("kueue webhooks")]
 
 PAGE = (ROOT / "docs/howto/topology.md").read_text()
 FILES = dict(re.findall(r'(?s)```\w+ title="(.*?)"\n(.*?)```', PAGE))

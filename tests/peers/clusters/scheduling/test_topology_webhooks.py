@@ -21,7 +21,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.sync.harness import until
 
 __all__ = ["kueue_plane", "people"]
-pytestmark = [pytest.mark.peers, pytest.mark.slow]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.exclusive("kueue webhooks")]
 
 REGION, ZONE, RACK = "topology.kubernetes.io/region", "topology.kubernetes.io/zone", "example.net/rack"
 # From the published vectors, except the last one, which uses three of our own keys.

@@ -37,7 +37,7 @@ from tests.support.clusters.talos.harness import (
 from tests.support.clusters.talos.peer import start_machine
 from tests.support.clusters.talos.pki import TalosPki
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane", "one_worker", "worker_machine"]
 
 

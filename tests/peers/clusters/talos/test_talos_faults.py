@@ -28,7 +28,7 @@ from tests.support.clusters.talos.harness import (
 from tests.support.clusters.talos.peer import ROOT
 from tests.support.runner.processes import is_running, until
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane", "one_worker", "worker_machine"]
 
 BASE = machine_config(form="document", image=IMAGE)

@@ -19,7 +19,7 @@ from tests.support.clusters.talos.harness import IMAGE, MachineHarness, machine_
 from tests.support.clusters.talos.kube_proxy_lock import kube_proxy_turn
 from tests.support.clusters.talos.peer import ROOT
 
-pytestmark = [pytest.mark.peers, pytest.mark.cluster]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.cluster]
 
 DAEMON_SET = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
 ACCOUNT = "/api/v1/namespaces/kube-system/serviceaccounts/kube-proxy"

@@ -12,6 +12,8 @@ from gitops_ctl.clusters.operations.worker.edits import merge_config
 from tests.support.clusters.talos.patches import FIRST, MERGES, PatchGenerator
 from tools.peers.talosctl import find_talosctl
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def talosctl():

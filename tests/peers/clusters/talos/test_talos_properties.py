@@ -10,7 +10,7 @@ from gitops_ctl.core.errors import GitopsError
 from tests.support.clusters.talos.configs import machine_config
 from tests.support.clusters.talos.harness import IMAGE, MachineHarness, control_plane_machine, one_control_plane
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane"]
 
 BASE = machine_config(form="document", image=IMAGE)

@@ -1,8 +1,12 @@
 """Staging and rebooting through the Talos API."""
 
+import pytest
+
 from gitops_ctl.core.errors import TransientError
 from tests.support.clusters.talos.harness import control_plane_machine, one_control_plane
 from tests.support.sync.harness import until
+
+pytestmark = pytest.mark.slow
 
 __all__ = ["control_plane_machine", "one_control_plane"]
 

@@ -18,7 +18,7 @@ from gitops_ctl.clusters.talos.tunnel import Tunnel
 from gitops_ctl.core.clock import SystemClock
 from tests.support.clusters.talos.harness import MachineHarness, control_plane_machine, one_control_plane
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane"]
 
 MANIFESTS = {"namespace": "controlplane", "type": "Manifests.kubernetes.talos.dev"}

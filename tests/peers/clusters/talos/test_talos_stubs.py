@@ -18,7 +18,7 @@ from gitops_ctl.api.proto.talos.resource.definitions.runtime import runtime_pb2
 from gitops_ctl.api.proto.talos.resource.definitions.v1alpha1 import v1alpha1_pb2
 from tools.generate_stubs import GNOI, TALOS, TARGET, descriptor_set, differences, generate
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 STUBS = (common_pb2, machine_pb2, config_pb2, enums_pb2, k8s_pb2, runtime_pb2, v1alpha1_pb2)
 

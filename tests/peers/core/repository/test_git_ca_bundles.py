@@ -18,7 +18,7 @@ from gitops_ctl.core.sandbox.child import build_environment
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.core.repository.servers import Authority, HttpsGitServer
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 CHILD = """
 import _ssl, json, sys

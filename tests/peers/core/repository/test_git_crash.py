@@ -22,7 +22,7 @@ from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer
 from tests.support.runner.processes import is_running
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 WAITS = """
 import asyncio, pathlib, sys
 from gitops_ctl.core.repository.remote.transport import ChildTransport, FetchRequest, Ref
@@ -81,7 +81,6 @@ def temporary_files(path):
     return [file for file in path.rglob("*") if "_git2_" in file.name or file.name.startswith("tmp_")]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kills", [6, pytest.param(100, marks=pytest.mark.soak)])
 async def test_G10_killed_fetches_leave_no_temporary_packs(repo, server, a_request, tmp_path, kills):
     """The kill happens in the middle of the pack, while the server sends one byte per second."""

@@ -27,7 +27,7 @@ from tests.support.core.repository.servers import Authority, HttpsGitServer
 from tests.support.git.source.checks import CheckHarness
 from tests.support.trust.scenario import config_map
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 FORKED = pytest.mark.usefixtures("forked_fetches")
 MIB = 1024 * 1024
 
@@ -207,7 +207,6 @@ def a_heavy_history(repo, *, megabytes):
     return repo.line(60)
 
 
-@pytest.mark.slow
 async def test_G12_a_heavy_history_is_fetched_only_as_far_as_needed_in_little_memory(
     repo, fetch, list_held_commits, tmp_path
 ):

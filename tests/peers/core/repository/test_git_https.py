@@ -23,7 +23,7 @@ from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer, silent_port
 from tests.support.runner.processes import is_running
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 FORKED = pytest.mark.usefixtures("forked_fetches")
 QUICK = FetchLimits(timeout_s=30.0)
 SHORT = FetchLimits(timeout_s=1.5)

@@ -18,7 +18,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.core.repository.servers import SshGitServer
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 FORKED = pytest.mark.usefixtures("forked_fetches")
 QUICK = FetchLimits(timeout_s=30.0)
 

@@ -25,7 +25,7 @@ from tests.support.core.repository.servers import Authority, HttpsGitServer, Ssh
 from tests.support.core.repository.socks_proxy import run_socks_proxy
 from tests.support.kube.clocks import JumpingClock
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 AUTHORITY = Authority()
 BRANCH = "gitops-ctl/taloscluster-site-1-0123456789abcdef"
 

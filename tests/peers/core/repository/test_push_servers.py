@@ -17,7 +17,7 @@ from tests.support.core.repository.children import error_of
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer, SshGitServer
 
-pytestmark = pytest.mark.peers
+pytestmark = [pytest.mark.peers, pytest.mark.slow]
 OURS = "gitops-ctl/taloscluster-site-1-0123456789abcdef"
 AT = datetime(2026, 11, 30, 8, tzinfo=UTC)
 WORD = "planted-push-password"

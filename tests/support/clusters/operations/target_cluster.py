@@ -50,7 +50,6 @@ from tests.support.clusters.talos.configs import machine_config
 from tests.support.clusters.talos.peer import TalosPeer, start_machine
 from tests.support.clusters.talos.pki import TalosPki
 from tests.support.runner.forks import Forked
-from tests.support.runner.scheduling import PLANE_FOLDERS
 from tests.support.sync.harness import install_crds, until
 from tools.render_install import chart_objects
 
@@ -312,7 +311,7 @@ def kwok() -> Kwok:
 def target_plane(kwok: Kwok, tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> ControlPlaneHandle:
     """The control plane of the target cluster, once per run."""
     base = tmp_path_factory.getbasetemp()
-    directory = (base if worker_id == "master" else base.parent) / PLANE_FOLDERS["target_harness"]
+    directory = (base if worker_id == "master" else base.parent) / "target-plane"
 
     async def start() -> ControlPlaneHandle:
         folder, binaries = SystemDirectory(directory), await find_binaries(progress=stderr_progress())

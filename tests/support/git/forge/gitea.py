@@ -35,8 +35,8 @@ from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.lab.git.server import build_git_environment
 from gitops_ctl.server.forge.gitea import BOT, OWNER, GiteaServer, build_gitea, find_gitea
 from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.runner.needs import prefers_newest
 from tests.support.runner.processes import until
-from tests.support.runner.tiers import prefers_newest
 
 REVIEWERS = ("network-author", "change-approver", "second-approver", "stranger")
 Result = TypeVar("Result")

@@ -6,8 +6,6 @@ from collections.abc import Callable, Coroutine
 from dataclasses import replace
 from typing import Any
 
-import pytest
-
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, FIELD_MANAGER_CNI, ICHOR_API_VERSION
 from gitops_ctl.clusters.operations.authorization import CONSENT
 from gitops_ctl.clusters.operations.controller import TalosClusterController, TalosClusterOptions
@@ -117,7 +115,6 @@ def played(scenario: Callable[[ControllerHarness], Coroutine[Any, Any, None]]) -
     run_virtually(play())
 
 
-@pytest.mark.slow
 def test_guarantee_10_a_cluster_without_a_worker_does_not_delay_another_one() -> None:
     async def scenario(harness: ControllerHarness) -> None:
         harness.publish()

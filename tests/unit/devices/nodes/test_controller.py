@@ -52,7 +52,6 @@ def test_a_device_becomes_a_ready_node_with_leases_and_workers() -> None:
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 def test_guarantee_08_an_idle_fleet_writes_its_due_evidence_and_nothing_else() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()

@@ -91,7 +91,7 @@ def test_a_locked_device_gets_no_grant_while_a_neighbor_is_being_configured() ->
     with_rollout_harness(scenario)
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 def test_a_lock_that_a_former_manager_takes_after_the_end_is_released() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -128,7 +128,7 @@ def test_an_approval_in_the_cluster_alone_has_no_effect() -> None:
     with_rollout_harness(scenario)
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 def test_every_wait_ends_by_a_watch() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         harness.intervals = SLOW
@@ -197,7 +197,6 @@ def test_guarantee_08_while_there_is_no_rollout_one_kind_is_watched_and_nothing_
     with_rollout_harness(scenario)
 
 
-@pytest.mark.slow
 def test_guarantee_08_a_rollout_that_waits_writes_nothing() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -279,7 +278,7 @@ def test_guarantee_09_of_a_source_secret_only_what_it_allows_is_taken() -> None:
     with_rollout_harness(scenario)
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 def test_a_source_secret_that_was_made_again_ends_a_rollout_that_runs() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

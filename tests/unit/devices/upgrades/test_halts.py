@@ -159,7 +159,6 @@ async def test_a_recovery_during_a_halt_waits_for_a_revision_and_not_for_people(
     assert [(item["state"], item["reason"]) for item in rollout.status["recoveries"]] == [("Held", "RevisionRefused")]
 
 
-@pytest.mark.slow
 async def test_an_activation_is_fenced_when_its_revocation_refuses_the_revision(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -195,7 +194,6 @@ async def gates(harness: RolloutHarness) -> list[ClaimGate]:
     ]
 
 
-@pytest.mark.slow
 def test_a_rollout_halts_whatever_takes_its_revision_away_and_continues_when_one_is_back() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         async def halts(why: str) -> None:
@@ -221,7 +219,6 @@ def test_a_rollout_halts_whatever_takes_its_revision_away_and_continues_when_one
     with_rollout_harness(scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_refused", [True, False], ids=["refuses the revision", "takes the document away"])
 def test_a_revocation_ends_the_approval_also_when_its_commit(is_refused: bool) -> None:
     async def scenario(harness: RolloutHarness) -> None:

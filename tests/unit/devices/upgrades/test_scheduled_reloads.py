@@ -1,13 +1,10 @@
 """With an `activationWindow`, one approval sends the images at once and reloads the devices in that window."""
 
-import pytest
-
 from tests.support.devices.upgrades.admission_harness import ROLLOUTS
 from tests.support.devices.upgrades.planning import ago
 from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
 from tests.support.devices.upgrades.simulation.worker import NEW, OLD
 
-pytestmark = pytest.mark.slow
 DAY_S = 86400
 
 

@@ -40,7 +40,6 @@ def test_a_null_character_is_no_end_of_a_text(value: JsonValue) -> None:
         expression.is_true({"object": {"x": value}})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "condition",
     [

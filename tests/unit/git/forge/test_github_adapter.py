@@ -28,6 +28,8 @@ from tests.support.git.forge.http_server import ServedForge
 from tests.support.git.forge.openapi import Interface
 from tests.support.kube.clocks import JumpingClock
 
+pytestmark = pytest.mark.ci
+
 HEAD = "gitops-ctl/cni-fabric-3f1c9a52e07b6d84"
 TIP, OLD, MERGE = "a" * 40, "c" * 40, "f" * 40
 MARK = "<!-- gitops-ctl:check -->"
@@ -423,6 +425,7 @@ async def test_another_reader_sees_the_double_as_we_do(github, adapter):
     ]
 
 
+@pytest.mark.quick
 def test_no_operation_is_described_that_the_adapter_does_not_use():
     assert len(set(OPERATIONS)) == 21
 

@@ -38,6 +38,8 @@ from tests.support.git.proposal.harness import TEXT, VALUES, LocalGit
 from tests.support.kube.clocks import JumpingClock
 from tests.support.trust.scenario import usual_team
 
+pytestmark = pytest.mark.ci
+
 SECRET = {"name": "app"}
 FORGE = {"provider": "github", "baseURL": "https://github.com", "project": "net/fabric", "credentialsSecretRef": SECRET}
 

@@ -249,7 +249,6 @@ async def test_an_odd_address_is_rejected_before_anything_is_sent(url):
     assert script.asked == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "failure",
     [

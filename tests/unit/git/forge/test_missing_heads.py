@@ -20,6 +20,8 @@ from tests.support.git.proposal.harness import LocalGit
 from tests.support.trust.recovery import ratify, revert
 from tests.support.trust.scenario import POLICY_PATH, config_map, usual_team
 
+pytestmark = pytest.mark.ci
+
 GONE = NotFound("no such ref", code=ErrorCode.REF_NOT_FOUND)
 
 

@@ -9,6 +9,8 @@ from gitops_ctl.core.http import HttpResponse
 from tests.support.git.forge.github import FakeGithub
 from tests.support.git.forge.openapi import NIL, Interface, openapi_of_swagger
 
+pytestmark = pytest.mark.ci
+
 PULLS = "/repos/net/fabric/pulls"
 GOOD = {"head": "topic", "base": "main", "title": "t", "body": "b"}
 
@@ -87,6 +89,7 @@ SWAGGER = {
 }
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("body", "answer", "good"),
     [

@@ -22,6 +22,8 @@ from tests.support.git.forge.squashing_team import OPT_IN, ROLLOUT_FILE, Squashi
 from tests.support.trust.rollouts import rollout
 from tests.support.trust.scenario import POLICY_PATH, config_map, usual_team
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def forge(github: FakeGithub) -> GithubPulls:
@@ -52,6 +54,7 @@ class TestGithub(SquashContract):
         await team.require_accepted(tips[-1])
 
 
+@pytest.mark.quick
 class TestGitlab(SquashContract):
     @pytest.fixture
     def forge(self) -> GitlabPulls:

@@ -53,7 +53,7 @@ async def uid(site: SyncHarness, name: str) -> str:
     return str(result["metadata"]["uid"]) if result else ""
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 @pytest.mark.parametrize("through", ["", "between"])
 async def test_R03_what_moves_to_a_sync_that_the_same_commit_makes_is_adopted(site: SyncHarness, through: str) -> None:
     await both_from_git(site)
@@ -85,7 +85,7 @@ async def test_R03_what_moves_to_a_source_of_the_same_branch_waits_for_its_poll(
     assert await uid(site, "a1") == before
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 @pytest.mark.parametrize("name", ["a", "b"])
 async def test_the_commit_that_switches_prune_off_prunes_nothing(site: SyncHarness, name: str) -> None:
     await both_from_git(site)
@@ -94,7 +94,7 @@ async def test_the_commit_that_switches_prune_off_prunes_nothing(site: SyncHarne
     assert await uid(site, f"{name}1")
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 @pytest.mark.parametrize("name", ["a", "b"])
 async def test_the_commit_that_suspends_applies_nothing_else(site: SyncHarness, name: str) -> None:
     await both_from_git(site)
@@ -104,7 +104,6 @@ async def test_the_commit_that_suspends_applies_nothing_else(site: SyncHarness, 
     assert (await site.get("configmaps", f"{name}1"))["data"] == {"key": "1"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "spec"),
     [
@@ -129,7 +128,7 @@ async def test_guarantee_02_an_edit_of_a_sync_with_kubectl_deletes_nothing(
     assert "document" in (await site.condition(name))["message"]
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 @pytest.mark.parametrize("slip", ["  intervall: 5m\n", "  x: [\n"])
 async def test_a_sync_whose_document_cannot_be_read_prunes_nothing(site: SyncHarness, slip: str) -> None:
     await both_from_git(site)
@@ -147,7 +146,6 @@ async def test_a_sync_whose_document_moves_out_of_its_folder_does_not_prune_itse
     assert "missing, moved or unreadable" in (await site.condition("a"))["message"]
 
 
-@pytest.mark.slow
 async def test_guarantee_02_a_deletion_policy_set_with_kubectl_deletes_nothing(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push(sync("b", prune={"allowEmpty": True}))
@@ -190,7 +188,7 @@ async def test_no_sync_waits_for_one_that_depends_on_it(site: SyncHarness) -> No
     assert stored["spec"]["targetNamespace"] == "lab"
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 async def test_no_sync_waits_for_one_that_only_reports_drift(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push({**sync("a", drift="Report"), **sync("b", targetNamespace="lab")})
@@ -226,7 +224,7 @@ async def test_a_folder_without_documents_is_named_as_such(site: SyncHarness) ->
     assert "there are no documents under spec.path" in (await site.condition("a"))["message"]
 
 
-@pytest.mark.slow
+@pytest.mark.ci
 async def test_a_sync_waits_neither_for_itself_nor_for_a_sync_that_depends_on_it(site: SyncHarness) -> None:
     site.push({**sync("a", wait=True), **sync("b", dependsOn=["a"]), **maps(site, "a/a1", "b/b1")})
     await site.sync("a", path="a", prune=PRUNE, wait=True)

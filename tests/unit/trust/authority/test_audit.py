@@ -24,8 +24,6 @@ from tests.support.trust.sites import (
     an_object,
 )
 
-pytestmark = pytest.mark.slow
-
 MISSING = "AuthorityMissing"
 OWN = "app/a/own.yaml"
 SECRET_REFS = [{"pointer": "/system/enable_secret", "name": "enable", "key": "value"}]

@@ -117,7 +117,6 @@ def observe(sites):
     return inputs, sites.list_objects("Sync"), sites.list_objects("GitSource")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", [*range(4), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(4, 40))])
 async def test_guarantee_10_an_editor_of_one_site_neither_alters_nor_blocks_another(tmp_path, seed):
     rng, sites = random.Random(seed), Sites(tmp_path / "repo", targetNamespace=NAMESPACE)
@@ -142,7 +141,6 @@ async def test_guarantee_10_an_editor_of_one_site_neither_alters_nor_blocks_anot
         assert await grant_and_write(sites) == {"sw2": (source, "bob", None, ["enable"])}, step
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "edit", [{"physicalIdentity": "SW1"}, {"netconfPort": 22}, {"credentialSecretRef": {"name": "x"}}]
 )

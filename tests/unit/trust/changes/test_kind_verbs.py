@@ -235,7 +235,6 @@ def documents(draw: st.DrawFn, kind: GroupKind) -> JsonObject:
     )
 
 
-@pytest.mark.slow
 @pytest.mark.property
 @settings(max_examples=examples(300), deadline=None)
 @given(st.data())

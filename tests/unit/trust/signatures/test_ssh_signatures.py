@@ -108,7 +108,6 @@ def test_a_blob_of_another_form_is_rejected(soft_key: SoftKey, ring: KeyRing, ch
     assert verdict_on(PAYLOAD, armor(change(soft_key.signature(PAYLOAD))), ring) == verdict
 
 
-@pytest.mark.slow
 def test_an_ssh_rsa_signature_with_sha1_is_unsupported(tmp_path) -> None:
     key = SshKey.generate(tmp_path, type="rsa", bits=3072)
     block = key.sign(PAYLOAD)

@@ -13,8 +13,6 @@ from tests.support.trust.recovery import ratify, revert
 from tests.support.trust.scenario import NOW, POLICY_PATH, TrustScenario, config_map, person, ssh_line, usual_team
 from tests.support.trust.sites import SOURCE, Sites, a_device, a_secret, a_switch_config
 
-pytestmark = pytest.mark.slow
-
 A, B, SWITCH = "app/a.yaml", "app/b.yaml", "app/switch.yaml"
 REQUIRED, DENIED = "ReviewRequired", "PathNotAuthorised"
 ROLES = {"author": ["ann", "bob", "eve", "adm"], "admin": ["ann", "adm"], "merger": ["ann", "bob", "adm"]}

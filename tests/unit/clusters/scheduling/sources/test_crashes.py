@@ -98,7 +98,6 @@ async def run(scenario: Story, at: int, side: str, error: Exception | KilledErro
         return end(harness), seen
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "scenario", [first, changed, expired, read_only, deleted], ids=lambda scenario: scenario.__name__
 )

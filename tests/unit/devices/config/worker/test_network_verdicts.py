@@ -10,8 +10,6 @@ from tests.support.devices.config.network import an_interface
 from tests.support.devices.config.verdicts.rows import NETWORKS, ROWS, DataWriter, connect_directly, select_rows
 from tests.support.simulation.loop import LoopClock, run_virtually
 
-pytestmark = pytest.mark.slow
-
 EVENTS = {
     "down": "darkPorts",
     "disabled": "disabledPorts",

@@ -14,8 +14,6 @@ from gitops_ctl.lab.simulators.iosxr.configuration import MODELS
 from gitops_ctl.lab.simulators.netconf.device import Fault
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
 
-pytestmark = pytest.mark.slow
-
 HOUR_S = 3600
 CHECKED = {"checks": {"mode": "undo", "settleSeconds": 185}}
 DATA = {

@@ -15,8 +15,6 @@ from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.router import nest
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture(autouse=True)
 def user(monkeypatch):

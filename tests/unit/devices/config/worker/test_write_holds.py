@@ -30,7 +30,6 @@ async def prepare_change(rig):
     return sync
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("capabilities", "reason"), [(CONFIRMED_COMMIT, "WritesPaused"), (WRITABLE_RUNNING, "Suspended")]
 )

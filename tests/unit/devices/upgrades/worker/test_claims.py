@@ -275,7 +275,6 @@ def controlling(harness, point, **control):
     return say
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("point", POINTS, ids=["-".join(point) for point in POINTS])
 async def test_a_pause_at_any_point_lets_continue_what_was_sent_and_claims_nothing_more(harness, point):
     await harness.grant()
@@ -295,7 +294,6 @@ async def test_a_pause_at_any_point_lets_continue_what_was_sent_and_claims_nothi
     assert harness.status["phase"] == "Succeeded"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("point", POINTS, ids=["-".join(point) for point in POINTS])
 async def test_a_revocation_at_any_point_ends_the_upgrade_when_its_outcome_is_proven(harness, point):
     await harness.grant()

@@ -205,7 +205,6 @@ async def test_an_abort_that_got_lost_is_not_repeated_even_by_a_restored_cluster
     assert get_end(harness) == ("Failed", "NetworkDegraded")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("point", "aborts"), [(2, 1), (3, 1), (4, 0), (5, 1)], ids=["intent", "status", "claim", "sent"]
 )

@@ -136,7 +136,6 @@ async def test_a_second_attempt_with_an_unknown_outcome_is_not_repeated_even_by_
     assert (harness.status["phase"], harness.mutations()) == ("RolledBack", ["Add"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("point", "commits"), [(1, 1), (2, 1), (3, 0), (4, 1)], ids=["intent", "status", "claim", "sent"]
 )

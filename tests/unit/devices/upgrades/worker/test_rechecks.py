@@ -58,7 +58,6 @@ async def held_back(harness, reason, mutations):
     assert harness.mutations() == mutations
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("reason", CHANGES)
 async def test_no_activation_while_a_reload_would_lose_something(build, reason):
     break_it, mend_it = CHANGES[reason]
@@ -73,7 +72,6 @@ async def test_no_activation_while_a_reload_would_lose_something(build, reason):
     assert harness.mutations() == ["Install", "Install", "Activate", "Activate", "Commit"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("reason", ["UnsavedConfiguration", "NotInstallMode"])
 async def test_no_first_claim_while_a_reload_would_lose_something(build, reason):
     break_it, mend_it = CHANGES[reason]
@@ -121,7 +119,6 @@ def come_to_rest(device):
     device.update(operation=None, autoAbort=None, pending="")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("disturb", "layout", "installs"),
     [
@@ -163,7 +160,6 @@ def resume(harness):
     harness.set_upgrade("status", "managerControl", "pause", to=False)
 
 
-@pytest.mark.slow
 async def test_the_active_supervisor_is_not_reloaded_after_the_standby_fell_back(build):
     harness = await paused_between_supervisors(build)
     with harness.switch.change() as device:

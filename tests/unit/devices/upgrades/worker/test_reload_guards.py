@@ -45,7 +45,6 @@ async def test_a_switch_that_runs_the_target_under_a_shorter_name_is_not_changed
     assert (get_outcome(harness), harness.mutations()) == (outcome, [])
 
 
-@pytest.mark.slow
 async def test_D33_a_member_without_the_image_stops_the_reload_whatever_name_was_validated(build, monkeypatch):
     shorten_version(monkeypatch, "install")
     harness = await build_stack(build)
@@ -77,7 +76,6 @@ async def test_a_prepared_stack_is_not_activated_while_a_member_is_away(build):
     assert "SECOND" in status["message"]
 
 
-@pytest.mark.slow
 async def test_a_rollback_waits_for_a_member_that_still_boots(build):
     harness = await build_stack(build, rejoinS=900)
     harness.on_call = into(harness, ODD)

@@ -63,7 +63,6 @@ async def test_a_member_that_returns_with_the_old_version_gets_no_commit_and_no_
     assert (get_outcome(harness), harness.mutations()) == (("Failed", "CommitNotObserved"), ["Install", "Activate"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "reason"), [({"joinsAt": 10**12}, "StackMemberMissing"), ({"staysOn": OLD}, "InstallNotConverged")]
 )

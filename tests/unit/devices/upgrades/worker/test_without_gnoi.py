@@ -52,7 +52,6 @@ async def test_a_file_with_the_right_name_and_size_but_other_content_is_replaced
     assert harness.copies == 1
 
 
-@pytest.mark.slow
 async def test_a_copy_that_always_breaks_fails_the_upgrade_without_a_claim(harness):
     harness.fail_copy("cut", times=-1)
     assert await run(harness) == ("Failed", "CopyFailed", [])
