@@ -9,7 +9,26 @@ cd "$(dirname "$0")/.."
 MODE=${1:-dev}
 UV_VERSION=0.13.9
 PYTHON_IS_NAMED=${PYTHON:+yes}
-PYTHON=${PYTHON:-python3}
+# Minor versions of Python 3. The tests need libraries that have no wheel for the newest one that runs the product.
+OLDEST=11
+NEWEST_FOR_TESTS=14
+NEWEST=15
+
+is_supported() { # is_supported PYTHON NEWEST
+    "$1" -c "import sys; sys.exit(not (3, $OLDEST) <= sys.version_info[:2] <= (3, $2))" 2>/dev/null
+}
+find_python() { # prints the first Python that can run the tests too, or else the demos
+    for limit in $NEWEST_FOR_TESTS $NEWEST; do
+        for name in python3 python3.15 python3.14 python3.13 python3.12 python3.11; do
+            if is_supported "$name" "$limit" && "$name" -c 'import ensurepip, venv' 2>/dev/null; then
+                echo "$name"
+                return
+            fi
+        done
+    done
+    echo python3
+}
+PYTHON=${PYTHON:-$(find_python)}
 
 # The package manager of this machine, and the number of its names in the lists below.
 if command -v apt-get >/dev/null 2>&1; then
@@ -59,10 +78,26 @@ if [ -n "$missing" ]; then
     echo "install: $install$packages" >&2
     exit 1
 fi
-if ! "$PYTHON" -c 'import sys; sys.exit(sys.version_info < (3, 11))'; then
-    echo "$PYTHON is $("$PYTHON" -V 2>&1); 3.11 or newer is needed" >&2
-    echo "install: a newer Python, then name it to make: make demo PYTHON=/path/to/python3" >&2
+if [ "$MODE" = runtime ]; then
+    newest=$NEWEST purpose="gitops-ctl needs" target=demo
+else
+    newest=$NEWEST_FOR_TESTS purpose="the tests and checks need" target=test
+fi
+require_supported() { # require_supported PYTHON
+    ! is_supported "$1" "$newest" || return 0
+    echo "$1 is $("$1" -V 2>&1); $purpose Python 3.$OLDEST to 3.$newest" >&2
+    other=$(find_python)
+    if ! is_supported "$other" "$newest"; then
+        other=python3.$NEWEST_FOR_TESTS
+        echo "install: Python 3.$NEWEST_FOR_TESTS, from this system's packages or with: uv python install 3.$NEWEST_FOR_TESTS" >&2
+    fi
+    echo "run: rm -rf .venv && make $target PYTHON=$other" >&2
     exit 1
+}
+if [ -x .venv/bin/python ]; then
+    require_supported .venv/bin/python
+else
+    require_supported "$PYTHON"
 fi
 if ! "$PYTHON" -c 'import ensurepip, venv' 2>/dev/null; then
     echo "$PYTHON cannot make virtual environments" >&2

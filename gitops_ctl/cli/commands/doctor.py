@@ -19,6 +19,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.libraries import list_missing_libraries
 from gitops_ctl.core.system.ports import LOOPBACK, format_url
 from gitops_ctl.devices.recording.file import require_writable
 from gitops_ctl.server import health
@@ -100,7 +101,7 @@ async def _run_checks(
     path: Path | None, target: ClusterTarget, bundle: SupportBundle | None, report: _DoctorReport
 ) -> None:
     system = choose_system(path, target)
-    report.add("programs", _check_programs())
+    report.add("programs", [*_check_programs(), *_check_libraries()])
     try:
         # This machine comes first: its checks need no database, and say why that is down.
         if system is not None:
@@ -127,6 +128,18 @@ def _check_programs() -> list[DoctorFinding]:
         DoctorFinding(name, "it is not on the PATH, so you cannot sign commits here", fix, CheckOutcome.WARNING)
         for name, fix in _PROGRAMS.items()
         if shutil.which(name) is None
+    ]
+
+
+def _check_libraries() -> list[DoctorFinding]:
+    return [
+        DoctorFinding(
+            library.package,
+            f"it is not installed for this command's Python, so these do not run here: {library.features}",
+            ErrorCode.LIBRARY_MISSING.fix,
+            CheckOutcome.WARNING,
+        )
+        for library in list_missing_libraries()
     ]
 
 

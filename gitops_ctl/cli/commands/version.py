@@ -5,7 +5,9 @@ import platform
 import click
 
 from gitops_ctl import __version__
-from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.libraries import list_missing_libraries
 
 
 @click.command()
@@ -13,5 +15,10 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_opt
 def version(output: OutputFormat) -> None:
     """Print the versions of gitops-ctl and Python."""
     table = Table(("GITOPS-CTL", "PYTHON"), ((__version__, platform.python_version()),))
-    data = {"version": __version__, "python": platform.python_version()}
+    missing = list_missing_libraries()
+    packages = [library.package for library in missing]
+    data: JsonObject = {"version": __version__, "python": platform.python_version(), "missingLibraries": packages}
     write_result(CommandResult("Version", data, table, (__version__,)), form=output)
+
+    for library in missing if output.is_table else ():
+        echo(f"note: {library.package} is not installed, so these do not run: {library.features}", err=True)

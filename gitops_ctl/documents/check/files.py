@@ -16,6 +16,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.check.cache import digest_file
 from gitops_ctl.documents.check.file_report import FileReport
@@ -91,7 +92,7 @@ def _count_processes() -> int:
 def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
     with (
         pause_gc(),
-        _open_policy_sandbox(inputs) as sandbox,
+        open_policy_sandbox(inputs.policies, inputs.params) as sandbox,
         closing(
             PerSyncChecker(inputs.sync_paths, crds=inputs.crds, fallback_crds=inputs.fallback_crds, policies=sandbox)
         ) as checker,
@@ -104,13 +105,16 @@ def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
         return reports
 
 
-def _open_policy_sandbox(inputs: CheckInputs) -> AbstractContextManager["PolicySandbox | None"]:
-    if not inputs.policies:
+def open_policy_sandbox(
+    policies: Sequence[JsonObject], params: Mapping[str, JsonObject]
+) -> AbstractContextManager["PolicySandbox | None"]:
+    """Return a context with the sandbox that evaluates the result of `load_policies`, or with None if that is empty."""
+    if not policies:
         return nullcontext()
     # Import CEL only if there are policies.
     from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox  # noqa: PLC0415
 
-    return PolicySandbox(inputs.policies, params=inputs.params)
+    return PolicySandbox(policies, params=params)
 
 
 def _check_file(path: str, checker: PerSyncChecker, inputs: CheckInputs) -> FileReport:
@@ -181,8 +185,11 @@ def load_policies(paths: Sequence[Path]) -> tuple[JsonObject, ...]:
 
     Raises:
         OSError: a file cannot be read.
-        Refused: a file is invalid, or none of the files contains a policy.
+        Refused: a file is invalid, none of the files contains a policy, or the CEL library is missing.
     """
+    if paths:
+        CEL_LIBRARY.require("the check of admission policies", subject=str(paths[0]))
+
     objects: list[JsonObject] = []
     for path in paths:
         loaded = load(path.read_bytes(), file=path.name)

@@ -1,11 +1,12 @@
 """Validate the documents of a whole repository, each in the context of the Sync that reads it."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING
 
 from gitops_ctl.api.names import OWN_GROUPS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.documents.check.checker import DocumentChecker, PolicyEvaluator
 from gitops_ctl.documents.check.sync_paths import SyncPathIndex
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -81,6 +82,9 @@ class PerSyncChecker:
         schema = None if document.gvk.group in OWN_GROUPS else catalog.get_schema(document.gvk)
         if schema is None or schema.defaults is None or not schema.has_cel_rules:
             return []
+        if not CEL_LIBRARY.is_installed:
+            self.server_only.add(f"the CEL rules of {document.gvk.kind} ({CEL_LIBRARY.package} is not installed)")
+            return []
         from gitops_ctl.documents.cel.crd_rules import RuleEvaluator  # noqa: PLC0415 - few repositories need it
 
         self._evaluator = self._evaluator or RuleEvaluator()
@@ -102,3 +106,11 @@ class PerSyncChecker:
                 self._by_digests[digests] = DocumentChecker(SchemaCatalog(crds=crds), self._policies)
             self._by_sync[sync_path] = self._by_digests[digests]
         return self._by_sync[sync_path]
+
+
+def warn_of_unchecked_rules(server_only: Collection[str]) -> list[Diagnostic]:
+    """Return a warning if a missing library left rules to the API server. For a report that has no other place for it."""
+    if CEL_LIBRARY.is_installed or not server_only:
+        return []
+    message = f"checked only by the API server: {', '.join(sorted(server_only))}"
+    return [Diagnostic(ErrorCode.LIBRARY_MISSING, message, "", severity="warning")]

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.documents.check.cache import CheckCache, StoredRun, compute_program_key, digest_file
 from gitops_ctl.documents.check.file_report import FileReport
 from gitops_ctl.documents.check.sync_paths import (
@@ -64,6 +65,7 @@ class RenderReport:
     problems: tuple[Diagnostic, ...]
     objects: tuple[ObjectId, ...]
     crds: tuple[JsonObject, ...]
+    server_only: frozenset[str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,13 +207,16 @@ def _build_report(
         read=lambda file: (request.root / file).read_bytes(),
     )
     problems = _add_cross_file_problems(request, visible, hidden, [*files.problems, *in_files], files)
+    server_only = {name for report in visible for name in report.server_only}
+    if files.rendered:
+        server_only |= files.rendered.server_only
     return CheckReport(
         problems=sort_diagnostics(_add_sync_hint(problem, files.sync_paths) for problem in problems),
         files=len(visible) + len(files.unrendered),
         documents=sum(report.documents for report in visible) + len(files.rendered.objects if files.rendered else ()),
         checked=checked,
         hidden=tuple(file.path for file in files.hidden if file.path not in files.unrendered),
-        server_only=(*_list_server_only(request), *sorted({name for item in visible for name in item.server_only})),
+        server_only=(*_list_server_only(request), *sorted(server_only)),
         data_files=data_files,
         render_problems=files.rendered.problems if files.rendered else (),
         config_files=tuple(
@@ -289,6 +294,7 @@ def _compute_cache_key(request: CheckRequest, files: _Files) -> str:
         "cluster": [obj.get("spec") for obj in request.cluster_crds],
         "units": [files.sync_paths.syncs, files.sync_paths.unignored, sorted(files.sync_paths.decrypting)],
         "policies": [digest_file(path.read_bytes()) for path in request.policies],
+        "cel": CEL_LIBRARY.is_installed,
         "params": request.params if request.policies else None,
         # The old version of a document may come from a file that was deleted.
         "accepted": [request.accepted.tree, sorted(files.digests)] if request.accepted is not None else None,
@@ -328,10 +334,12 @@ def _build_old_versions(root: Path, old: "DocumentSet", sync_paths: SyncPathInde
 def _list_server_only(request: CheckRequest) -> tuple[str, ...]:
     if not request.policies:
         return ()
-    from gitops_ctl.documents.cel.admission_policy import compile_policies  # noqa: PLC0415
     from gitops_ctl.documents.check.files import load_policies  # noqa: PLC0415
 
-    return compile_policies(load_policies(request.policies), params=request.params).server_only
+    policies = load_policies(request.policies)  # first, because it reports a missing CEL library
+    from gitops_ctl.documents.cel.admission_policy import compile_policies  # noqa: PLC0415
+
+    return compile_policies(policies, params=request.params).server_only
 
 
 def _add_cross_file_problems(

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from gitops_ctl.sync.render.accepted import AuditedRender
 
 RENDER_ERRORS: Final = frozenset(
-    {ErrorCode.RENDER_FAILED, ErrorCode.RENDER_NOT_AUTHORIZED, ErrorCode.REMOTE_UNAVAILABLE}
+    {ErrorCode.RENDER_FAILED, ErrorCode.RENDER_NOT_AUTHORIZED, ErrorCode.REMOTE_UNAVAILABLE, ErrorCode.LIBRARY_MISSING}
 )
 """The errors that hold a whole Sync."""
 

@@ -11,6 +11,7 @@ from gitops_ctl.api.gitops.sync import HealthCheck
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.documents.cel.errors import EvaluationError
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.sync.health.kstatus import OUTDATED, compute_health, is_status_outdated
@@ -77,7 +78,7 @@ def compile_checks(checks: Iterable[HealthCheck], *, namespace: str) -> HealthCh
     """Compile the checks of a Sync. `namespace` is the default for named checks.
 
     Raises:
-        Refused: an expression is not valid CEL; the message names it.
+        Refused: an expression is not valid CEL, or the CEL library is missing; the message names it.
     """
     by_kind: dict[GroupKind, CompiledHealthCheck] = {}
     by_name: dict[ObjectId, CompiledHealthCheck] = {}
@@ -92,15 +93,9 @@ def compile_checks(checks: Iterable[HealthCheck], *, namespace: str) -> HealthCh
 
 
 def _compile_check(item: HealthCheck, *, number: int) -> CompiledHealthCheck:
-    from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415 - keeps the idle manager small
-
     for field_name, text in (("inProgress", item.in_progress), ("failed", item.failed), ("current", item.current)):
-        try:
-            if text is not None:
-                compile_condition(text, variables=("object",))
-        except Refused as error:
-            path = f"spec.healthChecks[{number}].{field_name}"
-            raise Refused(f"{path}: {error.message}", code=error.code, subject=path) from None
+        if text is not None:
+            _require_condition(text, path=f"spec.healthChecks[{number}].{field_name}")
     return CompiledHealthCheck(
         GroupKind(item.group, item.kind),
         item.namespace or "",
@@ -109,3 +104,13 @@ def _compile_check(item: HealthCheck, *, number: int) -> CompiledHealthCheck:
         failed=item.failed,
         current=item.current,
     )
+
+
+def _require_condition(text: str, *, path: str) -> None:
+    CEL_LIBRARY.require(path, subject=path)
+    from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415 - keeps the idle manager small
+
+    try:
+        compile_condition(text, variables=("object",))
+    except Refused as error:
+        raise Refused(f"{path}: {error.message}", code=error.code, subject=path) from None

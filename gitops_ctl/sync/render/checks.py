@@ -80,11 +80,16 @@ def list_rendered_files(syncs: Iterable[DeclaredSync], inputs: Iterable[str]) ->
 
 
 def check_outputs(
-    outputs: Collection[SyncOutput], *, crds: Sequence[Document], policies: PolicyEvaluator | None = None
+    outputs: Collection[SyncOutput],
+    *,
+    crds: Sequence[Document],
+    server_only: set[str],
+    policies: PolicyEvaluator | None = None,
 ) -> Iterator[tuple[SyncOutput, Diagnostic]]:
     """Validate the rendered objects of each Sync, and yield each diagnostic with its render.
 
-    A diagnostic of an object that has no file in Git points to the Sync's document.
+    A diagnostic of an object that has no file in Git points to the Sync's document. The rules that are left to the API
+    server are added to `server_only`.
     """
     known = [*(item for output in outputs for item in output.documents if is_crd(item)), *crds]
     catalog = SchemaCatalog(crds={crd.id: crd for crd in reversed(known)}.values())
@@ -94,6 +99,7 @@ def check_outputs(
                 yield output, output.problem
             for problem in _check_output(output, checker, catalog):
                 yield output, _relocate(problem, output.declared) if is_rendered_file(problem.file) else problem
+        server_only.update(checker.server_only)
 
 
 def _check_output(output: SyncOutput, checker: PerSyncChecker, catalog: SchemaCatalog) -> Iterator[Diagnostic]:

@@ -16,6 +16,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_objects, get_str
+from gitops_ctl.core.libraries import JSONNET_LIBRARY
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.commands import DiskLimitError
@@ -76,9 +77,10 @@ class Programs:
         """Run `helm`, `kustomize` or `jsonnet`, confined to the directory `root`, and return its stdout.
 
         Raises:
-            Refused: RENDER_FAILED, with the program's message.
+            Refused: RENDER_FAILED, with the program's message, or LIBRARY_MISSING.
         """
         if name == JSONNET:
+            JSONNET_LIBRARY.require("spec.render.jsonnet")
             python, *arguments = build_python_argv(*arguments)
             program = Path(python)
         else:

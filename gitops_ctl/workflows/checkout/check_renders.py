@@ -3,13 +3,11 @@
 import os
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
-from gitops_ctl.documents.check.files import load_crds, load_policies, to_crd_document
+from gitops_ctl.documents.check.files import load_crds, load_policies, open_policy_sandbox, to_crd_document
 from gitops_ctl.documents.check.repository import CheckRequest, RenderReport
 from gitops_ctl.documents.check.sync_paths import find_sync_paths
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -45,8 +43,9 @@ def check_renders(
         request.prepare()
     crds = [*load_crds(request.root, crd_files), *map(to_crd_document, request.cluster_crds)]
     policies = load_policies(request.policies)
-    with PolicySandbox(policies, params=request.params) if policies else nullcontext() as sandbox:
-        checked = check_outputs(outputs, crds=crds, policies=sandbox)
+    server_only: set[str] = set()
+    with open_policy_sandbox(policies, request.params) as sandbox:
+        checked = check_outputs(outputs, crds=crds, server_only=server_only, policies=sandbox)
         problems = [problem for output, problem in checked if _is_shown(problem, output, scope)]
     decrypting = [SyncOutput(item) for item in declared if item.sync.spec.decryption and not item.sync.spec.render]
     holds = _predict_holds(request.root, [*outputs, *decrypting], renderer, against)
@@ -59,6 +58,7 @@ def check_renders(
         problems=tuple(problems),
         objects=tuple(document.id for document in rendered),
         crds=tuple(document.tree for document in rendered if is_crd(document)),
+        server_only=frozenset(server_only),
     )
 
 

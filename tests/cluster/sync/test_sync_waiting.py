@@ -1,5 +1,6 @@
 """Health checks, waiting and fairness against a real server."""
 
+import sys
 import time
 from typing import Any
 
@@ -75,6 +76,18 @@ async def test_expressions_decide_health_in_their_order(site: SyncHarness) -> No
     await site.until_reason("HealthCheckFailed")
     site.push({"n0000.yaml": site.config_map("n0000", "done")})
     await site.until_ready()
+
+
+async def test_a_sync_with_an_expression_is_not_ready_without_the_cel_library(
+    site: SyncHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setitem(sys.modules, "cel_expr_python", None)
+    site.push(site.config_maps(1))
+
+    await site.sync(wait=True, healthChecks=[{"kind": "ConfigMap", "current": "true"}])
+
+    ready = await site.until_reason("LibraryMissing")
+    assert ready["status"] == "False"
 
 
 async def test_H04_failing_syncs_do_not_delay_healthy_ones(site: SyncHarness) -> None:

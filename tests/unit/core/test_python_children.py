@@ -107,6 +107,7 @@ def test_a_child_runs_the_product_of_its_parent_whatever_directory_it_starts_in(
     assert report["planted"] is None
 
 
+@pytest.mark.ci
 def test_no_module_of_the_product_starts_python_in_another_way():
     package = Path(gitops_ctl.__file__).parent
     marks = ('"-P"', '"-I"', 'get_context("spawn")', 'get_context("forkserver")')

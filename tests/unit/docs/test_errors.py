@@ -175,6 +175,7 @@ OURS = {
     "InternalError",
     "Usage",
     "ToolMissing",
+    "LibraryMissing",
     "DiskShort",
     "MemoryShort",
     "LocalSystem",

@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -20,15 +21,27 @@ def programs(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def setup(programs: Path, mode: str) -> subprocess.CompletedProcess[str]:
-    environment = {**os.environ, "PATH": str(programs), "PYTHON": "python3"}
-    return subprocess.run([SETUP, mode], env=environment, capture_output=True, text=True, check=False)
+def setup(programs: Path, mode: str, python: str = "python3") -> subprocess.CompletedProcess[str]:
+    """Run a copy of the script, in a checkout beside the programs."""
+    (programs / "tools").mkdir()
+    script = shutil.copy(SETUP, programs / "tools")
+    environment = {**os.environ, "PATH": str(programs), "PYTHON": python}
+    return subprocess.run([script, mode], env=environment, capture_output=True, text=True, check=False)
 
 
-def add_python(programs: Path, version: str) -> None:
-    script = programs / "python3"
-    new = "0" if version >= "3.11" else "1"
-    script.write_text(f'#!/bin/sh\ncase "$1" in -V) echo "Python {version}";; *) exit {new};; esac\n')
+def add_python(script: Path, minor: int) -> None:
+    """Write a Python that claims a version. When it is asked to make an environment, it prints its name and fails."""
+    claim = f"import sys; sys.version_info = (3, {minor}, 1)"
+    script.parent.mkdir(parents=True, exist_ok=True)
+    script.write_text(
+        f"""#!/bin/sh
+        case "$1 $2" in
+            -V*) echo Python 3.{minor}.1 ;;
+            -m*) echo {script.name}; exit 9 ;;
+            *ensurepip*) ;;
+            *) exec {sys.executable} -S -c "{claim}; $2" ;;
+        esac"""
+    )
     script.chmod(0o755)
 
 
@@ -57,12 +70,53 @@ def test_the_demo_asks_for_python_and_git_only(programs: Path) -> None:
     assert setup(programs, "runtime").stderr.splitlines()[0] == "missing: python3 git"
 
 
-def test_a_python_that_is_too_old_is_named_with_its_version(programs: Path) -> None:
+@pytest.mark.parametrize(
+    ("mode", "minor", "supported"),
+    [("runtime", 10, "3.11 to 3.15"), ("runtime", 16, "3.11 to 3.15"), ("dev", 15, "3.11 to 3.14")],
+)
+def test_an_unsupported_python_is_named_with_one_that_works(programs: Path, mode: str, minor: int, supported: str):
     (programs / "git").symlink_to("/usr/bin/true")
-    add_python(programs, "3.10.4")
-    done = setup(programs, "runtime")
+    add_python(programs / "python3", minor)
+
+    done = setup(programs, mode, python="")
+
+    assert (done.returncode, done.stdout) == (1, "")
+    assert all(text in done.stderr for text in (f"Python 3.{minor}.1", supported, "PYTHON=python3.14"))
+
+
+@pytest.mark.parametrize(
+    ("minors", "chosen"),
+    [
+        ({"python3": 15}, "python3"),
+        ({"python3": 15, "python3.12": 12}, "python3.12"),
+        ({"python3": 16, "python3.15": 15}, "python3.15"),
+        ({"python3": 11, "python3.14": 14}, "python3"),
+    ],
+)
+def test_the_demo_prefers_a_python_that_can_run_the_tests_too(programs: Path, minors: dict[str, int], chosen: str):
+    (programs / "git").symlink_to("/usr/bin/true")
+    for name, minor in minors.items():
+        add_python(programs / name, minor)
+
+    assert setup(programs, "runtime", python="").stdout.split()[-1] == chosen
+
+
+def test_the_tests_refuse_an_environment_that_the_demo_made_with_a_newer_python(programs: Path) -> None:
+    (programs / "git").symlink_to("/usr/bin/true")
+    add_python(programs / ".venv/bin/python", 15)
+    add_python(programs / "python3.12", 12)
+
+    done = setup(programs, "dev", python="")
+
     assert done.returncode == 1
-    assert "python3 is Python 3.10.4; 3.11 or newer is needed" in done.stderr
+    assert "rm -rf .venv && make test PYTHON=python3.12" in done.stderr
+
+
+def test_the_script_accepts_the_versions_that_pip_accepts() -> None:
+    limits = dict(re.findall(r"^(OLDEST|NEWEST)=(\d+)$", SETUP.read_text(), re.MULTILINE))
+    project = tomllib.loads((SETUP.parents[1] / "pyproject.toml").read_text())["project"]
+
+    assert project["requires-python"] == f">=3.{limits['OLDEST']},<3.{int(limits['NEWEST']) + 1}"
 
 
 @pytest.mark.slow

@@ -12,6 +12,7 @@ from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.documents.cel.match_resources import AdmissionSubject
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.rules.holds import HoldInputs
@@ -72,6 +73,8 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
     """
     if request.old is None:
         return None
+    if not CEL_LIBRARY.is_installed:
+        return _hold_unchecked_change(request.old, request.new)
     subject = AdmissionSubject(request.new, request.old, ICHOR_GROUP, VERSION, "talosclusters")
     for diagnostic in consent_policy().evaluate(subject):
         return ObjectDiagnostic(ErrorCode.CONSENT_MISSING, diagnostic.message.removeprefix(_prefix()), CONSENT)
@@ -86,6 +89,16 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
     return ObjectDiagnostic(
         ErrorCode.CONSENT_MISSING, f"the consent to {get_mode(request.new)} is not valid: {reason}", CONSENT
     )
+
+
+def _hold_unchecked_change(old: JsonObject, new: JsonObject) -> ObjectDiagnostic | None:
+    """Hold each change of the mode, since the policy cannot be evaluated. It passes every other update."""
+    if get_mode(new) == get_mode(old):
+        return None
+    code = ErrorCode.LIBRARY_MISSING
+    # The status of a held object has no field for a hint.
+    message = f"{CEL_LIBRARY.describe_need('a change of spec.cni.kubeProxy')}; {code.fix}"
+    return ObjectDiagnostic(code, message, MODE)
 
 
 @cache

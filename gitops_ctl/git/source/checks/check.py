@@ -30,7 +30,7 @@ from gitops_ctl.core.repository.history import find_merge_bases
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import FileEntry, PathChange, TreeLimits, diff_trees, walk_tree
 from gitops_ctl.documents.check.checker import DocumentChecker, check_cross_references, check_own_source
-from gitops_ctl.documents.check.per_sync import PerSyncChecker
+from gitops_ctl.documents.check.per_sync import PerSyncChecker, warn_of_unchecked_rules
 from gitops_ctl.documents.check.sync_paths import OldVersions, find_sync_paths
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet, FileReader, assemble_set
@@ -190,8 +190,9 @@ class _PullCheck:
 
         sides = [(side, GitTree(self._store, tree)) for side, tree in (base, head)]
         result = compare_renders(self._check_request, sides[0], sides[1])
-        # That a changed Sync has no preview is worth saying even if its base has none either.
-        known = {_get_key(item) for item in result.base.diagnostics if item.code is not ErrorCode.REMOTE_UNAVAILABLE}
+        # That a changed Sync was not rendered or checked is worth saying even if its base was not either.
+        unchecked = (ErrorCode.REMOTE_UNAVAILABLE, ErrorCode.LIBRARY_MISSING)
+        known = {_get_key(item) for item in result.base.diagnostics if item.code not in unchecked}
         diagnostics = [item for item in result.head.diagnostics if _get_key(item) not in known]
         return result.base.documents, result.head.documents, diagnostics, result.touched
 
@@ -280,6 +281,7 @@ class _PullCheck:
         for document in (*head.documents, *head.duplicates):
             if (document.file, document.blob) not in same:
                 yield from checker.check(document, before=old.find(document))
+        yield from warn_of_unchecked_rules(checker.server_only)
 
     def _check_data(self, base: _Revision, head: _Revision) -> list[Diagnostic]:
         """Return the diagnostics of the head's non-manifest files, such as Network as Code data, that the base lacks.

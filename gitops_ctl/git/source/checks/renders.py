@@ -12,6 +12,7 @@ from typing import NoReturn
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.sandbox.memory_budget import RemoteBudget
+from gitops_ctl.documents.check.per_sync import warn_of_unchecked_rules
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.rules.hooks import INSTALL_EVENTS, parse_hook
@@ -101,7 +102,9 @@ class _RenderingSyncs:
             warnings=tuple(item for item in documents.warnings if not files.explains(item, readers)),
             hidden_ids=documents.hidden_ids | {item.id for item in moved},
         )
-        return RenderedSide(plain, [problem for _, problem in check_outputs(outputs.values(), crds=crds)])
+        server_only: set[str] = set()
+        problems = [problem for _, problem in check_outputs(outputs.values(), crds=crds, server_only=server_only)]
+        return RenderedSide(plain, [*problems, *warn_of_unchecked_rules(server_only)])
 
 
 def compare_renders(
