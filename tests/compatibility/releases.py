@@ -6,6 +6,8 @@ import tarfile
 from pathlib import Path
 from typing import Any
 
+import msgspec
+
 FIXTURES = Path(__file__).parent / "fixtures"
 RELEASES = sorted(FIXTURES.iterdir())
 """One directory per released commit."""
@@ -13,6 +15,19 @@ RELEASES = sorted(FIXTURES.iterdir())
 
 def read_json(path: Path) -> Any:
     return json.loads(path.read_bytes())
+
+
+def assert_read_in_full(value: Any, stored: Any) -> None:
+    """Assert that a decoded record still has all that was stored. It may have gained fields."""
+    assert _drop_new_fields(json.loads(msgspec.json.encode(value)), stored) == stored
+
+
+def _drop_new_fields(value: Any, stored: Any) -> Any:
+    if isinstance(value, dict) and isinstance(stored, dict):
+        return {key: _drop_new_fields(value[key], stored[key]) for key in value if key in stored}
+    if isinstance(value, list) and isinstance(stored, list) and len(value) == len(stored):
+        return list(map(_drop_new_fields, value, stored))
+    return value
 
 
 def clone_repository(release: Path, directory: Path) -> Path:

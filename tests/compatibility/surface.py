@@ -16,11 +16,13 @@ from typing import Any
 
 import click
 import yaml
+from prometheus_client.parser import text_string_to_metric_families
 
 import gitops_ctl
 from gitops_ctl.cli.main import cli
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube import telemetry
+from gitops_ctl.server.monitoring.metrics import merge_metrics
 from tests.compatibility.python_api import list_python_api
 
 PACKAGE = Path(gitops_ctl.__file__).parent
@@ -75,13 +77,17 @@ def list_error_codes() -> Iterator[str]:
 
 
 def list_metrics() -> Iterator[str]:
-    """Yield the name, type and labels of every metric of the manager and the workers."""
+    """Yield the name, type and labels of every metric of the manager, the workers and the server."""
     for module in pkgutil.iter_modules(telemetry.__path__, f"{telemetry.__name__}."):
         for name, cls in inspect.getmembers(importlib.import_module(module.name), inspect.isclass):
             is_defined_here = name.endswith("Metrics") and cls.__module__ == module.name
             if is_defined_here and "registry" not in inspect.signature(cls).parameters:
                 for collector in cls().registry._collector_to_names:
                     yield from _describe_collector(collector)
+
+    # The server writes its own metric as text.
+    for family in text_string_to_metric_families(merge_metrics({"manager": ""})):
+        yield f"{family.name} {family.type} {{{','.join(family.samples[0].labels)}}}"
 
 
 def _describe_collector(collector: Any) -> Iterator[str]:
@@ -107,29 +113,30 @@ def _list_key_paths(value: Any, path: str = "") -> Iterator[str]:
 
 
 @cache
-def parse_sources() -> dict[str, ast.Module]:
-    """Return the syntax tree of every hand-written module, by its path in the package."""
-    paths = {path.relative_to(PACKAGE).as_posix(): path for path in sorted(PACKAGE.rglob("*.py"))}
-    return {name: ast.parse(path.read_bytes()) for name, path in paths.items() if not name.startswith("api/proto/")}
-
-
-@cache
-def _list_nodes() -> list[ast.AST]:
-    types = (ast.Constant, ast.Dict)
-    return [node for module in parse_sources().values() for node in ast.walk(module) if isinstance(node, types)]
+def _collect_literals() -> tuple[set[str], set[frozenset[str]]]:
+    """Return the strings of the hand-written modules, and the keys of each of their dict literals."""
+    strings = set()
+    object_keys = set()
+    # One module at a time: to keep all syntax trees would cost more than to parse them.
+    for path in set(PACKAGE.rglob("*.py")) - set(PACKAGE.glob("api/proto/**/*.py")):
+        for node in ast.walk(ast.parse(path.read_bytes())):
+            if isinstance(node, ast.Constant) and isinstance(node.value, str):
+                strings.add(node.value)
+            elif isinstance(node, ast.Dict):
+                object_keys.add(frozenset(str(key.value) for key in node.keys if isinstance(key, ast.Constant)))
+    return strings, object_keys
 
 
 def list_reasons() -> Iterator[str]:
     """Yield every CamelCase string literal: condition types, reasons, phases and Event actions."""
-    strings = (node.value for node in _list_nodes() if isinstance(node, ast.Constant) and isinstance(node.value, str))
+    strings, _ = _collect_literals()
     return (string for string in strings if re.fullmatch(r"[A-Z][A-Za-z0-9]+", string))
 
 
 def list_object_keys() -> Iterator[frozenset[str]]:
     """Yield the string keys of every dict literal; the output of `-o json` is built from these."""
-    for node in _list_nodes():
-        if isinstance(node, ast.Dict):
-            yield frozenset(str(key.value) for key in node.keys if isinstance(key, ast.Constant))
+    _, object_keys = _collect_literals()
+    return iter(object_keys)
 
 
 def list_output(value: Any, path: str = "") -> Iterator[str]:
@@ -156,3 +163,9 @@ SURFACES: dict[str, Callable[[], Iterator[str]]] = {
     "chart_values": list_chart_values,
     "python_api": list_python_api,
 }
+
+
+@cache
+def read_surface(name: str) -> frozenset[str]:
+    """Return today's lines of one of the `SURFACES`."""
+    return frozenset(SURFACES[name]())

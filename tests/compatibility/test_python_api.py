@@ -15,9 +15,8 @@ IMPORTS = {
     "0f9a7593": {STORE: "gitops_ctl.git.store", FIRST_SEEN: "gitops_ctl.trust.firstseen"},
     "1b339986": {STORE: "gitops_ctl.git.store"},
     "0db24f16": {},
-    "fb13d45f": {},
 }
-"""Where each release had the modules that the example imports."""
+"""Where each release had the modules that the example imports. Those after 0db24f16 have today's."""
 
 
 def test_every_type_in_a_public_signature_is_public():

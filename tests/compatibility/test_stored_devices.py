@@ -19,6 +19,8 @@ from tests.compatibility.releases import FIXTURES, extract_archive, read_json
 from tests.support.devices.config.undo import undo
 from tests.support.devices.config.worker import COMMIT, DEVICE, LEASE, NAMESPACE, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 STATE = FIXTURES / "0db24f16" / "state" / "devices"
 SWITCH, ROUTER = "IOSXEConfig", "IOSXRConfig"
 KEY = NamespacedName(NAMESPACE, DEVICE)

@@ -23,10 +23,14 @@ from tests.compatibility.releases import FIXTURES, read_json
 from tests.support.devices.config.history import record_state
 from tests.support.devices.config.nac_checkout import NacCheckout
 
+pytestmark = pytest.mark.ci
+
 STATE = FIXTURES / "fb13d45f" / "state" / "import"
 STORED = read_json(STATE / "stored.json")
 RUNNING = (STATE / "running.xml").read_text()
 DATA = (STATE / "sw1.nac.yaml").read_text()
+LATER_RECORD = read_json(FIXTURES / "b8f181e3c" / "state" / "ownership.json")["withPartialEntries"]
+"""The ownership record of that data after b8f181e3c has compared it with the switch."""
 PROFILE = Profile("17.15", "C9000")
 
 
@@ -74,6 +78,24 @@ def test_a_word_that_is_added_to_a_whole_entry_is_drift(data, owned):
     assert "[sequence=30]" in change.path
 
 
+def test_a_stored_record_tells_which_entries_are_whole(data):
+    owned = PROFILE.dialect.read_ownership(LATER_RECORD)
+    assert plan(data, owned).changes == ()
+
+    by_hand = RUNNING.replace("udp</protocol>", "udp</protocol><time-range>OPEN</time-range>")
+    (change,) = plan(data, owned, by_hand).changes
+    assert "[sequence=30]" in change.path
+
+
+def test_a_stored_record_keeps_a_lost_entry_from_being_written_without_its_words(data):
+    running = etree.fromstring(RUNNING)
+    entry = running.find(".//{*}access-list-seq-rule")
+    entry.getparent().remove(entry)
+
+    losses = plan(data, PROFILE.dialect.read_ownership(LATER_RECORD), etree.tostring(running)).losses
+    assert [loss.words for loss in losses] == ["dst-neq 443"]
+
+
 def test_a_word_that_has_no_key_yet_is_no_drift_once_it_gets_one(data, owned):
     without_key = RUNNING.replace("udp</protocol>", "udp</protocol><future>OPEN</future>")
     with_key = without_key.replace("future>", "time-range>")
@@ -108,7 +130,6 @@ def test_commit_predicts_no_stop_for_the_word_that_the_device_has(data, owned):
     assert (len(changes), forecast.losses) == (1, ())
 
 
-@pytest.mark.slow
 def test_adopting_gives_the_data_of_a_new_import_and_writes_nothing(data, owned, tmp_path, capsys):
     history = tmp_path / "history.git"
     content = "".join(RUNNING.splitlines()[1:-1])

@@ -13,6 +13,8 @@ from tests.compatibility.releases import FIXTURES, extract_archive
 from tests.compatibility.sites import NAMESPACE, OPTIONS, assert_site_continues, read_backup, run_server
 from tests.support.runner.cli import run_cli
 
+pytestmark = pytest.mark.ci
+
 RELEASE = FIXTURES / "0db24f16"
 SITE = RELEASE / "state" / "server"
 

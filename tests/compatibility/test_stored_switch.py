@@ -17,6 +17,8 @@ from gitops_ctl.server.workers.device import WorkerHost
 from tests.compatibility.releases import FIXTURES, read_json
 from tests.support.devices.config.worker import CONFIGS, DEVICE, LEASE, NAMESPACE, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 STATE = FIXTURES / "1b339986" / "state"
 OLD = {10: "users-10", 20: "users-20", 99: "foreign"}
 NEW = {10: "users-10", 30: "users-30", 99: "foreign"}

@@ -9,7 +9,7 @@ import pytest
 
 from gitops_ctl.cli.main import cli, run
 from tests.compatibility.releases import RELEASES, clone_repository, read_json
-from tests.compatibility.surface import SURFACES, list_object_keys, list_output
+from tests.compatibility.surface import SURFACES, list_object_keys, list_output, read_surface
 from tests.support.runner.cli import run_cli
 
 COMMANDS = [
@@ -31,24 +31,29 @@ def check_out(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path], Path
     return cache(lambda release: clone_repository(release, tmp_path_factory.mktemp("checkout")))
 
 
-@pytest.mark.parametrize("name", SURFACES)
+# To list the reasons, every module is parsed.
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=pytest.mark.ci if name == "reasons" else ()) for name in SURFACES]
+)
 def test_nothing_is_removed_or_renamed(name: str):
-    assert sorted(read_baseline(name) - set(SURFACES[name]())) == []
+    assert sorted(read_baseline(name) - read_surface(name)) == []
 
 
 def test_no_existing_object_gains_a_required_field():
     baseline = read_baseline("crd_fields")
     objects = {line.split()[0] for line in baseline}
-    required = {line for line in SURFACES["crd_fields"]() if line.endswith(" required")}
+    required = {line for line in read_surface("crd_fields") if line.endswith(" required")}
     assert [line for line in required - baseline if line.split()[0].rpartition(".")[0] in objects] == []
 
 
+@pytest.mark.ci
 def test_json_objects_keep_their_keys():
     current = set(list_object_keys())
     baseline = (frozenset(line.split()) for line in read_baseline("json_objects"))
     assert [sorted(keys) for keys in baseline if not any(keys <= other for other in current)] == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("release", "command", "baseline"), COMMANDS)
 async def test_command_keeps_its_output_and_exit_code(release, command, baseline, check_out, tmp_path: Path):
     result = await run_cli(*command.split(), "-o", "json", cwd=check_out(release), kubeconfig=tmp_path / "missing")
