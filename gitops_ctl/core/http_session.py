@@ -18,12 +18,15 @@ from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple, cast
 from urllib.parse import quote, urlsplit
 
-import aiohttp
-from aiohttp.connector import Connection
 from yarl import URL
 
 from gitops_ctl import __version__
 from gitops_ctl.core.proxy import Proxy
+from gitops_ctl.core.system.deferred_cas import defer_system_cas
+
+with defer_system_cas():
+    import aiohttp
+    from aiohttp.connector import Connection
 
 _OWN_HEADERS: Final = {"User-Agent": f"gitops-ctl/{__version__}", "Accept-Encoding": "identity"}
 _HEADER_VALUE: Final = re.compile(r"([!-~]([\t -~]*[!-~])?)?")

@@ -10,9 +10,8 @@ import random
 from collections import Counter
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Sequence
 from dataclasses import dataclass
-from typing import Any, Final, Generic, Literal, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Generic, Literal, Self, TypeVar
 
-import aiohttp
 import msgspec
 
 from gitops_ctl.core.clock import Clock, SystemClock
@@ -25,6 +24,7 @@ from gitops_ctl.kube.refused_status import StatusWriteGuard, is_own_status_write
 from gitops_ctl.kube.request import (
     APPLY,
     CONCURRENCY,
+    CONNECTION_ERRORS,
     JSON,
     JSON_PATCH,
     MERGE_PATCH,
@@ -36,6 +36,9 @@ from gitops_ctl.kube.request import (
     translate_client_error,
 )
 from gitops_ctl.kube.watch_lines import LineSplitter, ProtocolFailed
+
+if TYPE_CHECKING:
+    import aiohttp
 
 PAGE_SIZE: Final = 500
 METADATA_ONLY: Final = "application/json;as=PartialObjectMetadata{};g=meta.k8s.io;v=v1,application/json"
@@ -297,7 +300,7 @@ class KubeClient:
             response.close()
 
     async def _read_lines(
-        self, response: aiohttp.ClientResponse, request: ApiRequest, *, idle_s: float
+        self, response: "aiohttp.ClientResponse", request: ApiRequest, *, idle_s: float
     ) -> AsyncIterator[bytes]:
         splitter = LineSplitter()
         last_s = self.clock.boot_s()
@@ -307,7 +310,7 @@ class KubeClient:
                     chunk = await response.content.readany()
             except TimeoutError as error:
                 raise StreamSilent(f"silent for {idle_s:g} s", subject=request.subject) from error
-            except (aiohttp.ClientError, OSError) as error:
+            except CONNECTION_ERRORS as error:
                 raise StreamBroken(translate_client_error(error, request).message, subject=request.subject) from error
             if not chunk:
                 return

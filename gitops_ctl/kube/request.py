@@ -16,15 +16,18 @@ from functools import lru_cache
 from typing import Final, Self
 from urllib.parse import urlencode
 
-import aiohttp
 from yarl import URL
 
 import gitops_ctl
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError, InternalError, RateLimited, ReplyLost, TransientError, Unavailable
+from gitops_ctl.core.system.deferred_cas import defer_system_cas
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, Unauthenticated, WebhookFailed, classify_response
+
+with defer_system_cas():
+    import aiohttp
 
 CONNECT_S: Final = 5.0
 CONCURRENCY: Final = 64
@@ -44,6 +47,7 @@ JSON: Final = "application/json"
 APPLY: Final = "application/apply-patch+yaml"
 JSON_PATCH: Final = "application/json-patch+json"
 MERGE_PATCH: Final = "application/merge-patch+json"
+CONNECTION_ERRORS: Final = (aiohttp.ClientError, OSError)
 
 _ACCOUNT = re.compile(r"system:serviceaccount:[a-z0-9.-]+:[a-z0-9.-]+")
 
