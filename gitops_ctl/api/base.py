@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import pairwise
 from types import FunctionType
-from typing import ClassVar, Self, TypeVar
+from typing import ClassVar, Self, TypeVar, cast
 
 from pydantic import BaseModel, ConfigDict, GetJsonSchemaHandler, ValidationError, model_validator
 from pydantic.alias_generators import to_camel
@@ -132,6 +132,11 @@ class Model(BaseModel):
             field = cls.model_fields.get(name)
             if field is not None and field.description is None:
                 properties[field.alias or name].setdefault("description", description)
+
+    @classmethod
+    def build_default(cls) -> Self:
+        """Return the model with all its defaults, as the default of a field. `cls()` would build its validator."""
+        return cast("Self", cls.model_construct())
 
     def model_copy(self, *, update: Mapping[str, object] | None = None, deep: bool = False) -> Self:
         """Return a copy with the values of `update`, whose keys are Python field names. The values are not validated.

@@ -74,7 +74,8 @@ def _build_property(key: str, field: FieldInfo) -> property:
     convert, empty = _build_converter(field.annotation)
     default = empty if field.is_required() else field.get_default(call_default_factory=True)
     if isinstance(default, Model):
-        default = convert(default.to_dict(minimal=True))
+        # `to_dict` builds the model's validator, which a view has no other use for.
+        default = convert(default.to_dict(minimal=True) if default.model_fields_set else EMPTY)
 
     def read(view: _JsonView) -> Any:
         value = convert(view._json.get(key))

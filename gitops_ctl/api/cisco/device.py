@@ -223,7 +223,7 @@ class CiscoDevice(CiscoModel):
     kind: Literal["CiscoDevice"]
     metadata: ObjectMeta
     spec: DeviceSpec
-    status: DeviceStatus = DeviceStatus()
+    status: DeviceStatus = DeviceStatus.build_default()
 
     cel_transitions: ClassVar[tuple[TransitionRule, ...]] = (
         TransitionRule("!has(oldSelf.status) || has(self.status)", "the status must not be taken away"),

@@ -127,7 +127,7 @@ class DeviceOperation(Model):
     kind: Literal["DeviceOperation"]
     metadata: ObjectMeta
     spec: Annotated[DeviceOperationSpec, IMMUTABLE]
-    status: DeviceOperationStatus = DeviceOperationStatus()
+    status: DeviceOperationStatus = DeviceOperationStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="DeviceOperation",

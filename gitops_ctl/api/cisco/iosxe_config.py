@@ -142,7 +142,7 @@ class IOSXEConfig(Model):
     kind: Literal["IOSXEConfig"]
     metadata: ObjectMeta
     spec: IOSXEConfigSpec
-    status: Annotated[IOSXEConfigStatus, ATOMIC] = IOSXEConfigStatus()
+    status: Annotated[IOSXEConfigStatus, ATOMIC] = IOSXEConfigStatus.build_default()
 
     cel_transitions: ClassVar[tuple[TransitionRule, ...]] = (
         TransitionRule("!has(oldSelf.status) || has(self.status)", "the status must not be removed"),

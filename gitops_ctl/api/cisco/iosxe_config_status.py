@@ -112,7 +112,7 @@ class PublishedPlan(Model):
     """Generation of the spec that the plan was computed for."""
     digest: Digest
     """Digest of exactly these changes. A consent annotation refers to it."""
-    counts: ChangeCounts = ChangeCounts()
+    counts: ChangeCounts = ChangeCounts.build_default()
     owned_entries: Count = 0
     """Number of list entries that this object owned before the plan."""
     removed_entries: Count = 0
@@ -314,7 +314,7 @@ class ApplyRecord(Model):
     """Person who signed that commit."""
     trigger: Literal["Change", "Drift", "SecretRotation", "Undo"] = "Change"
     """Cause of the write: a changed spec, drift on the device, a changed Secret, or a failure on another device."""
-    counts: ChangeCounts = ChangeCounts()
+    counts: ChangeCounts = ChangeCounts.build_default()
     result: OutcomeResult
     """Result of the write. After `Blocked` the change did not stay, and is sent again; that happens at most twice."""
     reason: Reason = ""

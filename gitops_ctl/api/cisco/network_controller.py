@@ -237,7 +237,7 @@ class NetworkControllerSpec(Model):
     device_adoption: DeviceAdoption | None = None
     preferred_api_version: Annotated[VersionName | None, Field(alias="preferredAPIVersion")] = None
     """API version that the adapter should use."""
-    connection: ControllerConnection = ControllerConnection()
+    connection: ControllerConnection = ControllerConnection.build_default()
     paused: bool = False
     """Stop the worker. Status and configurations are kept."""
 
@@ -351,7 +351,7 @@ class NetworkController(Model):
     kind: Literal["NetworkController"]
     metadata: ObjectMeta
     spec: NetworkControllerSpec
-    status: NetworkControllerStatus = NetworkControllerStatus()
+    status: NetworkControllerStatus = NetworkControllerStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="NetworkController",

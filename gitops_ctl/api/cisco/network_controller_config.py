@@ -123,7 +123,7 @@ class NetworkControllerConfig(Model):
     kind: Literal["NetworkControllerConfig"]
     metadata: ObjectMeta
     spec: NetworkControllerConfigSpec
-    status: NetworkControllerConfigStatus = NetworkControllerConfigStatus()
+    status: NetworkControllerConfigStatus = NetworkControllerConfigStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="NetworkControllerConfig",

@@ -268,7 +268,7 @@ class RolloutDocument(CiscoModel):
 class IOSXESoftwareRollout(RolloutDocument):
     """Rolls out one software version to up to 100 IOS-XE devices."""
 
-    status: RolloutStatus = RolloutStatus()
+    status: RolloutStatus = RolloutStatus.build_default()
 
     cel_transitions: ClassVar[tuple[TransitionRule, ...]] = (
         TransitionRule("!has(oldSelf.status) || has(self.status)", "the status must not be taken away"),

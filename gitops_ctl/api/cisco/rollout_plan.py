@@ -318,9 +318,9 @@ class Plan(CiscoModel):
     """The devices to upgrade first, for each cohort."""
     pause_after_canary: bool = True
     """Pause when the canaries are healthy, until a user resumes the rollout."""
-    budgets: Budgets = Budgets()
-    workloads: Workloads = Workloads()
-    health: HealthGates = HealthGates()
+    budgets: Budgets = Budgets.build_default()
+    workloads: Workloads = Workloads.build_default()
+    health: HealthGates = HealthGates.build_default()
 
     @rule(
         "!has(self.activationWindow) || (has(self.strategy) && self.strategy == 'PrepareOnly')",

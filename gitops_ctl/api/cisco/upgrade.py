@@ -348,7 +348,7 @@ class IOSXESoftwareUpgrade(CiscoModel):
     kind: Literal["IOSXESoftwareUpgrade"]
     metadata: ObjectMeta
     spec: Annotated[UpgradeSpec, IMMUTABLE]
-    status: UpgradeStatus = UpgradeStatus()
+    status: UpgradeStatus = UpgradeStatus.build_default()
 
     cel_transitions: ClassVar[tuple[TransitionRule, ...]] = (
         TransitionRule("!has(oldSelf.status) || has(self.status)", "the status must not be taken away"),

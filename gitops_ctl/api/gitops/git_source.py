@@ -171,7 +171,7 @@ class GitSourceSpec(Model):
 
     If omitted, the source is never verified and can serve only Proposals, not Syncs.
     """
-    limits: SourceLimits = SourceLimits()
+    limits: SourceLimits = SourceLimits.build_default()
     """Limits that protect the manager from oversized repositories."""
     forge: ForgeSpec | None = None
     """The forge that hosts the repository. Required for pull requests and for verifying reviews."""
@@ -371,7 +371,7 @@ class GitSource(Model):
     kind: Literal["GitSource"]
     metadata: ObjectMeta
     spec: GitSourceSpec
-    status: GitSourceStatus = GitSourceStatus()
+    status: GitSourceStatus = GitSourceStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="GitSource",

@@ -129,7 +129,7 @@ class ModelDeployment(Model):
     kind: Literal["ModelDeployment"]
     metadata: ObjectMeta
     spec: ModelDeploymentSpec
-    status: ModelDeploymentStatus = ModelDeploymentStatus()
+    status: ModelDeploymentStatus = ModelDeploymentStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="ModelDeployment",

@@ -197,7 +197,7 @@ class Proposal(Model):
     kind: Literal["Proposal"]
     metadata: ObjectMeta
     spec: ProposalSpec
-    status: ProposalStatus = ProposalStatus()
+    status: ProposalStatus = ProposalStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="Proposal",

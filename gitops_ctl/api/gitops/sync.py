@@ -147,7 +147,7 @@ class SyncSpec(Model):
     """Secret with the kubeconfig of a remote cluster to apply to. The ServiceAccount is then one in that cluster."""
     interval: SyncInterval = "10m"
     """Interval between full resyncs. New commits and drift are handled immediately."""
-    prune: Prune = Prune()
+    prune: Prune = Prune.build_default()
     """Settings for deleting objects that were removed from Git."""
     deletion_policy: Literal["Orphan", "Delete"] = "Orphan"
     """Whether the managed objects are kept (`Orphan`) or deleted (`Delete`) when the Sync is deleted."""
@@ -297,7 +297,7 @@ class SyncStatus(Model):
     """The last commit that the Sync tried to apply."""
     last_applied_revision: CommitId | None = None
     """The last commit that was applied completely, with no object held."""
-    counts: SyncCounts = SyncCounts()
+    counts: SyncCounts = SyncCounts.build_default()
     inventory: InventoryRef | None = None
     held: Annotated[tuple[HeldObject, ...], Field(max_length=MAX_LISTED_OBJECTS)] = ()
     """The first 50 held objects. `counts.held` has the total."""
@@ -322,7 +322,7 @@ class Sync(Model):
     kind: Literal["Sync"]
     metadata: ObjectMeta
     spec: SyncSpec
-    status: SyncStatus = SyncStatus()
+    status: SyncStatus = SyncStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="Sync",

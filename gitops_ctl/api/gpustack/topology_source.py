@@ -239,7 +239,7 @@ class TopologySource(Model):
     kind: Literal["TopologySource"]
     metadata: ObjectMeta
     spec: TopologySourceSpec
-    status: TopologySourceStatus = TopologySourceStatus()
+    status: TopologySourceStatus = TopologySourceStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="TopologySource",

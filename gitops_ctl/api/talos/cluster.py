@@ -129,7 +129,7 @@ class ClusterCni(Model):
     """Number of worker machines to change concurrently. Control planes are changed one at a time."""
     consent_cleanup: bool = True
     """Open a pull request that removes the consent annotation after it has been used."""
-    operation: OperationControl = OperationControl()
+    operation: OperationControl = OperationControl.build_default()
     """Controls to resume or cancel the running operation, or to break its lock."""
 
     @rule(
@@ -159,7 +159,7 @@ class TalosClusterSpec(Model):
     """
     contract: Contract | None = None
     """Talos machine configuration format. Defaults to the format that the machines already use."""
-    cni: ClusterCni = ClusterCni()
+    cni: ClusterCni = ClusterCni.build_default()
     """Which component implements Services, and how to migrate between them."""
     machine_config: MachineConfigRollout | None = None
     """Patches to roll out to the machines. Setting or changing it needs the verb `install`."""
@@ -228,7 +228,7 @@ class TalosClusterStatus(Model):
 
     observed_generation: Generation = 0
     """Generation of the spec that this status describes."""
-    cni: ClusterCniStatus = ClusterCniStatus()
+    cni: ClusterCniStatus = ClusterCniStatus.build_default()
     lock: Lock | None = None
     maintenance: Annotated[tuple[MaintenanceRecord, ...], Field(max_length=8), KeyedList("kind")] = ()
     """The last maintenance operation of each kind."""
@@ -243,7 +243,7 @@ class TalosCluster(Model):
     kind: Literal["TalosCluster"]
     metadata: ObjectMeta
     spec: TalosClusterSpec
-    status: TalosClusterStatus = TalosClusterStatus()
+    status: TalosClusterStatus = TalosClusterStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="TalosCluster",

@@ -80,7 +80,7 @@ class TalosMachine(Model):
     kind: Literal["TalosMachine"]
     metadata: ObjectMeta
     spec: TalosMachineSpec
-    status: TalosMachineStatus = TalosMachineStatus()
+    status: TalosMachineStatus = TalosMachineStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="TalosMachine",

@@ -278,7 +278,7 @@ class TalosOperation(Model):
     kind: Literal["TalosOperation"]
     metadata: ObjectMeta
     spec: TalosOperationSpec
-    status: TalosOperationStatus = TalosOperationStatus()
+    status: TalosOperationStatus = TalosOperationStatus.build_default()
 
     custom_kind: ClassVar[CustomKind] = CustomKind(
         kind="TalosOperation",
