@@ -95,16 +95,13 @@ def _list_last_entry(tree: DataNode) -> list[DataNode]:
 
 def find_table_keys(tables: TableSet, trail: Trail) -> tuple[str, ...]:
     """Return the top-level Network as Code keys whose mapping tables write below the first YANG node of `trail`."""
-    return _index_tables(tables).get(trail[0].node_id[0], ())
+    return _find_root_tables(tables, trail[0].node_id[0])
 
 
 @cache
-def _index_tables(tables: TableSet) -> dict[str, tuple[str, ...]]:
-    index: dict[str, tuple[str, ...]] = {}
-    for key in tables.keys:
-        for name in set(_list_roots(tables.load(key).variants, 0)):
-            index[name] = (*index.get(name, ()), key)
-    return index
+def _find_root_tables(tables: TableSet, root: str) -> tuple[str, ...]:
+    # Parsing every table is slow, and one that writes below a node has its name in its text.
+    return tuple(key for key in tables.search(root) if root in _list_roots(tables.load(key).variants, 0))
 
 
 def _list_roots(variants: Iterable[TableRow | TableGroup], depth: int) -> Iterator[str]:

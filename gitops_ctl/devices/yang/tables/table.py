@@ -145,9 +145,16 @@ class TableSet:
     def keys(self) -> tuple[str, ...]:
         return tuple(sorted(path.stem for path in self._directory.glob("*.yaml")))
 
+    def search(self, text: str) -> list[str]:
+        """Return the keys of the tables whose files contain `text`. None is parsed."""
+        return [key for key in self.keys if text.encode() in self._read_file(key)]
+
+    def _read_file(self, key: str) -> bytes:
+        return (self._directory / f"{key}.yaml").read_bytes()
+
     def _read(self, key: str) -> MappingTable:
         # Our own data files, which need YAML's merge keys and no positions.
-        source = yaml.load((self._directory / f"{key}.yaml").read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
+        source = yaml.load(self._read_file(key), Loader=yaml.CSafeLoader)  # noqa: TID251
         return self.parse(key, source)
 
     def parse(self, key: str, source: object) -> MappingTable:
