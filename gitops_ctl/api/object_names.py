@@ -1,4 +1,4 @@
-"""Validate the name and the namespace of an object before they become part of a URL."""
+"""Build the name of an object, and validate a name or a namespace before it becomes part of a URL."""
 
 import re
 
@@ -37,3 +37,10 @@ def validate_namespace(namespace: str) -> str:
         )
         raise Refused(f"{namespace!r} is not a valid namespace name", code=ErrorCode.USAGE, hint=hint)
     return namespace
+
+
+def build_object_name(name: str) -> str:
+    """Turn a device name into the name of a Kubernetes object: `FUSION_1` becomes `fusion-1`. May be empty."""
+    labels = (re.sub(r"[^a-z0-9-]+", "-", label).strip("-") for label in name.lower().split("."))
+    object_name = ".".join(filter(None, labels))
+    return object_name if len(object_name) <= _NAME_LENGTH else ""

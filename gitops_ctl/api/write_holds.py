@@ -15,6 +15,7 @@ import msgspec
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_PAUSES
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_str
 from gitops_ctl.core.name_formats import is_subdomain
@@ -119,3 +120,10 @@ def parse_owning_sync(owner_id: str) -> NamespacedName | None:
     """Return the namespace and name of the Sync in an `owner-id` annotation value, or None if it is malformed."""
     parts = owner_id.partition(":")[0].split("/")
     return NamespacedName(parts[1], parts[3]) if len(parts) == 4 and all(map(is_subdomain, parts[1::2])) else None
+
+
+def describe_targets(pause: Pause) -> str:
+    """Return the devices that a pause covers as text, such as `all devices but access-1`."""
+    if pause.names:
+        return format_list(sorted(pause.names))
+    return f"all devices but {format_list(sorted(pause.resumed))}" if pause.resumed else "all devices"

@@ -64,7 +64,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "render": (".render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
     "report": (".commands.report:report", "Write the current state as a self-contained HTML page."),
     "restore": (".commands.backup:restore", "Restore a backup into a new installation."),
-    "resume": (".commands.pause:resume", "End a pause, or resume a suspended GitSource or Sync."),
+    "resume": (".commands.resume:resume", "End a pause, or resume a suspended GitSource or Sync."),
     "review": (".review.command:review", "Have a colleague approve each change."),
     "rights": (".commands.rights:rights", "Print the minimal RBAC objects for a Sync's ServiceAccount."),
     "rollout": (".rollout.command:rollout", "Approve, pause or cancel a software rollout, for you to sign."),

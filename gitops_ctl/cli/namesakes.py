@@ -9,6 +9,7 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 
@@ -99,7 +100,6 @@ def format_device_diff(directory: Path, device: str = "") -> str:
 def has_device(directory: Path, name: str = "") -> bool:
     """Return True if the checkout that contains `directory` has a resolved file of this device, or else of any."""
     # Only a hint needs these, and they are slow to import.
-    from gitops_ctl.documents.nac.device import build_object_name  # noqa: PLC0415
     from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415
     from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree  # noqa: PLC0415
 

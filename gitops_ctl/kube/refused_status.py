@@ -11,7 +11,6 @@ from datetime import datetime
 from typing import Any, Final
 
 import msgspec
-import structlog
 
 from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.core.canonical import digest_lines
@@ -19,6 +18,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions
 from gitops_ctl.core.errors import Forbidden, GitopsError, InternalError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.system.imports import DeferredLogger
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.errors import FieldConflict, ServerRefused, StatusRefused
 from gitops_ctl.kube.event_body import EventText, build_event, get_events_path
@@ -38,7 +38,7 @@ _OWN_PREFIXES: Final = tuple(
 _WITHDRAWN_PHASES: Final = {"InSync": "Pending", "Ready": "Error"}
 """The phases to replace after a refusal. They only summarize conditions; other phases are state, and stay."""
 
-log = structlog.get_logger(__name__)
+log = DeferredLogger(__name__)
 
 
 def is_own_status_write(request: ApiRequest) -> bool:

@@ -3,18 +3,17 @@
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
-import structlog
-
 from gitops_ctl.api.write_holds import SyncHolds, WriteHold
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY
+from gitops_ctl.core.system.imports import DeferredLogger
 from gitops_ctl.kube.resources import SYNC
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-log = structlog.get_logger(__name__)
+log = DeferredLogger(__name__)
 
 
 async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: NamespacedName | None) -> WriteHold | None:

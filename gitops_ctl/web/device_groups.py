@@ -14,13 +14,13 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.device_inputs import find_device_inputs
 from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.nac.files import ListedFiles, read_text

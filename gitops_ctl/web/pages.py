@@ -10,7 +10,7 @@ from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import EMPTY, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.progress import list_commits
-from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
+from gitops_ctl.devices.model.neighbors import DISCOVERY_SOURCES
 from gitops_ctl.devices.upgrades.explain.inputs import UnmetCondition
 from gitops_ctl.devices.upgrades.explain.reader import RolloutReader
 from gitops_ctl.devices.upgrades.explain.rollout import TargetExplanation, explain_rollout

@@ -31,7 +31,8 @@ from gitops_ctl.web.summaries import (
 )
 from gitops_ctl.workflows.status.controllers import summarize_controller, summarize_controller_config
 from gitops_ctl.workflows.status.migrations import select_operations, summarize_operation
-from gitops_ctl.workflows.status.scheduling import queue_summary, source_summary
+from gitops_ctl.workflows.status.queues import queue_summary
+from gitops_ctl.workflows.status.scheduling import source_summary
 
 LISTED: Final = (
     resources.GIT_SOURCE,

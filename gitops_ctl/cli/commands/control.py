@@ -17,7 +17,7 @@ from gitops_ctl.api.names import (
     REQUEST_WITH_LOGIN,
     RETRY_FOR_SECRET,
 )
-from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.api.object_names import build_object_name, validate_name, validate_namespace
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async, run_with_client
 from gitops_ctl.cli.kinds import (
     DEVICE_CONFIGS,
@@ -104,7 +104,6 @@ def _find_device(target: ClusterTarget, given: str) -> ObjectRef:
     Raises NotFound if the device has no configuration, and Refused if it has several.
     """
     from gitops_ctl.devices.config.objects import find_device_configs  # noqa: PLC0415 - slow to import
-    from gitops_ctl.documents.nac.device import build_object_name  # noqa: PLC0415
 
     name = build_object_name(given)
     found = run_with_client(target, lambda client: find_device_configs(client, target.namespace, name)) if name else []

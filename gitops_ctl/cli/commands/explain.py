@@ -14,7 +14,7 @@ import click
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.api.object_names import build_object_name, validate_namespace
 from gitops_ctl.api.view import view_as
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.config_status import format_config_explanation, format_config_verdict, locate_unverified
@@ -43,7 +43,6 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object,
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.objects import find_device_configs, find_similar_device
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, LookupResult
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.workflows.checkout.origin import describe_origin
 from gitops_ctl.workflows.status.configs import explain_config

@@ -11,7 +11,7 @@ import click
 import pygit2
 
 from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_DEVICES, MAX_HISTORY_RESULTS
-from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.api.object_names import build_object_name, validate_name
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client
 from gitops_ctl.cli.nac.history_command import format_entry_json
@@ -36,7 +36,6 @@ from gitops_ctl.devices.config.history.model import (
 from gitops_ctl.devices.config.history.queries import DEFAULT_CHANGES, DEFAULT_MATCHES, require_search_text
 from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.yang.listing import format_paths
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import open_checkout
 
 _EXIT_INCOMPLETE: Final = 2

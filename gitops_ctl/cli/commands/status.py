@@ -4,6 +4,7 @@ import os
 import re
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -30,6 +31,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.upgrades.explain.standing import summarize_upgrade
 from gitops_ctl.sync.causes import unify_causes
@@ -72,7 +74,9 @@ def status(*, watch: bool, target: ClusterTarget, output: OutputFormat) -> int:
     do onboarded devices while the local system runs without their worker. A write that `pause` or `suspend` holds is
     not Ready. Neither is a device that lacks a new value of `secret`, or whose last check is too old.
     """
-    return run_async(_run_status(target, watch=watch, form=output))
+    # A single run mostly imports modules, and those leave no garbage.
+    with nullcontext() if watch else pause_gc():
+        return run_async(_run_status(target, watch=watch, form=output))
 
 
 async def show_status(client: "KubeClient", *, namespace: str) -> None:
@@ -156,9 +160,14 @@ def warn_of_edited_data(directory: Path) -> None:
     if read_checkout_cluster(directory) is None:
         return
     from gitops_ctl.documents.files.worktree import find_repository_root  # noqa: PLC0415
-    from gitops_ctl.workflows.projects.stale import find_stale_in_checkout  # noqa: PLC0415 - slow to import
+    from gitops_ctl.workflows.projects.resolve_cache import is_checkout_unchanged  # noqa: PLC0415 - slow to import
 
-    for stale in find_stale_in_checkout(find_repository_root(directory)):
+    checkout = find_repository_root(directory)
+    if is_checkout_unchanged(checkout):
+        return
+    from gitops_ctl.workflows.projects.stale import find_stale_in_checkout  # noqa: PLC0415 - it loads the drivers
+
+    for stale in find_stale_in_checkout(checkout):
         cause = f"the data was edited, and the resolved files in {stale.directory or '.'} are stale"
         echo(f"warning: {cause}. This status does not include the edit; `gitops-ctl commit` commits it.", err=True)
 

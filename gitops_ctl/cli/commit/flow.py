@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.commit.checks import (
     TrustCheck,
     check_draft,
@@ -41,7 +42,6 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout

@@ -19,6 +19,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_TAKES_OVER,
     CONSENT_ANNOTATIONS,
 )
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import Pause, parse_pauses
 from gitops_ctl.cli.device.change import DeviceEdit, device_command
@@ -33,7 +34,6 @@ from gitops_ctl.core.json_value import get_object, get_objects, get_str
 from gitops_ctl.devices.onboarding.data_edit import ProjectEditor, rename_file
 from gitops_ctl.devices.onboarding.identity import MAX_NAME_LENGTH
 from gitops_ctl.documents.edit.location import list_documents
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.desired.order import Deletion
 from gitops_ctl.sync.model import InventoryEntry

@@ -9,6 +9,7 @@ from typing import BinaryIO, Final
 
 import click
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.commit.command import commit_options, unconfirmed_option
 from gitops_ctl.cli.commit.flow import CommitRequest
 from gitops_ctl.cli.connection import require_namespace, run_with_client
@@ -20,7 +21,6 @@ from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.devices.access.credentials import NEXT_PASSWORD_KEY
 from gitops_ctl.devices.access.pasted_secrets import find_password, read_pasted_secret
 from gitops_ctl.devices.access.secret_forms import CLEAR_TEXT
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.checkout.cluster import require_no_rehearsal
 from gitops_ctl.workflows.logins.planner import NewLogin

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.nac.history_edit import ProjectData
 from gitops_ctl.cli.nac.history_source import HistorySource, open_history
 from gitops_ctl.cli.nac.options import select_device
@@ -15,7 +16,6 @@ from gitops_ctl.devices.config.history.data_edit import Files
 from gitops_ctl.devices.config.history.missing_edit import FleetEdit, plan_fleet_edit
 from gitops_ctl.devices.config.history.missing_settings import MissingSettings
 from gitops_ctl.devices.yang.data.diff import format_data_change
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 
 

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 import click
 
 from gitops_ctl.api.names import CISCO_API_VERSION
-from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.api.object_names import build_object_name, validate_name
 from gitops_ctl.cli.connection import ClusterTarget, connect, suggest_offline_option
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TerminalError
@@ -24,7 +24,6 @@ from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint,
 from gitops_ctl.devices.drivers.importing import DeviceRead, read_whole_device
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.worker.secret_reader import SecretReader
-from gitops_ctl.documents.nac.device import build_object_name
 
 PASSWORD_VARIABLE: Final = "GITOPS_CTL_DEVICE_PASSWORD"  # noqa: S105
 JUMP_PASSWORD_VARIABLE: Final = "GITOPS_CTL_JUMP_PASSWORD"  # noqa: S105

@@ -6,6 +6,7 @@ from typing import Final, TypeVar, cast
 
 import click
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
@@ -16,7 +17,6 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.text import DiffForm
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.workflows.projects.revisions import load_commit, load_work_tree
 from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale

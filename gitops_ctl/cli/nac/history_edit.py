@@ -6,6 +6,7 @@ from typing import TypeVar
 
 import click
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.nac.history_source import source_options
 from gitops_ctl.cli.nac.options import report_problems, select_device, show_path
 from gitops_ctl.cli.output import echo
@@ -14,7 +15,6 @@ from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.yang.data.diff import format_data_changes
 from gitops_ctl.documents.edit.location import replace_file
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.files import DirectoryFiles, RecordingFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 from gitops_ctl.documents.nac.resolve import DeviceSelection

@@ -11,7 +11,7 @@ from typing import Final, TypeVar
 
 import click
 
-from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.api.object_names import build_object_name, validate_name, validate_namespace
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, run_with_client
 from gitops_ctl.cli.installation import guess_system
@@ -29,7 +29,6 @@ from gitops_ctl.devices.config.history.model import HistoryEntry
 from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import StoredState
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
 T = TypeVar("T")

@@ -10,6 +10,7 @@ from typing import Final
 import click
 from click.core import ParameterSource
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.render_command import override_profile, platform_option, release_option
 from gitops_ctl.cli.option_groups import group_options
@@ -24,7 +25,6 @@ from gitops_ctl.devices.onboarding.raw_import import convert_read, read_saved_xm
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage
 from gitops_ctl.devices.yang.tables.diagnostics import describe_pointer
 from gitops_ctl.devices.yang.tables.importer import ImportResult
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.workflows.checkout.cluster import require_no_rehearsal
 from gitops_ctl.workflows.projects.reimport import require_no_deletion

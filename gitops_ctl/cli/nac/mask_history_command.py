@@ -11,6 +11,7 @@ from typing import TextIO
 import click
 
 from gitops_ctl.api.names import WORKER_KEY_SECRET
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.history_source import location_option, require_locations
@@ -30,7 +31,6 @@ from gitops_ctl.devices.config.history.rewrite import plan_rewrite
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces
 from gitops_ctl.devices.config.worker.masking import KEY_FILE
 from gitops_ctl.devices.worker.secret_reader import SecretReader
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.revision_cache import load_per_sync
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.projects.secret_sources import fetch_origins, select_places

@@ -9,9 +9,9 @@ from typing import Final
 import click
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.upgrade.planning import UpgradeRequest
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.workflows.upgrade.document import UpgradeSettings
 from gitops_ctl.workflows.upgrade.image import ALGORITHM_BY_LENGTH, read_image
 

@@ -2,6 +2,7 @@
 
 import sys
 from importlib import import_module
+from typing import Any
 
 
 def import_without(name: str, optional: str) -> None:
@@ -26,3 +27,16 @@ class DeferredModule:
 
     def __getattr__(self, attribute: str) -> object:
         return getattr(import_module(self._name), attribute)
+
+
+class DeferredLogger:
+    """A logger that imports structlog with its first line, for a module that commands use and that rarely logs.
+
+    The manager and the workers import structlog at their start.
+    """
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+
+    def __getattr__(self, attribute: str) -> Any:
+        return getattr(import_module("structlog").get_logger(self._name), attribute)

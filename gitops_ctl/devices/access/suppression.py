@@ -1,10 +1,11 @@
 """Suppresses and logs errors that must not end the work on a device."""
 
+import sys
 from types import TracebackType
 
-import structlog
+from gitops_ctl.core.system.imports import DeferredLogger
 
-log = structlog.get_logger(__name__)
+log = DeferredLogger(__name__)
 
 
 class log_and_suppress:  # noqa: N801  it is used like `contextlib.suppress`
@@ -33,7 +34,8 @@ def log_device_event(event: str, *, device: str, **fields: str) -> None:
 
     That is the case in a CLI command, where structlog would print the line into the command's output.
     """
-    if structlog.is_configured():
+    structlog = sys.modules.get("structlog")  # a process that has not imported it has not configured it
+    if structlog is not None and structlog.is_configured():
         log.info(event, device=device, **fields)
 
 

@@ -27,7 +27,8 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.model import ConfigState, GrantReason, read_hostname
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import ConfigState, read_hostname
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner

@@ -3,7 +3,6 @@
 They describe a configuration in the cluster, its declaration in Git, its device, and the reasons of `status.grant`.
 """
 
-import enum
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
@@ -19,97 +18,28 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core import canonical
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER, Driver, find_driver
 from gitops_ctl.devices.model.interfaces import is_management_port
 from gitops_ctl.devices.model.neighbors import (
+    DISCOVERY_SOURCES,
     Announcement,
     DeviceAliases,
     NeighborRole,
     read_aliases,
 )
-from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
-from gitops_ctl.documents.nac.device import build_object_name
 
 HALTED_CHANGE: Final = "HaltedChange"
 """The consent to go on after a halt. Only the manager reads it, so it is no `ConsentType`."""
 
-CHECK_TIME_REFRESH_S: Final = 3600.0
-"""While nothing changes, the worker stores the time of its last check only this often."""
 
 LARGE_CHANGE: Final = 16
 """A commit that changes more objects than this takes fewer status writes for each of them."""
-
-
-class GrantReason(enum.StrEnum):
-    """Values of `status.grant.reason`."""
-
-    CANARY = "Canary"
-    ADMITTED = "Admitted"
-    REPAIR = "Repair"
-    RETRY = "Retry"
-    NO_CHANGES = "NoChanges"
-    COMPLETED = "Completed"
-    RETRY_ALLOWED = "RetryAllowed"
-    PLAN_PENDING = "PlanPending"
-    CANARY_PENDING = "CanaryPending"
-    BUDGET_EXHAUSTED = "BudgetExhausted"
-    CONSENT_REQUIRED = "ConsentRequired"
-    RESTORED = "Restored"
-    WINDOW_CLOSED = "WindowClosed"
-    WRITES_PAUSED = "WritesPaused"
-    SUSPENDED = "Suspended"
-    GROUP_PENDING = "GroupPending"
-    CONFLICT = "Conflict"
-    DEVICE_NOT_FOUND = "DeviceNotFound"
-    DEVICE_NOT_MANAGED = "DeviceNotManaged"
-    DEVICE_DIFFERS = "DeviceDiffers"
-    DEVICE_BLOCKED = "DeviceBlocked"
-    UPGRADE_IN_PROGRESS = "UpgradeInProgress"
-    NOT_STARTED = "NotStarted"
-    SUPERSEDED = "Superseded"
-    COMMIT_FAILED = "CommitFailed"
-    UNDO = "Undo"
-    UNDO_PENDING = "UndoPending"
-    UNDO_NOT_STARTED = "UndoNotStarted"
-    NOT_DECLARED = "NotDeclared"
-    REPORT_ONLY = "ReportOnly"
-    PAUSED = "Paused"
-
-
-SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED, GrantReason.REPAIR, GrantReason.RETRY})
-"""Reasons of a grant that lets the worker change the device, and so counts against the budgets."""
-
-BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO}
-"""Reasons of a grant that counts against the budgets: a slot for a write, or for an undo."""
-
-UNDO_REASONS: Final = frozenset({GrantReason.UNDO, GrantReason.UNDO_PENDING, GrantReason.UNDO_NOT_STARTED})
-"""Reasons of a grant for a device that still has a harmful commit. Its earlier success does not end the halt."""
-
-SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
-"""Reasons of a grant for a generation that the device has had."""
-
-WARNING_REASONS: Final = frozenset(
-    {
-        GrantReason.COMMIT_FAILED,
-        GrantReason.CONFLICT,
-        GrantReason.CONSENT_REQUIRED,
-        GrantReason.DEVICE_BLOCKED,
-        GrantReason.DEVICE_NOT_FOUND,
-        GrantReason.DEVICE_NOT_MANAGED,
-        GrantReason.NOT_DECLARED,
-        GrantReason.NOT_STARTED,
-        GrantReason.RESTORED,
-        GrantReason.SUSPENDED,
-        GrantReason.UNDO,
-        GrantReason.UNDO_NOT_STARTED,
-        GrantReason.WRITES_PAUSED,
-    }
-)
-"""Reasons that need a person's attention."""
 
 
 class GrantDecision(NamedTuple):

@@ -66,6 +66,10 @@ async def find_similar_device(client: "KubeClient", namespace: str, name: str) -
     return next(iter(get_close_matches(name, devices, n=1, cutoff=0.75)), "")
 
 
+CHECK_TIME_REFRESH_S: Final = 3600.0
+"""While nothing changes, the worker stores the time of its last check only this often."""
+
+
 def view_config(obj: JsonObject | None) -> IOSXEConfig:
     """Return a typed view of a configuration of any kind. All kinds have the fields of an IOSXEConfig."""
     return view_as(IOSXEConfig, obj)

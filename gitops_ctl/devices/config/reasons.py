@@ -1,4 +1,4 @@
-"""The reasons that the network worker reports in status and Events. Those of the manager are `model.GrantReason`."""
+"""The reasons that the network worker reports in status and Events. Those of the manager are in `grant_reasons`."""
 
 from enum import StrEnum
 from typing import Final

@@ -18,14 +18,8 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
-from gitops_ctl.devices.config.model import (
-    BUSY_REASONS,
-    SLOT_REASONS,
-    WARNING_REASONS,
-    ConfigState,
-    DeviceState,
-    GrantReason,
-)
+from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, SLOT_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.model import ConfigState, DeviceState
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt

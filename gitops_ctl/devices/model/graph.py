@@ -11,7 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.devices.model.identity import canonical_identity
-from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
+from gitops_ctl.devices.model.neighbors import DISCOVERY_SOURCES
 from gitops_ctl.devices.model.strict_json import MalformedError, StrictReader, decode_object
 
 GRAPH_KEY: Final = "graph.json"

@@ -13,10 +13,12 @@ from enum import StrEnum
 from ipaddress import ip_address
 from typing import Final, NamedTuple
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.documents.nac.device import build_object_name
 
+DISCOVERY_SOURCES: Final = ("cdp", "lldp")
+"""These protocols show a cable, and have no state."""
 _MIN_CUT_LENGTH: Final = 15
 """A shorter name was not cut: `access-1` is not the start of `access-10`."""
 _PARENTHESES: Final = re.compile(r"\(([^)]*)\)?")

@@ -27,6 +27,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.encoding import order_fields, sha256_json
 from gitops_ctl.devices.model.identity import device_identity_hash
+from gitops_ctl.devices.model.neighbors import DISCOVERY_SOURCES
 from gitops_ctl.devices.model.upgrade import NetworkAuthorization
 
 READY: Final = "NetworkHealthReady"
@@ -35,8 +36,6 @@ MAX_ENTRIES: Final = 64
 SKEW_S: Final = 30
 SLOW_S: Final = 60
 FULL: Final = "full"
-DISCOVERY_SOURCES: Final = ("cdp", "lldp")
-"""These protocols show a cable, and have no state."""
 
 
 def _read_headroom(interface: JsonObject, name: str) -> int | None:

@@ -11,6 +11,7 @@ from typing import Final
 from gitops_ctl.api.cisco.device import DeviceSpec
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, CISCO_API_VERSION
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.host_key import format_known_hosts_line
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
@@ -25,7 +26,6 @@ from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.model.names import MANAGED
 from gitops_ctl.devices.onboarding.identity import choose_login_name
 from gitops_ctl.devices.onboarding.model import OnboardedDevice, get_login_secret
-from gitops_ctl.documents.nac.device import build_object_name
 
 _OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import reduce
 from typing import Any, Final, TypeAlias
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
@@ -19,7 +20,6 @@ from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, YamlReader
 from gitops_ctl.documents.edit.env_tags import build_env_placeholder, restore_env_tags
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.device_inputs import list_device_inputs
 from gitops_ctl.documents.nac.files import EditedFiles, ProjectFiles
 from gitops_ctl.documents.nac.inventory import DataInventory

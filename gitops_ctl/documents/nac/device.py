@@ -11,6 +11,7 @@ from functools import cache, partial
 from typing import Any, Final
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.defaults import apply_defaults
@@ -39,16 +40,8 @@ from gitops_ctl.documents.nac.templates import SourceText, TemplateRenderer, Var
 from gitops_ctl.documents.nac.terraform import ProjectInputs
 from gitops_ctl.documents.pointer import format_pointer
 
-_MAX_NAME_LENGTH: Final = 253
 _DEFAULTS_LAYER: Final = "defaults"
 _MODULE_LAYER: Final = "defaults of the module"
-
-
-def build_object_name(name: str) -> str:
-    """Turn a device name into the name of a Kubernetes object: `FUSION_1` becomes `fusion-1`. May be empty."""
-    labels = (re.sub(r"[^a-z0-9-]+", "-", label).strip("-") for label in name.lower().split("."))
-    object_name = ".".join(filter(None, labels))
-    return object_name if len(object_name) <= _MAX_NAME_LENGTH else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,9 +4,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
-from gitops_ctl.documents.nac.device import DeviceResolver, ProductModel, build_object_name
+from gitops_ctl.documents.nac.device import DeviceResolver, ProductModel
 from gitops_ctl.documents.nac.device_inputs import find_device_inputs
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles, read_text
 from gitops_ctl.documents.nac.hcl.values import Budget, LimitError

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from lxml import etree
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.nac.device_access import read_device
 from gitops_ctl.cli.output import echo
@@ -18,7 +19,6 @@ from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_r
 from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, format_configuration
 from gitops_ctl.devices.drivers.importing import load_importer
 from gitops_ctl.devices.yang.encoding.tree import build_xml
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.lab.devices.failures import send_request
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.server.lab_processes import LAB_KINDS

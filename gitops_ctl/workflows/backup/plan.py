@@ -24,7 +24,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
-from gitops_ctl.devices.config.model import SETTLED_REASONS, GrantReason
+from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, GrantReason
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY, LEDGER_UID
 from gitops_ctl.devices.model.policy.local_default import build_local_policy
 from gitops_ctl.workflows.backup.model import OWN_RESOURCES, RESOURCES, Backup, format_name, get_label, get_path

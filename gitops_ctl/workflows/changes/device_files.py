@@ -8,7 +8,7 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
-from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.api.object_names import build_object_name, validate_namespace
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -21,7 +21,6 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_value, splice
 from gitops_ctl.documents.edit.flow import splice_addition
 from gitops_ctl.documents.edit.location import DocumentLocation, list_documents
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.trust.checkout import Checkout

@@ -13,12 +13,12 @@ from dataclasses import dataclass
 from itertools import chain
 from pathlib import Path
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
 from gitops_ctl.core.repository.tree import find_entry
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.export import ExportOptions, format_resolve_command
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.trust.checkout import Checkout, open_checkout
@@ -26,7 +26,8 @@ from gitops_ctl.trust.committing import advance_head, write_files
 from gitops_ctl.workflows.projects.hand_edits import is_edited_by_hand, load_written
 from gitops_ctl.workflows.projects.merging import find_continue_command
 from gitops_ctl.workflows.projects.on_disk import write_plan
-from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, open_resolve_cache, plan_update
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, plan_update
+from gitops_ctl.workflows.projects.resolve_cache import open_resolve_cache
 from gitops_ctl.workflows.projects.stale import find_stale_in_checkout, is_in_repository
 from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolvedFiles, open_commit_tree
 

@@ -27,7 +27,8 @@ from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstac
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
 from gitops_ctl.devices.config.explain.partial_entries import judge_partial_entries
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
-from gitops_ctl.devices.config.model import GrantReason, read_hostname
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import read_hostname
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.workflows.changes.cluster_view import ClusterView

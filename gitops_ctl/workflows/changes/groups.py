@@ -15,7 +15,7 @@ from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_configs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.forecast import WriteObstacle
-from gitops_ctl.devices.config.model import GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.documents.diagnostic import Diagnostic
 
 

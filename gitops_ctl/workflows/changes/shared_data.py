@@ -24,7 +24,8 @@ from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputH
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
-from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, ResolveCache, plan_update
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, plan_update
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.trees import ResolveTarget, find_resolved_files, open_commit_tree
 
 

@@ -22,7 +22,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_co
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
-from gitops_ctl.devices.config.model import GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.workflows.changes.cluster_view import ClusterView

@@ -6,6 +6,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -24,7 +25,6 @@ from gitops_ctl.documents.edit.location import find_document
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.layout.files import GroupMisfit, ImportedDevice, plan_data_files

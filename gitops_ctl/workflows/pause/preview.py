@@ -22,7 +22,7 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
-from gitops_ctl.devices.config.model import GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons

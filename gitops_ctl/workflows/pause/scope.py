@@ -5,12 +5,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube import resources
 
 if TYPE_CHECKING:

@@ -5,25 +5,29 @@ file is no longer as it was written. If that cannot give the result of a full re
 be created or removed, it starts again with all devices. Only a result without errors is cached.
 """
 
-import posixpath
 from collections.abc import Collection, Iterator
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
-from pathlib import Path
+from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import validate_project
-from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
-from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests, compute_digest
-from gitops_ctl.documents.nac.model import NacError, Override, ResolvedProject
+from gitops_ctl.documents.nac.model import Override, ResolvedProject
 from gitops_ctl.documents.nac.overrides import list_files
 from gitops_ctl.documents.nac.resolve import DeviceSelection, resolve_project
+from gitops_ctl.workflows.projects.resolve_cache import (
+    FilesWithout,
+    KnownFile,
+    KnownResult,
+    ResolveCache,
+    digest_resolved_file,
+    is_file_intact,
+)
 from gitops_ctl.workflows.projects.trees import ResolveTarget
 
 _SECRET_REFS: Final = b"\n  secretRefs:\n"
@@ -37,38 +41,6 @@ def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection 
     # The nodes form no cycles, and looking for some takes a third of the time of a large project.
     with pause_gc():
         return resolve_project(files, root, load_model=load_product_model, selection=selection)
-
-
-@dataclass(frozen=True, slots=True)
-class KnownFile:
-    """The resolved file of one device: its path and digest, and the name, drift policy and kind of its object."""
-
-    path: str
-    digest: str
-    name: str
-    drift_policy: str
-    kind: str
-
-
-@dataclass(frozen=True, slots=True)
-class KnownResult:
-    """The inputs of the last resolve without errors, and the file of each device by its name in the data."""
-
-    inputs: InputDigests = field(default_factory=InputDigests)
-    files: dict[str, KnownFile] = field(default_factory=dict)
-    overrides: tuple[Override, ...] = ()
-
-
-@dataclass(slots=True)
-class ResolveCache:
-    """Earlier results of resolving Network as Code data, by project and output directory.
-
-    An entry can be used with any commit, because it records the digests of its inputs. `program` identifies the code
-    that wrote it.
-    """
-
-    program: str = ""
-    results: dict[str, KnownResult] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,24 +63,6 @@ class DirectoryUpdate:
     overrides: tuple[Override, ...] = ()
 
 
-@contextmanager
-def open_resolve_cache(checkout: Path) -> Iterator[ResolveCache]:
-    """Yield a checkout's cache of resolved Network as Code results, and save it afterwards if it changed.
-
-    A cache that other code of gitops-ctl wrote is discarded.
-    """
-    file = CheckCache(checkout.resolve(), scope="\0resolve")
-    program = compute_program_key()
-    stored = file.load_as(ResolveCache)
-    cache = stored if stored is not None and stored.program == program else ResolveCache(program)
-    before = dict(cache.results)
-    try:
-        yield cache
-    finally:
-        if cache.results != before:
-            file.save(cache)
-
-
 def plan_update(
     files: ProjectFiles, target: ResolveTarget, cache: ResolveCache, options: ExportOptions = ExportOptions()
 ) -> DirectoryUpdate:
@@ -116,7 +70,7 @@ def plan_update(
 
     The changes are those of a full resolve, whatever `cache` holds. Of `options`, only `enforces` may be set.
     """
-    key = f"{target.root}\0{target.directory}"
+    key = target.cache_key
     result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options)
     result = result or _plan_changed(files, target, KnownResult(), options)
     assert result is not None  # without an earlier result, all devices are resolved
@@ -137,7 +91,7 @@ def _plan_changed(
     intact = {
         name: file
         for name, file in known.files.items()
-        if _digest_file(files, file.path) == file.digest
+        if is_file_intact(files, file)
         and (file.drift_policy == "revert" or not options.enforces(file.name, file.drift_policy))
     }
     selection = ChangedDevices(known.inputs, also=known.files.keys() - intact.keys())
@@ -149,9 +103,9 @@ def _plan_changed(
     kept = {name: file for name, file in intact.items() if not selection.includes(name)}
     plan = plan_export(
         project,
-        _FilesWithout(files, {file.path for file in kept.values()}),
+        FilesWithout(files, {file.path for file in kept.values()}),
         target.directory,
-        source=posixpath.relpath(f"/{target.root}", f"/{target.directory}"),
+        source=target.source,
         options=options,
     )
     # A new file takes its namespace from the others, and a first secret its Secret. A surplus file may be a copy.
@@ -186,24 +140,6 @@ def _list_overrides(
 def _describe_files(files: ProjectFiles, plan: ExportPlan) -> Iterator[tuple[str, KnownFile]]:
     written = plan.created | plan.changed
     for name, (path, obj) in plan.documents.items():
-        digest = compute_digest(written[path]) if path in written else _digest_file(files, path)
+        digest = compute_digest(written[path]) if path in written else digest_resolved_file(files, path)
         policy = get_str(obj, "spec", "driftPolicy")
         yield name, KnownFile(path, digest, get_str(obj, "metadata", "name"), policy, get_str(obj, "kind"))
-
-
-def _digest_file(files: ProjectFiles, path: str) -> str:
-    with suppress(NacError):
-        if files.is_file(path):
-            return compute_digest(files.read_file(path))
-    return ""
-
-
-class _FilesWithout(RecordingFiles):
-    """Leaves files out of directory listings."""
-
-    def __init__(self, files: ProjectFiles, hidden: Collection[str]) -> None:
-        super().__init__(files)
-        self._hidden = hidden
-
-    def list_directory(self, path: str) -> list[str]:
-        return [child for child in super().list_directory(path) if child not in self._hidden]

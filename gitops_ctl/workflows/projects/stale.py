@@ -14,7 +14,8 @@ from gitops_ctl.documents.nac.export import find_source, format_resolve_command
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import Origin
 from gitops_ctl.trust.checkout import open_checkout
-from gitops_ctl.workflows.projects.resolve import ResolveCache, open_resolve_cache, plan_update
+from gitops_ctl.workflows.projects.resolve import plan_update
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache, open_resolve_cache
 from gitops_ctl.workflows.projects.trees import (
     RepositoryTree,
     ResolveTarget,

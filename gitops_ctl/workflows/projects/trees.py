@@ -41,6 +41,15 @@ class ResolveTarget:
     root: str
     directory: str
 
+    @property
+    def source(self) -> str:
+        """The path from the directory to the project, as the resolved files name it."""
+        return posixpath.relpath(f"/{self.root}", f"/{self.directory}")
+
+    @property
+    def cache_key(self) -> str:
+        return f"{self.root}\0{self.directory}"
+
 
 @dataclass(frozen=True, slots=True)
 class RepositoryTree:

@@ -8,9 +8,9 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
 from gitops_ctl.api.view import get_json, view_as
-from gitops_ctl.api.write_holds import Pause, parse_pauses
+from gitops_ctl.api.write_holds import describe_targets, parse_pauses
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.conditions import format_list, get_ready_condition
+from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -81,13 +81,6 @@ def summarize_pauses(sync: JsonObject, now: datetime) -> list[JsonObject]:
         for pause in parse_pauses(sync)
         if pause.is_active(now)
     ]
-
-
-def describe_targets(pause: Pause) -> str:
-    """Return the devices that a pause covers as text, such as `all devices but access-1`."""
-    if pause.names:
-        return format_list(sorted(pause.names))
-    return f"all devices but {format_list(sorted(pause.resumed))}" if pause.resumed else "all devices"
 
 
 def list_resume_words(pause: JsonObject) -> list[str]:

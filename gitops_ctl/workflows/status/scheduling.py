@@ -1,12 +1,8 @@
 """Summaries of TopologySources, managed ClusterQueues and ModelDeployments for `gitops-ctl status`."""
 
-from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
-from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
 from gitops_ctl.core.conditions import get_condition, get_ready_condition
-from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, MODEL_DEPLOYMENT, TOPOLOGY_SOURCE
 from gitops_ctl.workflows.status.objects import list_visible_objects
@@ -23,12 +19,12 @@ async def topology_summaries(client: "KubeClient") -> list[JsonObject]:
     """Return summaries of the TopologySources, then the managed ClusterQueues. Unreadable kinds are skipped."""
     now = client.clock.wall()
     sources = [source_summary(obj) for obj in await list_visible_objects(client, TOPOLOGY_SOURCE.path())]
-    queues = [
-        queue_summary(obj, now=now)
-        for obj in await list_visible_objects(client, CLUSTER_QUEUE.path())
-        if is_managed(obj)
-    ]
-    return [*sources, *queues]
+    queues = await list_visible_objects(client, CLUSTER_QUEUE.path())
+    if not queues:
+        return sources
+    from gitops_ctl.workflows.status.queues import summarize_managed_queues  # noqa: PLC0415 - it loads the planners
+
+    return [*sources, *summarize_managed_queues(queues, now=now)]
 
 
 async def list_model_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
@@ -85,30 +81,5 @@ def source_summary(obj: JsonObject) -> JsonObject:
         "selectedNodes": get_int(status, "selectedNodes"),
         "conflictedNodes": get_int(status, "conflictedNodes"),
         **({"blockedDropDigest": digest} if (digest := get_str(status, "blockedDropDigest")) else {}),
-        "conditions": list(get_objects(status, "conditions")),
-    }
-
-
-def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
-    """Return the stable JSON summary of a managed ClusterQueue. During a drain, the message starts with its age."""
-    status = get_object(obj, "status")
-    queue = ManagedQueue.from_json(obj)
-    ready = get_condition(status, CONDITION) or EMPTY
-    age = drain_age_s(queue, now=now) if is_draining(queue) else None
-    message = get_str(ready, "message")
-    if age is not None:
-        message = "; ".join(part for part in (f"draining for {format_duration(max(0, int(age)))}", message) if part)
-    return {
-        "kind": QUEUE_KIND,
-        "namespace": "",
-        "name": queue.name,
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
-        "message": message,
-        "revision": "",
-        "since": get_str(ready, "lastTransitionTime"),
-        "phase": queue.managed.annotations.get(PHASE, ""),
-        "stopPolicy": queue.managed.policy,
-        "reservingWorkloads": queue.usage.reserving,
         "conditions": list(get_objects(status, "conditions")),
     }

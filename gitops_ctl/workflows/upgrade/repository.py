@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable
 from functools import cached_property
 from pathlib import PurePosixPath
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_value import JsonObject, get_object
@@ -11,7 +12,6 @@ from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.names import COHORT, DEVICE_KIND, IMAGE_FAMILY, ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.documents.edit.location import DocumentLocation
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.device_inputs import list_device_inputs
 from gitops_ctl.documents.nac.project_inventory import load_inventory
 from gitops_ctl.workflows.changes.device_files import DeviceFiles

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.devices.config.model import GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.workflows.pause import preview
 from tests.support.devices.config.configs import a_config

@@ -19,9 +19,10 @@ from gitops_ctl.devices.access.operational.model import (
     ObservedNeighbor,
 )
 from gitops_ctl.devices.model.neighbors import (
+    DISCOVERY_SOURCES,
     NeighborRole,
 )
-from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES, FULL
+from gitops_ctl.devices.model.network_gate import FULL
 
 _MAX_ENTRIES: Final = 64
 _MAX_OTHER_HOSTS: Final = 1024

@@ -26,8 +26,8 @@ from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_diff import UNKNOWN_WRITE_NOTE, DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
-from gitops_ctl.devices.config.model import CHECK_TIME_REFRESH_S, GrantReason
-from gitops_ctl.devices.config.objects import get_inline
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, get_inline
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.yang.data.tree import format_key
 from gitops_ctl.devices.yang.plan.model import Change

@@ -16,7 +16,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
-from gitops_ctl.devices.config.model import UNDO_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, WARNING_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 
 

@@ -23,7 +23,8 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.next_steps import DeviceSteps
 from gitops_ctl.devices.config.explain.progress import PASSING_REASONS, WRITING_PHASES, DerivedReason
-from gitops_ctl.devices.config.model import CHECK_TIME_REFRESH_S, SLOT_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 
 DRIFTED: Final = "Drifted"

@@ -4,7 +4,8 @@ from datetime import timedelta
 from functools import cached_property
 from typing import Final
 
-from gitops_ctl.devices.config.model import ConfigState, GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import ConfigState
 from gitops_ctl.devices.config.plan.slots import Rank, SlotTable
 from gitops_ctl.devices.config.plan.state import Decisions, FleetState, has_expired
 

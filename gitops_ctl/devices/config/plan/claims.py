@@ -9,7 +9,8 @@ from typing import NamedTuple
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig
 
 
 class _Claim(NamedTuple):

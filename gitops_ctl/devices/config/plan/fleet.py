@@ -14,10 +14,8 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Grant,
 )
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import (
-    ConfigState,
-    GrantReason,
-)
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import ConfigState
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits, restore_failure
 from gitops_ctl.devices.config.plan.groups import ChangeGroups

@@ -8,7 +8,8 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, GrantDecision, GrantReason
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
+from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.messages import format_retry
 from gitops_ctl.devices.config.plan.state import Decisions, holds_slot
 

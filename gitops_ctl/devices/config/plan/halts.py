@@ -13,7 +13,8 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Halt, Outcome
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import truncate
-from gitops_ctl.devices.config.model import SETTLED_REASONS, UNDO_REASONS, ConfigState
+from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, UNDO_REASONS
+from gitops_ctl.devices.config.model import ConfigState
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 
 _MAX_HARM_LENGTH: Final = 256

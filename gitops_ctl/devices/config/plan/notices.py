@@ -14,7 +14,8 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import LARGE_CHANGE, SLOT_REASONS, ConfigState, GrantReason
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
+from gitops_ctl.devices.config.model import LARGE_CHANGE, ConfigState
 from gitops_ctl.devices.config.plan.state import FleetState, has_expired, holds_slot
 
 PERIOD_S: Final = 10.0

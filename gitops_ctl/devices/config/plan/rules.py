@@ -11,13 +11,8 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Halt,
     Outcome,
 )
-from gitops_ctl.devices.config.model import (
-    SLOT_REASONS,
-    ConfigState,
-    DeclaredConfig,
-    GrantDecision,
-    GrantReason,
-)
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
 from gitops_ctl.devices.config.plan.groups import ChangeGroups

@@ -11,11 +11,8 @@ from collections.abc import Sequence
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.model import (
-    ConfigState,
-    GrantDecision,
-    GrantReason,
-)
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.canary import CanaryChoice
 from gitops_ctl.devices.config.plan.commits import FleetCommits
 from gitops_ctl.devices.config.plan.groups import ChangeGroups, is_under_way

@@ -8,16 +8,8 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.model import (
-    BUSY_REASONS,
-    ConfigState,
-    DeclaredConfig,
-    DeviceState,
-    GrantDecision,
-    GrantReason,
-    Pace,
-    WriteWindow,
-)
+from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, GrantReason
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, GrantDecision, Pace, WriteWindow
 from gitops_ctl.devices.config.plan.cabling import Cabling, build_cabling
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 

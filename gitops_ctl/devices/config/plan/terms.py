@@ -8,14 +8,8 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.model import (
-    SETTLED_REASONS,
-    SLOT_REASONS,
-    UNDO_REASONS,
-    ConfigState,
-    GrantDecision,
-    GrantReason,
-)
+from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, SLOT_REASONS, UNDO_REASONS, GrantReason
+from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
 from gitops_ctl.devices.config.plan.restore import decide_restore_state

@@ -17,7 +17,8 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import Halt
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
-from gitops_ctl.devices.config.model import ConfigState, GrantDecision, GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT, Decisions, FleetState, has_expired
 
 _MAX_AGE: Final = timedelta(hours=24)

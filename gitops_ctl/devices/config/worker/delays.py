@@ -13,7 +13,7 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import CHECK_TIME_REFRESH_S
+from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S
 from gitops_ctl.devices.worker.change_progress import MAX_ROUTINE_DELAY_S, ChangeProgress
 
 GRANT_WAIT_S: Final = 30.0

@@ -31,8 +31,7 @@ from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver
-from gitops_ctl.devices.config.model import CHECK_TIME_REFRESH_S
-from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
+from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.events import list_events
 from gitops_ctl.devices.config.worker.model import Readiness

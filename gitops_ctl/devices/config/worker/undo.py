@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.devices.access.suppression import log_and_suppress
-from gitops_ctl.devices.config.model import GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.worker.decision import is_settled
 from gitops_ctl.devices.config.worker.model import WriteRecord
 

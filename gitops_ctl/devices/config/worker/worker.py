@@ -22,7 +22,8 @@ from gitops_ctl.api.view import get_json
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import cancel_tasks
-from gitops_ctl.devices.config.model import LARGE_CHANGE, GrantReason
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.objects import fetch_config, view_config
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, read_places
 from gitops_ctl.devices.config.worker.delays import GRANT_WAIT_S, ReconcileDelays

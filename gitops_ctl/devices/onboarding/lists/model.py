@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.documents.nac.device import build_object_name
 
 NETCONF_PORT: Final = 830
 UNKNOWN_JUMP_HOST: Final = "USER@HOST"

@@ -16,7 +16,8 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_objects,
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.graph import DeclaredGraph, DeclaredLink, PeerMapping
 from gitops_ctl.devices.model.interfaces import is_same_interface
-from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES, FULL
+from gitops_ctl.devices.model.neighbors import DISCOVERY_SOURCES
+from gitops_ctl.devices.model.network_gate import FULL
 
 _CLOCK_SKEW_S: Final = 30
 

@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from itertools import chain, count
 from typing import Any, Final
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
-from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.device_inputs import list_device_inputs
 from gitops_ctl.documents.nac.files import ListedFiles, ProjectFiles
 from gitops_ctl.documents.nac.inventory import DataInventory, Section

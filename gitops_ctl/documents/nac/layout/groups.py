@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Final
 
-from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.documents.nac.layout.parts import PartId, Parts
 
 COMMON_GROUP: Final = "common"

@@ -7,7 +7,8 @@ from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, ChangeCounts, 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import trim_config
-from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeclaredConfig, DeviceState
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.seen_plans import SeenPlans

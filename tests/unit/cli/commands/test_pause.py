@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
 from gitops_ctl.api.write_holds import Pause, parse_pauses
 from gitops_ctl.cli.commands import pause as command
+from gitops_ctl.cli.commands.resume import _resume_devices
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import NotFound, Refused
@@ -43,7 +44,7 @@ async def pause(rig, *names, duration=None):
 
 
 async def resume(rig, *names, yes=False):
-    await command._resume_devices(rig.admin, namespace=NAMESPACE, names=names, yes=yes)
+    await _resume_devices(rig.admin, namespace=NAMESPACE, names=names, yes=yes)
 
 
 async def read_pauses(rig):

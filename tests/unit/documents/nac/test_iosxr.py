@@ -11,7 +11,8 @@ import yaml
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.onboarding.lists.nac_project import read_project_hosts
 from gitops_ctl.documents.nac.files import DirectoryFiles
-from gitops_ctl.workflows.projects.resolve import ResolveCache, plan_update, resolve_files
+from gitops_ctl.workflows.projects.resolve import plan_update, resolve_files
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.trees import ResolveTarget
 from tests.support.devices.config.nac import build_files
 from tests.support.devices.config.nac_checkout import NacCheckout

@@ -2,9 +2,10 @@
 
 import pytest
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.nac import resolve as resolve_module
-from gitops_ctl.documents.nac.device import ProductModel, build_object_name
+from gitops_ctl.documents.nac.device import ProductModel
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER, Origin
 from tests.support.devices.config.nac import build_data, find_error, resolve, resolve_device
 

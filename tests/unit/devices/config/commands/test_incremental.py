@@ -8,7 +8,8 @@ import pytest
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.documents.nac.files import ListedFiles
-from gitops_ctl.workflows.projects.resolve import ResolveCache, plan_update, resolve_files
+from gitops_ctl.workflows.projects.resolve import plan_update, resolve_files
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.trees import ResolveTarget
 
 ALL = {"a", "b", "c", "d"}

@@ -12,6 +12,7 @@ from gitops_ctl.cli.commands.status import warn_of_edited_data
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.workflows.projects.resolve_cache import is_checkout_unchanged
 from gitops_ctl.workflows.projects.stale import find_stale_in_checkout, find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
 from tests.support.git.source.checks import CheckHarness
@@ -131,3 +132,34 @@ def test_status_warns_of_an_uncommitted_edit_in_an_onboarded_checkout(resolved, 
     assert warns()
     resolved.write({GROUP: PROJECT[GROUP]})
     assert not warns()
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        RENAMED,
+        {GROUP: "iosxe: ["},
+        {TEMPLATE: PROJECT[TEMPLATE].replace("${id}", "1${id}")},
+        {"nac/data/new.yaml": "iosxe: {devices: [{name: sw3}]}"},
+        {"nac/data/new.yaml": "iosxr: {devices: [{name: r1}]}"},
+        {DEVICES: PROJECT[DEVICES].replace("    - name: sw2\n", "")},
+        {DEVICES: PROJECT[DEVICES].replace("operator", "night-shift")},
+    ],
+)
+def test_an_edit_of_the_data_is_not_taken_for_the_last_resolve(resolved, files):
+    assert find_stale_in_checkout(resolved.root) == []
+    assert is_checkout_unchanged(resolved.root)
+
+    resolved.write(files)
+    assert not is_checkout_unchanged(resolved.root)
+
+    assert find_stale_in_checkout(resolved.root) != []
+    assert not is_checkout_unchanged(resolved.root)
+
+
+@pytest.mark.parametrize(("path", "old", "new"), [("site/sw2.yaml", "users", "staff"), ("site/sw3.yaml", "sw2", "sw3")])
+def test_an_edited_or_surplus_resolved_file_is_not_taken_for_the_last_resolve(resolved, path, old, new):
+    assert find_stale_in_checkout(resolved.root) == []
+
+    resolved.write({path: (resolved.root / "site/sw2.yaml").read_text().replace(old, new)})
+    assert not is_checkout_unchanged(resolved.root)

@@ -16,7 +16,8 @@ from gitops_ctl.devices.access.operational.network_sample import (
     encode_addressing,
 )
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
-from gitops_ctl.devices.config.model import SLOT_REASONS, DeviceState, Pace
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS
+from gitops_ctl.devices.config.model import DeviceState, Pace
 from gitops_ctl.devices.config.plan.cabling import INDEPENDENT_SITE, REDUNDANCY_DOMAIN
 from gitops_ctl.devices.drivers.iosxe.operational import queries as xe
 from gitops_ctl.devices.drivers.iosxr.operational import queries as xr

@@ -5,7 +5,7 @@ from collections import Counter
 
 import pytest
 
-from gitops_ctl.devices.config.model import SLOT_REASONS
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS
 from gitops_ctl.devices.config.plan.state import holds_slot
 from tests.support.devices.config.fleet import Fleet, a_policy, key
 

@@ -7,7 +7,8 @@ from itertools import combinations
 import pytest
 
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
-from gitops_ctl.devices.config.model import SLOT_REASONS, DeviceState, Pace, read_hostname
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS
+from gitops_ctl.devices.config.model import DeviceState, Pace, read_hostname
 from gitops_ctl.devices.config.plan.cabling import REDUNDANCY_DOMAIN, build_cabling
 from gitops_ctl.devices.config.plan.canary import CANARY_WAIT
 from gitops_ctl.devices.config.plan.pace import compute_limit, forecast_waves

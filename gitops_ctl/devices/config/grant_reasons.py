@@ -1,0 +1,72 @@
+"""The reasons that the manager gives in the grant of a device configuration."""
+
+import enum
+from typing import Final
+
+
+class GrantReason(enum.StrEnum):
+    """Values of `status.grant.reason`."""
+
+    CANARY = "Canary"
+    ADMITTED = "Admitted"
+    REPAIR = "Repair"
+    RETRY = "Retry"
+    NO_CHANGES = "NoChanges"
+    COMPLETED = "Completed"
+    RETRY_ALLOWED = "RetryAllowed"
+    PLAN_PENDING = "PlanPending"
+    CANARY_PENDING = "CanaryPending"
+    BUDGET_EXHAUSTED = "BudgetExhausted"
+    CONSENT_REQUIRED = "ConsentRequired"
+    RESTORED = "Restored"
+    WINDOW_CLOSED = "WindowClosed"
+    WRITES_PAUSED = "WritesPaused"
+    SUSPENDED = "Suspended"
+    GROUP_PENDING = "GroupPending"
+    CONFLICT = "Conflict"
+    DEVICE_NOT_FOUND = "DeviceNotFound"
+    DEVICE_NOT_MANAGED = "DeviceNotManaged"
+    DEVICE_DIFFERS = "DeviceDiffers"
+    DEVICE_BLOCKED = "DeviceBlocked"
+    UPGRADE_IN_PROGRESS = "UpgradeInProgress"
+    NOT_STARTED = "NotStarted"
+    SUPERSEDED = "Superseded"
+    COMMIT_FAILED = "CommitFailed"
+    UNDO = "Undo"
+    UNDO_PENDING = "UndoPending"
+    UNDO_NOT_STARTED = "UndoNotStarted"
+    NOT_DECLARED = "NotDeclared"
+    REPORT_ONLY = "ReportOnly"
+    PAUSED = "Paused"
+
+
+SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED, GrantReason.REPAIR, GrantReason.RETRY})
+"""Reasons of a grant that lets the worker change the device, and so counts against the budgets."""
+
+BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO}
+"""Reasons of a grant that counts against the budgets: a slot for a write, or for an undo."""
+
+UNDO_REASONS: Final = frozenset({GrantReason.UNDO, GrantReason.UNDO_PENDING, GrantReason.UNDO_NOT_STARTED})
+"""Reasons of a grant for a device that still has a harmful commit. Its earlier success does not end the halt."""
+
+SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
+"""Reasons of a grant for a generation that the device has had."""
+
+WARNING_REASONS: Final = frozenset(
+    {
+        GrantReason.COMMIT_FAILED,
+        GrantReason.CONFLICT,
+        GrantReason.CONSENT_REQUIRED,
+        GrantReason.DEVICE_BLOCKED,
+        GrantReason.DEVICE_NOT_FOUND,
+        GrantReason.DEVICE_NOT_MANAGED,
+        GrantReason.NOT_DECLARED,
+        GrantReason.NOT_STARTED,
+        GrantReason.RESTORED,
+        GrantReason.SUSPENDED,
+        GrantReason.UNDO,
+        GrantReason.UNDO_NOT_STARTED,
+        GrantReason.WRITES_PAUSED,
+    }
+)
+"""Reasons that need a person's attention."""
