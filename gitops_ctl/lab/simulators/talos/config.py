@@ -52,7 +52,7 @@ class SimulatedConfig:
 
     def __init__(self, text: bytes) -> None:
         try:
-            documents = [obj for obj in yaml.safe_load_all(text.decode()) if obj is not None]
+            documents = [obj for obj in yaml.load_all(text.decode(), Loader=yaml.CSafeLoader) if obj is not None]
         except (yaml.YAMLError, UnicodeDecodeError) as error:
             line = getattr(getattr(error, "problem_mark", None), "line", 0) + 1
             raise ParseError(f"yaml: line {line}: {getattr(error, 'problem', 'not UTF-8')}") from None
