@@ -14,7 +14,7 @@ from tests.e2e.test_up_devices import DOCUMENTS, folder, run, run_kubectl  # noq
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.devices.config.plans import describe
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.timeout(600)
 

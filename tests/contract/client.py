@@ -14,7 +14,7 @@ import aiohttp
 import pytest
 
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.runner.processes import pauses_s
+from tests.support.waiting import until
 
 APPLY = "application/apply-patch+yaml"
 MERGE = "application/merge-patch+json"
@@ -156,14 +156,13 @@ class Api:
 
     async def until(self, what: Callable[[], Awaitable[bool]], *, seconds: float = 40.0) -> None:
         """Wait until `what` holds.  Controllers of a real cluster work by themselves; the double is told to."""
-        pauses = pauses_s()
-        async with asyncio.timeout(seconds):
-            while True:
-                if self._fake is not None:
-                    self._fake.api.collect()
-                if await what():
-                    return
-                await asyncio.sleep(next(pauses))
+
+        async def holds() -> bool:
+            if self._fake is not None:
+                self._fake.api.collect()
+            return await what()
+
+        await until(holds, what=repr(what), timeout_s=seconds)
 
     async def is_gone(self, path: str) -> bool:
         return (await self.get(path)).status == 404

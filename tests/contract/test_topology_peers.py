@@ -33,7 +33,7 @@ from tests.support.clusters.scheduling.kueue import (
     totals,
     workload,
 )
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = pytest.mark.contract
 
@@ -477,7 +477,7 @@ def test_machines_of_a_known_type_become_part_of_a_pool_and_others_do_not(peer_p
     peer_plane.add_machine("rule-other", {**AMD, "family": "25"})
     made = peer_plane.plane.request("POST", f"{GROUP}/nodefeaturerules", yaml.safe_load(RULE.read_text()))
     assert made.status == 201, made.body
-    until(
+    block_until(
         lambda: _pool_labels(peer_plane, "rule-amd") and _pool_labels(peer_plane, "rule-intel"),
         what="the rule has its effect",
     )

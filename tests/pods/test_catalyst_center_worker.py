@@ -13,9 +13,10 @@ from gitops_ctl.lab.demo.repository import read_example
 from gitops_ctl.lab.simulators.controllers.catalyst_center.server import CatalystCenterSimulator
 from gitops_ctl.lab.simulators.controllers.server import LoggedRequest
 from gitops_ctl.network_controllers.names import WORKER_SELECTOR
-from tests.support.pods.cluster import DEADLINE_S, PodCluster, poll
+from tests.support.pods.cluster import DEADLINE_S, PodCluster
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import add_rules, count_restarts, grant_rights, wait_for_field
+from tests.support.waiting import until
 from tools.pods.commands import ROOT
 
 pytestmark = pytest.mark.timeout(900)
@@ -71,7 +72,7 @@ async def rotate_password(cluster: PodCluster, center: CatalystCenterSimulator) 
     async def has_logged_in() -> bool:
         return bool(center._tokens)
 
-    await poll(has_logged_in, what="a login with the new password")
+    await until(has_logged_in, what="a login with the new password", timeout_s=DEADLINE_S)
     pod = await cluster.wait_for_pod(NAMESPACE, WORKER_SELECTOR)
     assert count_restarts(pod) == 0
     cluster.record("a rotated controller password, from a mounted Secret", pod)

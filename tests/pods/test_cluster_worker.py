@@ -20,9 +20,10 @@ from gitops_ctl.lab.simulators.target_cluster import (
     deploy_cilium,
 )
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
-from tests.support.pods.cluster import PodCluster, poll
+from tests.support.pods.cluster import DEADLINE_S, PodCluster
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import count_restarts, wait_for_field
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -86,7 +87,11 @@ async def test_a_pod_replaces_kube_proxy(cluster: PodCluster, repository: Reposi
 
     await repository.run("gitops-ctl cni kube-proxy replaced", code=2)
     await repository.wait_until_applied(NAMESPACE, await repository.push({}))
-    name = await poll(lambda: cluster.kubectl(f"get talosoperations -n {NAMESPACE} -o name"), what="an operation")
+    name = await until(
+        lambda: cluster.kubectl(f"get talosoperations -n {NAMESPACE} -o name"),
+        what="an operation",
+        timeout_s=DEADLINE_S,
+    )
     operation = f"{name.strip()} -n {NAMESPACE}"
     await wait_for_field(cluster, operation, ".status.phase", "AwaitingCNIChange")
     await deploy_cilium(target.client, CiliumValues(True, True, host="localhost", port=7445))

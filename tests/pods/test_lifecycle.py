@@ -14,14 +14,15 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tests.support.pods.cluster import (
+    DEADLINE_S,
     IMAGE_REPOSITORY,
     MANAGER_NAMESPACE,
     PodCluster,
     is_ready,
-    poll,
     read_commands,
 )
 from tests.support.pods.repository import Repository, format_config_map, format_sync, install_command
+from tests.support.waiting import until
 from tools.pods.images import CURRENT_IMAGE, RELEASE, RELEASED_IMAGE, export_release
 
 pytestmark = pytest.mark.timeout(900)
@@ -86,7 +87,7 @@ class Campus:
             is_current = status["observedGeneration"] == config["metadata"]["generation"]
             return is_current and status["phase"] == "InSync" and is_ready(config)
 
-        await poll(has_landed, what=f"the switch has the VLANs {numbers}")
+        await until(has_landed, what=f"the switch has the VLANs {numbers}", timeout_s=DEADLINE_S)
 
     async def read_state(self) -> dict[str, object]:
         """What changes if an applied object is written again, or if a Ready one is not Ready for a moment."""
@@ -116,7 +117,7 @@ async def wait_for_pods(cluster: PodCluster, image: str, *, count: int) -> list[
         is_done = all(is_ready(pod) and pod["spec"]["containers"][0]["image"] == image for pod in pods)
         return pods if is_done and len(pods) == count else None
 
-    return await poll(find, what=f"{count} Ready Pods of {image}")
+    return await until(find, what=f"{count} Ready Pods of {image}", timeout_s=DEADLINE_S)
 
 
 async def check_installation(cluster: PodCluster) -> None:
@@ -138,7 +139,7 @@ async def wait_for_pods_to_end(cluster: PodCluster) -> None:
     async def are_gone() -> bool:
         return not await list_pods(cluster)
 
-    await poll(are_gone, what="no Pod is left")
+    await until(are_gone, what="no Pod is left", timeout_s=DEADLINE_S)
 
 
 async def test_an_upgrade_from_the_release_rewrites_nothing_and_an_uninstall_leaves_the_switch_as_it_is(

@@ -12,7 +12,7 @@ import yaml
 from gitops_ctl.devices.nodes.workers.plan import JOURNAL_DIR
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
-from tests.support.pods.cluster import DEADLINE_S, PodCluster, poll
+from tests.support.pods.cluster import DEADLINE_S, PodCluster
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import (
     NETWORK_WORKER,
@@ -20,6 +20,7 @@ from tests.support.pods.workers import (
     format_pod,
     wait_for_field,
 )
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -74,7 +75,7 @@ class Site:
 
         await self.repository.run(f"gitops-ctl device retire {NAME} --yes --push")
         await self.repository.run(f"gitops-ctl follow --timeout {DEADLINE_S:g}")
-        await poll(is_gone, what="the switch has left the fleet")
+        await until(is_gone, what="the switch has left the fleet", timeout_s=DEADLINE_S)
 
     async def find_pod(self):
         return await self.cluster.wait_for_pod(NAMESPACE, NETWORK_WORKER)
@@ -140,7 +141,7 @@ async def rotate_password(site: Site) -> None:
         revisions = [obj["status"]["workerReport"]["observedRevision"] for obj in (device, await cluster.get(DEVICE))]
         return revisions[0] != revisions[1]
 
-    await poll(is_loaded, what="the worker reports the new Secret")
+    await until(is_loaded, what="the worker reports the new Secret", timeout_s=DEADLINE_S)
     await site.commit_vlan(20)
     await site.require_landed_once()
     after = await site.find_pod()
@@ -159,7 +160,7 @@ async def stop_during_a_write(site: Site) -> None:
 
     async with site.hold_write(30, lambda request: request == "commit"):
         await cluster.kubectl(f"delete {format_pod(old)} --wait=false")
-        await poll(is_stopping, what="the worker has received SIGTERM")
+        await until(is_stopping, what="the worker has received SIGTERM", timeout_s=DEADLINE_S)
         assert site.switch.list_vlans("running") == [10, 20]
     await site.require_landed_once()
     new = await site.find_pod()

@@ -20,9 +20,10 @@ from gitops_ctl.lab.demo.rollout.repository import (
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile
 from gitops_ctl.lab.simulators.switches import SimulatedFleet
 from gitops_ctl.server.certificates import write_ssh_key
-from tests.support.pods.cluster import PodCluster, poll, read_commands
+from tests.support.pods.cluster import DEADLINE_S, PodCluster, read_commands
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import NETWORK_WORKER, NODE_WORKER, add_rules, format_pod, grant_rights, wait_for_field
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -83,7 +84,7 @@ async def test_an_upgrade_ends_with_each_request_sent_once_though_its_pod_is_los
     async def is_reloading() -> bool:
         return switch.read()["gnoi"]["reboot"] is not None
 
-    await poll(is_reloading, what="the switch reloads")
+    await until(is_reloading, what="the switch reloads", timeout_s=DEADLINE_S)
     old = await cluster.wait_for_pod(NAMESPACE, NETWORK_WORKER)
     journal = (await cluster.get(f"ciscodevice/{NAME} -n {NAMESPACE}"))["status"]["workerReport"]["journal"]
     await cluster.kill_pod(old)

@@ -10,7 +10,7 @@ from typing import Any
 
 from gitops_ctl.kube.resources import DEVICE
 from tests.support.cluster.server import Server
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.fleet_change import (
     Outcome,
@@ -56,7 +56,7 @@ def _has_neighbors(device: Any) -> bool:
 
 def wait_for_neighbors(server: Server, *, timeout_s: float = 1500) -> None:
     """Wait until the manager knows the neighbors of each switch, and so can plan waves."""
-    until(lambda: all(map(_has_neighbors, server.list_objects(DEVICE.path()))), timeout_s=timeout_s)
+    block_until(lambda: all(map(_has_neighbors, server.list_objects(DEVICE.path()))), timeout_s=timeout_s)
 
 
 def measure_campus(directory: Path, report: Report, *, devices: int, rounds: int) -> list[Outcome]:

@@ -32,7 +32,8 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CHECKING_RESOLVED_FILE
 from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.kube.resources import CONFIG_MAP, GIT_SOURCE, IOSXE_CONFIG, SYNC
 from tests.support.cluster.server import NAMESPACE, Server, run_server
-from tests.support.runner.processes import is_running, until
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until
 from tools.bench.figures import Figure, Report, Target, log, table
 from tools.bench.fleet_change_references import (
     CAREFUL_SCRIPT,
@@ -194,7 +195,7 @@ class Product:
         self.server.patch_object(_ADMISSION, {"data": {"writers": f"{writers}\ngitops-ctl:admin"}})
         with closing(self.server.build_connection()) as connection:
             for config in self.server.list_objects(IOSXE_CONFIG.path()):
-                until(partial(_fill_history, connection, config), what="the admission policy has the new writer")
+                block_until(partial(_fill_history, connection, config), what="the admission policy has the new writer")
         self.server.patch_object(_ADMISSION, {"data": {"writers": writers}})
         self._wait_until_in_sync()
         log("their histories are full")

@@ -15,7 +15,8 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES
 from gitops_ctl.kube.resources import IOSXE_CONFIG, LEASE
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from tests.support.cluster.server import Server, run_server
-from tests.support.runner.processes import is_running, until
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.onboarding import build_switch
 from tools.bench.process import cpu_s, pss_mib, rss_mib
@@ -46,11 +47,11 @@ def _measure_start(server: Server) -> float:
     """From the start of the supervisor until the manager leads and the network worker has been started."""
     before = server.wait_for_state().supervisor
     os.kill(before, signal.SIGTERM)
-    until(lambda: not is_running(before), timeout_s=120)
+    block_until(lambda: not is_running(before), timeout_s=120)
     supervisor = server.wait_for_state().supervisor
-    until(lambda: "worker-network" in server.wait_for_state().processes, timeout_s=120)
+    block_until(lambda: "worker-network" in server.wait_for_state().processes, timeout_s=120)
     leases = LEASE.path(SYSTEM_NAMESPACE)
-    until(lambda: any(item["spec"].get("holderIdentity") for item in server.list_objects(leases)), timeout_s=120)
+    block_until(lambda: any(item["spec"].get("holderIdentity") for item in server.list_objects(leases)), timeout_s=120)
     started_ticks = int(Path(f"/proc/{supervisor}/stat").read_text().rpartition(")")[2].split()[19])
     return time.clock_gettime(time.CLOCK_BOOTTIME) - started_ticks / os.sysconf("SC_CLK_TCK")
 

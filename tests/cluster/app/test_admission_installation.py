@@ -6,7 +6,8 @@ from contextlib import closing
 import pytest
 
 from tests.support.cluster.chart_install import installed_chart
-from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, eventually, install_crds
+from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, install_crds
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -92,7 +93,9 @@ def send(control_plane):
                 with closing(admin.acting_as(f"system:serviceaccount:{namespace}:{account}", "system:masters")) as api:
                     return api.request(method, place, body, content_type=kind)
 
-            eventually(lambda: "gitops-ctl-installation" in send("applier", *CLOSED["the lists"]).message)
+            block_until(
+                lambda: "gitops-ctl-installation" in send("applier", *CLOSED["the lists"]).message, timeout_s=20
+            )
             yield send
 
 

@@ -13,7 +13,8 @@ import pytest
 from tests.support.api.documents import COMMIT, a_source, a_sync, an_entry, an_inventory
 from tests.support.cluster.chart_install import Installation, installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, Reply, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, Reply, install_crds
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -46,7 +47,7 @@ def chart(admin: PlainApi) -> Iterator[Installation]:
             ("inventories", an_inventory(namespace=namespace)),
         ):
             place = f"{GROUP}/{namespace}/{plural}?dryRun=All"
-            eventually(lambda place=place, probe=probe: admin.post(place, probe).status == 403)
+            block_until(lambda place=place, probe=probe: admin.post(place, probe).status == 403, timeout_s=20)
         yield installation
     admin.delete(f"/api/v1/namespaces/{namespace}")
 
@@ -238,7 +239,7 @@ def listing(admin: PlainApi, chart: Installation) -> Iterator[str]:
     assert admin.post(directory, bare).status == 201
     obj = annotated(a_sync(namespace=chart.namespace), allow_prune=DIGEST)
     applier = admin.acting_as(f"system:serviceaccount:{chart.namespace}:applier", "system:masters")
-    eventually(lambda: applier.post(f"{syncs(chart.namespace)}?dryRun=All", obj).status == 201)
+    block_until(lambda: applier.post(f"{syncs(chart.namespace)}?dryRun=All", obj).status == 201, timeout_s=20)
     applier.close()
 
 
@@ -248,7 +249,9 @@ def test_an_account_counts_from_the_moment_it_is_listed(
     listed = f"system:serviceaccount:{namespace}:other\nsystem:serviceaccount:{namespace}:default"
     assert admin.merge(listing, {"data": {"syncAccounts": listed}}).status == 200
     obj = annotated(a_sync(namespace=namespace), allow_prune=DIGEST)
-    eventually(lambda: client_of("other account").post(f"{syncs(namespace)}?dryRun=All", obj).status == 201)
+    block_until(
+        lambda: client_of("other account").post(f"{syncs(namespace)}?dryRun=All", obj).status == 201, timeout_s=20
+    )
 
 
 def test_without_the_list_nothing_of_ours_is_written_at_all(
@@ -256,6 +259,9 @@ def test_without_the_list_nothing_of_ours_is_written_at_all(
 ):
     admin.delete(listing)
     obj = annotated(a_sync(namespace=namespace), allow_prune=DIGEST)
-    eventually(lambda: "no params found" in client_of("applier").post(f"{syncs(namespace)}?dryRun=All", obj).message)
+    block_until(
+        lambda: "no params found" in client_of("applier").post(f"{syncs(namespace)}?dryRun=All", obj).message,
+        timeout_s=20,
+    )
     for role in ("person", "manager"):
         assert "no params found" in client_of(role).post(syncs(namespace), a_sync(namespace=namespace)).message

@@ -12,7 +12,8 @@ import pytest
 from tests.support.api.documents import a_source, a_sync, an_inventory
 from tests.support.cluster.chart_install import Installation, installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, Reply, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, Reply, install_crds
+from tests.support.waiting import block_until
 from tools.render_install import install_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -48,8 +49,8 @@ def chart(admin: PlainApi) -> Iterator[Installation]:
 @pytest.fixture(scope="module")
 def manager(admin: PlainApi, chart: Installation) -> Iterator[PlainApi]:
     client = admin.acting_as(chart.manager, "system:serviceaccounts", f"system:serviceaccounts:{chart.namespace}")
-    eventually(lambda: client.get(f"{OURS}/syncs").status == 200)
-    eventually(lambda: client.get(f"/api/v1/namespaces/{chart.namespace}/configmaps/ca").status == 200)
+    block_until(lambda: client.get(f"{OURS}/syncs").status == 200, timeout_s=20)
+    block_until(lambda: client.get(f"/api/v1/namespaces/{chart.namespace}/configmaps/ca").status == 200, timeout_s=20)
     yield client
     client.close()
 

@@ -25,9 +25,10 @@ from gitops_ctl.server.supervisor import start_supervisor, stop_supervisor
 from tests.support.api.documents import a_sync
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.controllers import ADMIN, PLATFORM, config_map, make_keys, policy_text
-from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, eventually
+from tests.support.cluster.plain_api import CRDS_PATH, PlainApi
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
+from tests.support.waiting import block_until
 from tools.render_install import CHART, ROOT
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
@@ -132,17 +133,17 @@ def test_install_bootstrap_upgrade_rollback_uninstall_and_install_again(site):
     site.run(site.plane.kubectl, *documented[1].split())
     site.install("--reuse-values", *tenant("first"))
     assert "Changed. " in str(site.api.get(f"{CRDS_PATH}/syncs.gitops-ctl.dev").body["spec"])
-    eventually(lambda: site.may_consent(user("first")) and not site.may_consent("person"))
+    block_until(lambda: site.may_consent(user("first")) and not site.may_consent("person"), timeout_s=20)
     assert site.may_consent(BOOTSTRAPPED)
 
     site.helm("rollback", "1")
-    eventually(lambda: not site.may_consent(user("first")))
+    block_until(lambda: not site.may_consent(user("first")), timeout_s=20)
     assert site.may_consent(BOOTSTRAPPED)
 
     site.helm("uninstall")
-    eventually(lambda: site.may_consent("person"))
+    block_until(lambda: site.may_consent("person"), timeout_s=20)
     site.install(*tenant("second"), *DEVICES)
-    eventually(lambda: site.may_consent(user("second")) and not site.may_consent("person"))
+    block_until(lambda: site.may_consent(user("second")) and not site.may_consent("person"), timeout_s=20)
     assert site.may_consent(BOOTSTRAPPED)
     assert site.api.get(LISTS).body["data"]["workers"] == ""
     assert site.has_quarantine()
@@ -162,7 +163,7 @@ def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and
     site.install("--reuse-values")
     assert not site.has_quarantine()
     site.install("--reuse-values", "--set", "tenants[0].namespace=default,tenants[0].serviceAccounts={first,second}")
-    eventually(lambda: site.may_consent(user("second")) and not site.may_consent("person"))
+    block_until(lambda: site.may_consent(user("second")) and not site.may_consent("person"), timeout_s=20)
     assert site.may_consent(BOOTSTRAPPED)
     assert site.may_consent(user("first"))
     assert site.api.get(MANAGER).body["spec"]["template"]["spec"]["securityContext"]["runAsUser"] == 65532

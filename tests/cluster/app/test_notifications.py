@@ -11,7 +11,7 @@ from gitops_ctl.core.system.ports import pick_ports
 from tests.support.cluster.controllers import SOURCE, config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.notify.endpoints import KEY, TOKEN, run_receiver, write_settings
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
 

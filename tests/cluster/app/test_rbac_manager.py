@@ -19,7 +19,8 @@ from tests.support.cluster.managed_topology import peers_defined, schedule_and_r
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.rbac import Permission, denied, is_of_a_switch, needs_of, rights_of, unused
 from tests.support.notify.endpoints import write_settings
-from tests.support.sync.harness import DEEP, until
+from tests.support.sync.harness import DEEP
+from tests.support.waiting import until
 from tools.render_install import install_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]

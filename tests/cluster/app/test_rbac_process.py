@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import get_str
 from tests.support.cluster.controllers import config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, ManagerProcess, managed_tenant, manager_plane  # noqa: F401
 from tests.support.core.repository.servers import Fault
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(420)]
 

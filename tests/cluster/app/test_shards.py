@@ -16,7 +16,7 @@ from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_OPERATION
 from tests.support.cluster.controllers import ADMIN, config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.shards import LEASES, ShardedSite, get_mark, get_received_s, run_sharded_site
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
 

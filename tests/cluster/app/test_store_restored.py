@@ -18,7 +18,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.sync.harness import DOMAINS, SyncHarness, open_sync_harness, until
+from tests.support.sync.harness import DOMAINS, SyncHarness, open_sync_harness
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

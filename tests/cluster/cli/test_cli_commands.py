@@ -22,7 +22,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     running_controllers,
 )
 from tests.support.runner.cli import CommandResult, run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

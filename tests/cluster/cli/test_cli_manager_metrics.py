@@ -7,7 +7,7 @@ from gitops_ctl.app.metrics import build_refresher
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_metrics_app
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -8,7 +8,7 @@ import yaml
 
 from tests.support.cluster.controllers import config_map, people, running_controllers  # noqa: F401
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -20,7 +20,8 @@ from tests.support.cluster.controllers import ADMIN, PLATFORM, config_map, make_
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.runner.processes import is_running, processes_of
-from tests.support.sync.harness import RIGHTS, until
+from tests.support.sync.harness import RIGHTS
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

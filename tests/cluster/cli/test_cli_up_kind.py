@@ -17,7 +17,7 @@ from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle
 from tests.support.cluster.rbac import denied
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.runner.processes import is_running
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -41,7 +41,7 @@ from tests.support.devices.access.apps import (
 from tests.support.devices.access.workers import HOST_KEY, PASSWORD, GivenImages
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT, REGION, ZONE
 from tests.support.devices.nodes.policies import PolicyCheckedDevice, policing
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 

@@ -3,9 +3,9 @@
 import pytest
 
 from tests.support.api.device_operations import an_operation
-from tests.support.cluster.plain_api import eventually
 from tests.support.devices.config.configs import a_config, a_plan
 from tests.support.devices.upgrades.admission_policies import open_policy_harness
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
@@ -25,7 +25,7 @@ def write_status(harness, role, status):
 def harness(control_plane):
     with open_policy_harness(control_plane) as made:
         assert made["admin"].post(configs(made), a_config()).status == 201
-        eventually(lambda: write_status(made, "admin", GRANT).status == 403, 30)
+        block_until(lambda: write_status(made, "admin", GRANT).status == 403, timeout_s=30)
         yield made
         made["admin"].delete(f"{configs(made)}/access-1")
 
@@ -87,7 +87,7 @@ def test_a_diagnostic_command_names_the_authenticated_user_and_only_the_worker_r
     user = admin.post("/apis/authentication.k8s.io/v1/selfsubjectreviews", review).body["status"]["userInfo"][
         "username"
     ]
-    eventually(lambda: admin.post(f"{path}?dryRun=All", an_operation(user="someone-else")).status == 403, 30)
+    block_until(lambda: admin.post(f"{path}?dryRun=All", an_operation(user="someone-else")).status == 403, timeout_s=30)
     assert admin.post(path, an_operation("show clock | redirect flash:a", user=user)).status == 422
     assert admin.post(path, an_operation(user=user)).status == 201
     assert admin.merge(f"{path}/check", {"spec": {"requestedBy": "someone-else"}}).status == 422

@@ -25,7 +25,8 @@ from tests.support.devices.config.configs import DIGEST, a_config, a_plan, an_ou
 from tests.support.devices.nodes.admission_check import proven
 from tests.support.devices.nodes.objects import NETWORK_ACCOUNT, device, policy_objects
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import TIMING, until
+from tests.support.sync.harness import TIMING
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(200), pytest.mark.exclusive("device nodes")]
 

@@ -25,7 +25,7 @@ from tests.cluster.devices.test_managed_topology import CRDS, _is_served
 from tests.support.devices.config.worker import COMMIT
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 from tests.support.devices.nodes.policies import PolicyCheckedDevice, policing
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]
 

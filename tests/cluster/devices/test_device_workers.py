@@ -33,7 +33,7 @@ from tests.support.devices.access.netconf_device import NetconfDevice
 from tests.support.devices.nodes.fake_workers import FakeDeviceWorkers
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT, REGION, ZONE, policy_objects
 from tests.support.devices.nodes.policies import PolicyCheckedDevice, policing
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]

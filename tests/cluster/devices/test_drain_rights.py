@@ -7,7 +7,8 @@ import pytest
 
 from gitops_ctl.devices.upgrades.drain.model import FINALIZER, SESSION
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, eventually
+from tests.support.cluster.plain_api import PlainApi
+from tests.support.waiting import block_until
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -36,9 +37,9 @@ def manager(control_plane: ControlPlaneHandle, namespace: str) -> Iterator[Plain
         "spec": spec,
     }
     path = f"/api/v1/namespaces/{namespace}/pods/probe"
-    eventually(lambda: admin.apply(path, pod).message == "", 60)
+    block_until(lambda: admin.apply(path, pod).message == "", timeout_s=60)
     result = admin.acting_as(f"system:serviceaccount:{namespace}:{account}")
-    eventually(lambda: "only the annotation" in result.merge(f"{path}?dryRun=All", _LABEL).message, 60)
+    block_until(lambda: "only the annotation" in result.merge(f"{path}?dryRun=All", _LABEL).message, timeout_s=60)
     yield result
     admin.merge(path, {"metadata": {"finalizers": None}})
     for each in reversed(paths):

@@ -45,7 +45,8 @@ from tests.support.devices.nodes.objects import (
     device,
     policy_objects,
 )
-from tests.support.sync.harness import TIMING, until
+from tests.support.sync.harness import TIMING
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]

@@ -36,7 +36,6 @@ from tests.support.api.rollouts import (
 from tests.support.api.upgrades import a_claim, an_admission
 from tests.support.cluster.chart_install import CHART_LABEL
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import eventually
 from tests.support.devices.upgrades.admission_policies import (
     APP,
     AUTHOR,
@@ -75,6 +74,7 @@ from tests.support.devices.upgrades.requests import (
     status,
     stop,
 )
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.exclusive("device nodes")]
 
@@ -357,9 +357,9 @@ def harness(control_plane: ControlPlaneHandle) -> Iterator[PolicyHarness]:
     with open_policy_harness(control_plane) as made:
         made.made("admin", "configmaps", a_policy_map())
         for row in {row.policy: row for row in reversed(REFUSED.values()) if row.policy}.values():
-            eventually(lambda row=row: row.says in row.send(made).message, 60.0)
+            block_until(lambda row=row: row.says in row.send(made).message, timeout_s=60.0)
         for row in ALLOWED.values():
-            eventually(lambda row=row: row.send(made).message == "", 60.0)
+            block_until(lambda row=row: row.send(made).message == "", timeout_s=60.0)
         yield made
 
 
@@ -467,6 +467,6 @@ def test_the_server_finds_nothing_wrong_with_the_expressions(harness: PolicyHarn
         result: list[dict[str, Any]] = harness["admin"].get(directory).body["items"]
         return [obj for obj in result if obj["metadata"]["name"].endswith(harness.installation.suffix)]
 
-    eventually(lambda: all("typeChecking" in obj.get("status", {}) for obj in ours()), 60.0)
+    block_until(lambda: all("typeChecking" in obj.get("status", {}) for obj in ours()), timeout_s=60.0)
     warned = {obj["metadata"]["name"]: obj["status"]["typeChecking"].get("expressionWarnings") for obj in ours()}
     assert {name: what for name, what in warned.items() if what} == {}

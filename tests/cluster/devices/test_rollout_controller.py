@@ -35,7 +35,8 @@ from tests.support.devices.nodes.objects import APP_ACCOUNT, POLICY, REGION, ZON
 from tests.support.devices.upgrades.fake_workers import FakeUpgradeWorkers
 from tests.support.devices.upgrades.harness import COHORT, FAMILY, document
 from tests.support.devices.upgrades.revision import RolloutInGit
-from tests.support.sync.harness import TIMING, install_crds, until
+from tests.support.sync.harness import TIMING, install_crds
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400), pytest.mark.exclusive("device nodes")]

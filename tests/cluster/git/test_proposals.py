@@ -14,7 +14,7 @@ from gitops_ctl.kube.config import load_cluster
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.proposal.controller import Tenant, tenant
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -26,7 +26,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     running_controllers,
 )
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

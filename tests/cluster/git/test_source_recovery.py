@@ -9,8 +9,8 @@ from tests.support.cluster.controllers import (  # noqa: F401
     people,
     running_controllers,
 )
-from tests.support.sync.harness import until
 from tests.support.trust.recovery import ratify, revert
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

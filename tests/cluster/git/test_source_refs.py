@@ -8,7 +8,7 @@ import shutil
 import pytest
 
 from tests.support.cluster.controllers import PLATFORM, RunningControllers, config_map, people, running_controllers  # noqa: F401
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

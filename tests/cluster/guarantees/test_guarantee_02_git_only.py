@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE, ANNOTATION_RECREATE
 from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 

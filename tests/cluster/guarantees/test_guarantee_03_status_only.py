@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from tests.support.cluster.controllers import AUTHOR, RunningControllers, config_map, people, running_controllers  # noqa: F401
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.quick]
 

@@ -25,7 +25,7 @@ from tests.support.cluster.manager_process import Managed, managed_tenant, manag
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.runner.sockets import Place, family, remote_ends
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(420)]
 

@@ -16,7 +16,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from tests.support.cluster.controllers import RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.kube.crash import CrashTrigger
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(900)]
 

@@ -15,7 +15,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     people,
     running_controllers,
 )
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 

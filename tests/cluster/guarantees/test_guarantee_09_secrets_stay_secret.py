@@ -17,7 +17,7 @@ from tests.support.cluster.manager_process import PASSWORD, USER, Managed, manag
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Fault
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(420)]
 

@@ -11,7 +11,7 @@ import pytest
 
 from tests.support.cluster.controllers import PLATFORM, RunningControllers, config_map, people, running_controllers  # noqa: F401
 from tests.support.core.repository.servers import silent_port
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 

@@ -24,7 +24,7 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerState, InformerTi
 from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeaseTiming
 from gitops_ctl.kube.runtime.status import write_status
 from tests.support.kube.holding_proxy import holding_proxy
-from tests.support.kube.informer import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -65,12 +65,13 @@ async def define(client: KubeClient, mapper: RestMapper, group: str) -> Resource
     """Make the kind Thing in `group` and wait until its path is served."""
     path = f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.{group}"
     await client.apply(path, a_definition(group), manager="tests")
-    async with asyncio.timeout(30):
-        while True:
-            await mapper.refresh()
-            result = (await mapper.get_discovery()).resources.get(GroupVersionKind(group, "v1", "Thing"))
-            if result is not None and await is_served(client, result):
-                return result
+
+    async def find_served() -> Resource | None:
+        await mapper.refresh()
+        result = (await mapper.get_discovery()).resources.get(GroupVersionKind(group, "v1", "Thing"))
+        return result if result is not None and await is_served(client, result) else None
+
+    return await until(find_served, what=f"Things of {group} are served", timeout_s=30)
 
 
 async def is_served(client: KubeClient, resource: Resource) -> bool:
@@ -111,7 +112,9 @@ async def test_an_informer_follows_what_happens(kube_admin: KubeClient, namespac
         await kube_admin.apply(MAPS.path(namespace, "a"), a_map("a", x="1"), manager="m")
         await kube_admin.apply(MAPS.path(namespace, "a"), a_map("a", x="2"), manager="m")
         await kube_admin.delete(MAPS.path(namespace, "a"))
-        await until(lambda: [change.kind for change in changes if change.key.name == "a"][-1:] == ["deleted"])
+        await until(
+            lambda: [change.kind for change in changes if change.key.name == "a"][-1:] == ["deleted"], timeout_s=10
+        )
     kinds = [change.kind for change in changes if change.key.name == "a"]
     assert kinds == ["added", "modified", "deleted"]
 
@@ -136,8 +139,10 @@ async def test_H09_streams_that_the_server_ends_are_resumed_without_loss_or_repe
     async with informing(kube_admin, MAPS, namespace=namespace, timing=timing) as (informer, changes):
         for number in range(4):
             await kube_admin.apply(MAPS.path(namespace, "a"), a_map("a", x=str(number)), manager="m")
-            await until(lambda seen=informer.counts["watch"]: informer.counts["watch"] > seen)
-        await until(lambda: [entry.value for _, entry in informer.cache.entries().items() if entry.value] == ["3"])
+            await until(lambda seen=informer.counts["watch"]: informer.counts["watch"] > seen, timeout_s=10)
+        await until(
+            lambda: [entry.value for _, entry in informer.cache.entries().items() if entry.value] == ["3"], timeout_s=10
+        )
         assert informer.counts["list"] == 1
     values = [change.new.value for change in changes if change.key.name == "a" and change.new]
     assert values == ["0", "1", "2", "3"]
@@ -157,13 +162,13 @@ async def test_H18_a_kind_whose_definition_is_deleted_is_parked_and_comes_back(
     ):
         assert len(informer.cache) == 1
         await kube_admin.delete(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.{group}")
-        await until(lambda: informer.health.state is InformerState.ABSENT, deadline_s=60)
+        await until(lambda: informer.health.state is InformerState.ABSENT, timeout_s=60)
         assert not informer.usable
         await kube_admin.apply(MAPS.path(namespace, "other"), a_map("other"), manager="m")
-        await until(lambda: "other" in {change.key.name for change in changes})
+        await until(lambda: "other" in {change.key.name for change in changes}, timeout_s=10)
         assert others.usable
         await define(kube_admin, mapper, group)
-        await until(lambda: informer.usable, deadline_s=60)
+        await until(lambda: informer.usable, timeout_s=60)
         assert len(informer.cache) == 0
     await kube_admin.delete(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.{group}")
 
@@ -181,10 +186,10 @@ async def test_H08_a_half_open_connection_is_noticed_and_replaced(
             informing(client, MAPS, namespace=namespace, timing=InformerTiming(idle_s=2.0)) as (informer, changes),
         ):
             await kube_admin.apply(MAPS.path(namespace, "shown"), a_map("shown"), manager="m")
-            await until(lambda: "shown" in {change.key.name for change in changes})
+            await until(lambda: "shown" in {change.key.name for change in changes}, timeout_s=10)
             proxy.hold_present()
             await kube_admin.apply(MAPS.path(namespace, "hidden"), a_map("hidden"), manager="m")
-            await until(lambda: "hidden" in {change.key.name for change in changes}, deadline_s=30)
+            await until(lambda: "hidden" in {change.key.name for change in changes}, timeout_s=30)
             assert informer.counts["silent"] >= 1
 
 
@@ -292,9 +297,7 @@ async def test_H19_an_aggregated_api_that_is_down_hides_its_kinds_and_no_others(
     mapper = RestMapper(kube_admin)
     await kube_admin.apply(path, body, manager="tests")
     try:
-        async with asyncio.timeout(30):
-            while group not in mapper.unavailable_groups:
-                await mapper.refresh()
+        await until(mapper.refresh, holds=lambda _: group in mapper.unavailable_groups, timeout_s=30)
         with pytest.raises(Unavailable, match=re.escape(group)):
             await mapper.get_resource(GroupVersionKind(group, "v1", "Reading"))
         with pytest.raises(KindNotServed):

@@ -12,15 +12,9 @@ from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER, NETWORK_CO
 from gitops_ctl.lab.simulators.controllers.server import Fault
 from gitops_ctl.network_controllers.adapters.registry import Registration
 from tests.support.network_controllers.conformance import ApplyConformance
-from tests.support.network_controllers.engine import (
-    EngineHarness,
-    StartEngine,
-    find_condition,
-    start_engine,
-    summarize,
-    wait_until,
-)
+from tests.support.network_controllers.engine import EngineHarness, StartEngine, find_condition, start_engine, summarize
 from tests.support.network_controllers.example import DESCRIPTOR, EXAMPLE, MEMBER, TEAM, ExampleAdapter
+from tests.support.waiting import until
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -88,8 +82,8 @@ async def test_a_controller_that_the_adapter_cannot_serve_gets_no_request(start_
     engine = await start_engine(EXAMPLE, **spec)
     await engine.put_config()
     async with engine.run_worker():
-        await wait_until(engine.read_controller_status, lambda status: summarize(status) == ("Error", "InvalidSpec"))
-        await wait_until(engine.read_status, lambda status: summarize(status) == ("Failed", "ControllerNotReady"))
+        await until(engine.read_controller_status, holds=lambda status: summarize(status) == ("Error", "InvalidSpec"))
+        await until(engine.read_status, holds=lambda status: summarize(status) == ("Failed", "ControllerNotReady"))
     assert engine.simulator.requests == []
 
 
@@ -168,10 +162,10 @@ async def test_the_worker_follows_sources_owners_requests_rotation_and_pause(
     simulator, path = engine.simulator, NETWORK_CONTROLLER.path(engine.namespace, "campus")
 
     async def wait_for_config(phase: str) -> None:
-        await wait_until(engine.read_status, lambda status: status.get("phase") == phase)
+        await until(engine.read_status, holds=lambda status: status.get("phase") == phase)
 
     async def wait_for_controller(reason: str) -> Any:
-        return await wait_until(engine.read_controller_status, lambda status: summarize(status)[1] == reason)
+        return await until(engine.read_controller_status, holds=lambda status: summarize(status)[1] == reason)
 
     await engine.put_config({"teams": [], "members": []}, name="a-first")
     await engine.put_config(mode="apply", source=FROM_CONFIG_MAP)
@@ -202,7 +196,7 @@ async def test_the_worker_follows_sources_owners_requests_rotation_and_pause(
         async def read_password() -> str:
             return str(simulator.find("member", MEMBER["name"])["password"])
 
-        await wait_until(read_password, lambda password: password == "member-password-2")
+        await until(read_password, holds=lambda password: password == "member-password-2")
         await wait_for_config("InSync")
         assert 'gitops_ctl_network_controller_operations_total{change="Update"' in worker.metrics.render().decode()
         await engine.admin.patch_merge(path, {"spec": {"paused": True}})
@@ -221,6 +215,6 @@ async def test_a_stalled_request_delays_no_other_config_or_controller(start_engi
         await arrived.wait()
         for engine in (stalled, other):
             await engine.put_config(mode="apply")
-            await wait_until(engine.read_status, lambda status: status.get("phase") == "InSync")
+            await until(engine.read_status, holds=lambda status: status.get("phase") == "InSync")
         assert await stalled.read_status("stalled") == {}
         await stalled.simulator.stop()

@@ -23,9 +23,10 @@ from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.api.documents import a_condition
 from tests.support.api.network_controllers import ALIAS, SECRET_REF, a_controller, a_controller_config
 from tests.support.cluster.chart_install import installed_chart
-from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, install_crds
 from tests.support.network_controllers.manager import DESCRIPTORS
-from tests.support.sync.harness import TIMING, until
+from tests.support.sync.harness import TIMING
+from tests.support.waiting import block_until, until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
@@ -86,7 +87,7 @@ class Site:
         self.grant(user, "coordination.k8s.io", ["leases"], ["create"])
         self.grant(user, "config.cisco.vk", ["networkcontrollerconfigs/status"], ["patch"])
         client = self.api.acting_as(user)
-        eventually(lambda: client.merge(f"{self.config('absent')}/status", {}).status == 404, DEADLINE_S)
+        block_until(lambda: client.merge(f"{self.config('absent')}/status", {}).status == 404, timeout_s=DEADLINE_S)
         return client
 
     async def until_reason(self, name, reason):
@@ -109,8 +110,9 @@ def site(control_plane):
         made = Site(api, installation)
         made.add_config("probe")
         probe = f"{made.config('probe')}/status?dryRun=All"
-        eventually(
-            lambda: "written by the worker" in api.merge(probe, {"status": {"phase": "InSync"}}).message, DEADLINE_S
+        block_until(
+            lambda: "written by the worker" in api.merge(probe, {"status": {"phase": "InSync"}}).message,
+            timeout_s=DEADLINE_S,
         )
         yield made
     api.close()
@@ -236,7 +238,10 @@ def test_a_worker_writes_only_the_status_of_its_own_configs_and_only_section_lea
     assert "gitops-ctl-controller-status" in worker.merge(f"{site.config('probe')}/status", status).message
     leases, labels = f"{site.path(resources.LEASE)}?dryRun=All", {"cisco.vk/network-controller-uid": "7f"}
     assert worker.post(leases, {"metadata": {"name": "section", "labels": labels}}).message == ""
-    eventually(lambda: "gitops-ctl-controller-leases" in worker.post(leases, {"metadata": {"name": "leader"}}).message)
+    block_until(
+        lambda: "gitops-ctl-controller-leases" in worker.post(leases, {"metadata": {"name": "leader"}}).message,
+        timeout_s=20,
+    )
 
 
 def test_an_author_needs_a_verb_to_apply_and_another_to_delete(site):
@@ -246,10 +251,10 @@ def test_an_author_needs_a_verb_to_apply_and_another_to_delete(site):
         return author.post(f"{site.config()}?dryRun=All", a_controller_config("new", namespace=site.namespace, **spec))
 
     site.grant("config-author", *kind, ["create"])
-    eventually(lambda: create().status == 201 and "verb enforce" in create(mode="apply").message, DEADLINE_S)
+    block_until(lambda: create().status == 201 and "verb enforce" in create(mode="apply").message, timeout_s=DEADLINE_S)
     site.grant("config-author", *kind, ["enforce"])
-    eventually(lambda: "follows signed Git" in create(mode="apply").message, DEADLINE_S)
+    block_until(lambda: "follows signed Git" in create(mode="apply").message, timeout_s=DEADLINE_S)
     site.grant("config-author", "cisco.vk", ["networkcontrollers"], ["create"])
-    eventually(lambda: create(mode="apply").status == 201, DEADLINE_S)
+    block_until(lambda: create(mode="apply").status == 201, timeout_s=DEADLINE_S)
     for policy in ("prunePolicy", "deletionPolicy"):
         assert "verb prune" in create(mode="apply", **{policy: "Delete"}).message

@@ -21,8 +21,9 @@ from gitops_ctl.network_controllers.roles import ADOPTION_ROLE, PRUNING_ROLE
 from tests.support.api.rollouts import a_device
 from tests.support.cluster.chart_install import installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, install_crds
 from tests.support.network_controllers.nexus_dashboard_simulator.server import build_switch
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.exclusive("device nodes")]
 
@@ -69,9 +70,9 @@ def namespace(control_plane: ControlPlaneHandle) -> Iterator[AdoptionNamespace]:
                 admin.post(f"/apis/rbac.authorization.k8s.io/v1/namespaces/{name}/rolebindings", binding).status == 201
             )
         for device in (a_device(name="campus", namespace=name), made.build_device("adopted")):
-            eventually(lambda device=device: admin.post(made.path(), device).status == 201, 60.0)
+            block_until(lambda device=device: admin.post(made.path(), device).status == 201, timeout_s=60.0)
         unmarked = made.build_device("probe", {})
-        eventually(lambda: REFUSAL in made.worker.post(f"{made.path()}?dryRun=All", unmarked).message, 60.0)
+        block_until(lambda: REFUSAL in made.worker.post(f"{made.path()}?dryRun=All", unmarked).message, timeout_s=60.0)
         yield made
     admin.delete(made.path())
     admin.delete(f"/api/v1/namespaces/{name}")
@@ -185,6 +186,6 @@ async def test_a_device_is_pruned_when_its_fabric_has_lacked_it_for_the_grace_pe
 
 def test_the_pruning_role_deletes_no_other_device(namespace: AdoptionNamespace) -> None:
     pruner = namespace.admin.acting_as(PRUNER)
-    eventually(lambda: REFUSAL in pruner.delete(f"{namespace.path('campus')}?dryRun=All").message, 60.0)
+    block_until(lambda: REFUSAL in pruner.delete(f"{namespace.path('campus')}?dryRun=All").message, timeout_s=60.0)
     assert pruner.delete(namespace.path()).status == 403
     pruner.close()

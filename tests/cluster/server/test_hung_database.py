@@ -18,7 +18,7 @@ from gitops_ctl.server.programs.binaries import find_binaries
 from gitops_ctl.server.replacements import read_replacements
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400)]
 

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -73,9 +73,9 @@ def test_a_new_namespace_gets_its_service_account_and_its_owned_objects_are_coll
     _create(control_plane, namespace, {"metadata": {"name": "owned", "ownerReferences": [reference]}})
     path = f"/api/v1/namespaces/{namespace}/configmaps"
     control_plane.request("DELETE", f"{path}/owner")
-    until(lambda: control_plane.request("GET", f"{path}/owned").status == 404)
+    block_until(lambda: control_plane.request("GET", f"{path}/owned").status == 404)
     accounts = f"/api/v1/namespaces/{namespace}/serviceaccounts/default"
-    until(lambda: control_plane.request("GET", accounts).status == 200)
+    block_until(lambda: control_plane.request("GET", accounts).status == 200)
 
 
 def test_another_identity_has_only_its_own_rights(

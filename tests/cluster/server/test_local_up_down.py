@@ -21,7 +21,8 @@ from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import start_supervisor
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.runner.cli import CommandResult, run_cli
-from tests.support.runner.processes import is_running, processes_of, until
+from tests.support.runner.processes import is_running, processes_of
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -56,7 +57,7 @@ class LocalSystem:
         def is_started() -> bool:
             return any(name in _program(pid) for pid in processes_of(str(self.directory)))
 
-        until(is_started, timeout_s=120, what=f"{name} is started")
+        block_until(is_started, timeout_s=120, what=f"{name} is started")
 
     def nothing_runs(self) -> bool:
         return processes_of(str(self.directory)) == []
@@ -131,8 +132,8 @@ def test_kill_9_of_the_supervisor_leaves_no_process_and_the_next_up_works(shared
     state = system.up()
     assert sorted(state["processes"]) == sorted(COMPONENTS)
     os.kill(state["supervisor"], signal.SIGKILL)
-    until(lambda: not any(is_running(pid) for pid in state["processes"].values()), timeout_s=10)
-    until(system.nothing_runs, timeout_s=10)
+    block_until(lambda: not any(is_running(pid) for pid in state["processes"].values()), timeout_s=10)
+    block_until(system.nothing_runs, timeout_s=10)
     assert system.up()["supervisor"] != state["supervisor"]
 
 
@@ -141,7 +142,7 @@ def test_kill_9_of_a_supervisor_that_is_still_starting_leaves_no_process(system:
     system.wait_for_program("kube-apiserver")
     process.kill()
     process.wait()
-    until(system.nothing_runs, timeout_s=10)
+    block_until(system.nothing_runs, timeout_s=10)
 
 
 @pytest.mark.parametrize(
@@ -152,7 +153,7 @@ def test_kill_9_of_a_component_restarts_it_alone_and_reports_which(shared_system
     state = system.up()
     os.kill(state["processes"][component], signal.SIGKILL)
     directory = SystemDirectory(system.directory)
-    until(lambda: (now := directory.state()) and now.processes[component]["restarts"] == 1)
+    block_until(lambda: (now := directory.state()) and now.processes[component]["restarts"] == 1)
     again = system.up()["processes"]
     assert [name for name in COMPONENTS if again[name] != state["processes"][name]] == [component]
     assert is_running(again[component])
@@ -169,7 +170,7 @@ def test_a_system_that_has_an_owner_ends_with_it(control_plane: ControlPlaneHand
         )
         asyncio.run(start_supervisor(job, clock=SystemClock()))
         owner.kill()
-    until(lambda: processes_of(str(tmp_path / "owned")) == [], timeout_s=20)
+    block_until(lambda: processes_of(str(tmp_path / "owned")) == [], timeout_s=20)
     assert "stopped" in (tmp_path / "owned" / "logs" / "supervisor.log").read_text()
 
 

@@ -46,7 +46,7 @@ from gitops_ctl.workflows.bootstrap.rollout_rights import add_rollout_rights, li
 from tests.support.api.write_holds import PAUSED, RELEASED
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400)]
 

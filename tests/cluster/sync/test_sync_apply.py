@@ -9,7 +9,8 @@ import pytest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.sync.apply import ssa as apply_module
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

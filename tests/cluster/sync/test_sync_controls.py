@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

@@ -7,7 +7,7 @@ from gitops_ctl.documents.nac.writer import format_yaml
 from tests.support.cluster.controllers import config_map, people, running_controllers  # noqa: F401
 from tests.support.devices.config.nac_checkout import PROJECT, build_config
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -18,7 +18,8 @@ from gitops_ctl.sync.explain.model import DiffAction
 from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.cluster.sync.test_sync_apply import widget_definition
 from tests.support.sync.differential import Tree, choose_edit, generate_objects, revise
-from tests.support.sync.harness import SyncHarness, document, is_served, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, is_served, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

@@ -7,9 +7,9 @@ import pytest
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.controllers import RunningControllers, people, running_controllers
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
 from tests.support.sync.hooks import finish_job, helm, job
 from tests.support.sync.render.inputs import chart, config_map, sync_document
+from tests.support.waiting import until
 
 __all__ = ["people", "running_controllers"]
 

@@ -7,7 +7,8 @@ import pytest
 import yaml
 
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

@@ -3,7 +3,8 @@
 import pytest
 
 from gitops_ctl.core.ids import ObjectId
-from tests.support.sync.harness import SyncHarness, sync_site, until
+from tests.support.sync.harness import SyncHarness, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

@@ -13,7 +13,8 @@ from gitops_ctl.core.errors import TransientError
 from gitops_ctl.sync.apply.outage import PROBE_AFTER
 from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.cluster.sync.test_sync_apply import APPS, quiet, widget_definition
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

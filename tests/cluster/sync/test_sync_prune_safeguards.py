@@ -7,7 +7,8 @@ import pytest
 
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.ids import ObjectId
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

@@ -16,7 +16,8 @@ from tests.cluster.sync.test_sync_prune_safeguards import (
     start,
     until_gone,
 )
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

@@ -23,7 +23,6 @@ from tests.support.cluster.controllers import (
 )
 from tests.support.core.repository.servers import Authority
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
 from tests.support.sync.render.inputs import (
     ENDLESS_TEMPLATE,
     chart,
@@ -37,6 +36,7 @@ from tests.support.sync.render.inputs import (
     template,
 )
 from tests.support.sync.render.server import HOST, serve
+from tests.support.waiting import until
 
 __all__ = ["people", "running_controllers"]
 

@@ -10,8 +10,8 @@ from tests.support.cluster.controllers import ADMIN, PLATFORM, people, policy_te
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 from tests.support.logs import captured_logs
 from tests.support.runner.cli import run_cli
-from tests.support.sync.harness import until
 from tests.support.sync.render.inputs import config_map, kustomization, manifest
+from tests.support.waiting import until
 
 __all__ = ["people", "running_controllers"]
 

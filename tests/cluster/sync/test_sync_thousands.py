@@ -13,7 +13,8 @@ from gitops_ctl.sync.model import InventoryEntry
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.clusters.scheduling.control_planes import started_plane, stopped_plane
 from tests.support.sync.builders import OWNER
-from tests.support.sync.harness import DEEP, SyncHarness, document, sync_site, until
+from tests.support.sync.harness import DEEP, SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

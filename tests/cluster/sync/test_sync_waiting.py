@@ -8,7 +8,8 @@ import pytest
 
 from gitops_ctl.core.errors import ReplyLost
 from gitops_ctl.core.json_value import JsonObject
-from tests.support.sync.harness import SyncHarness, document, sync_site, until
+from tests.support.sync.harness import SyncHarness, document, sync_site
+from tests.support.waiting import until
 
 __all__ = ["sync_site"]
 

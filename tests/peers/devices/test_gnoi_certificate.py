@@ -23,7 +23,7 @@ from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
 from tests.support.api.write_holds import MemorySync, build_owner_patch
-from tests.support.devices.access.gnoi_peer import OLD, until
+from tests.support.devices.access.gnoi_peer import OLD
 from tests.support.devices.access.provisioning import (
     PROVISIONING,
     SUBJECT,
@@ -37,6 +37,7 @@ from tests.support.devices.upgrades.admission_harness import DEVICES, AdmissionH
 from tests.support.devices.upgrades.planning import NAMESPACE, NOW
 from tests.support.kube.crash import Crash
 from tests.support.logs import captured_logs
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -83,7 +84,7 @@ class Site:
 
     async def run(self, *, after_s=0, read_only=False):
         self.cluster.clock.now_s += after_s
-        await until(self._has_restarted, what="gNOI presents its identity")
+        await until(self._has_restarted, what="gNOI presents its identity", timeout_s=30)
         client = direct_client(self.cluster.api, component="worker", clock=self.cluster.clock, point=self.on_request)
         unused = dict.fromkeys(("identity", "gnoi", "journal", "spool", "sources"))
         names = {"namespace": NAMESPACE, "lease_namespace": NAMESPACE, "template_digest": ""}

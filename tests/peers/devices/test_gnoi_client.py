@@ -23,8 +23,9 @@ from gitops_ctl.lab.simulators.iosxe.flash import put_file
 from tests.support.devices.access.accounts import SharedAccount
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_images import FileContent, order_of, terms
-from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, until
+from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -56,7 +57,7 @@ async def until_it_runs(switch: Switch, version: str) -> None:
     async def runs() -> bool:
         return await running(switch) == version
 
-    await until(runs, what=f"the switch runs {version}")
+    await until(runs, what=f"the switch runs {version}", timeout_s=30)
 
 
 @pytest.fixture(scope="module")
@@ -137,7 +138,7 @@ async def test_each_supervisor_is_installed_and_activated_on_its_own(
                 seen = await session.verify()
             return seen.standby == StandbySupervisor(StandbyState.READY, "R1", NEW) and seen.version == OLD
 
-        await until(standby_runs_it, what="the standby runs it and the active one does not")
+        await until(standby_runs_it, what="the standby runs it and the active one does not", timeout_s=30)
         assert await activate(switch, NEW) == CallAccepted()
         await until_it_runs(switch, NEW)
 
@@ -294,7 +295,7 @@ async def test_a_device_that_reboots_does_not_answer(tmp_path: Path, pki: GnoiPk
         async def is_away() -> bool:
             return not await running(switch)
 
-        await until(is_away, what="the switch is away")
+        await until(is_away, what="the switch is away", timeout_s=30)
         with pytest.raises(GnoiUnavailable) as caught:
             async with open_gnoi_session(switch.target, clock=CLOCK):
                 pass
@@ -341,7 +342,7 @@ async def test_many_sessions_leave_no_thread_and_no_connection(tmp_path: Path, p
             threads, files = used()
             return threads <= before[0] + 4 and files <= before[1] + 4
 
-        await until(are_as_before, what=f"threads and files are as before ({before}, now {used()})")
+        await until(are_as_before, what=f"threads and files are as before ({before}, now {used()})", timeout_s=30)
 
 
 async def test_a_file_has_a_digest_only_if_it_was_read_to_its_end(tmp_path: Path, pki: GnoiPki) -> None:

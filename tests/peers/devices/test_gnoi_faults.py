@@ -13,9 +13,10 @@ from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_images import FileContent, order_of, terms
-from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, until
+from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
 from tests.support.kube.clocks import SteppedClock
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -52,7 +53,7 @@ async def until_it_runs(switch: Switch, version: str, *, fail_message: str = "")
             return False
         return (seen.version, seen.fail_message) == (version, fail_message)
 
-    await until(runs, what=f"{version} runs, and it says {fail_message!r}")
+    await until(runs, what=f"{version} runs, and it says {fail_message!r}", timeout_s=30)
 
 
 @pytest.mark.parametrize(
@@ -199,7 +200,7 @@ async def test_a_worker_that_ends_in_the_middle_leaves_one_torn_install(
         async def has_begun() -> bool:
             return switch.device["operation"] is not None
 
-        await until(has_begun, what="the install runs")
+        await until(has_begun, what="the install runs", timeout_s=30)
         running.cancel()
         with pytest.raises(asyncio.CancelledError):
             await running
@@ -207,7 +208,7 @@ async def test_a_worker_that_ends_in_the_middle_leaves_one_torn_install(
         async def is_quiet() -> bool:
             return switch.device["operation"] is None
 
-        await until(is_quiet, what="the device is quiet")
+        await until(is_quiet, what="the device is quiet", timeout_s=30)
         assert len(switch.mutations) == 1
         assert not has_it(switch)
 
@@ -245,7 +246,7 @@ async def test_an_answer_that_does_not_come_in_time_is_unknown(tmp_path: Path, p
             async def was_asked() -> bool:
                 return bool(switch.mutations)
 
-            await until(was_asked, what="the activation was sent")
+            await until(was_asked, what="the activation was sent", timeout_s=30)
             await clock.advance(180)
             assert isinstance(await running, CallUnknown)
 
@@ -260,7 +261,7 @@ async def test_a_reading_call_that_is_not_answered_in_time_may_be_tried_again(tm
             async def was_asked() -> bool:
                 return bool(switch.side.guard.calls)
 
-            await until(was_asked, what="the question was sent")
+            await until(was_asked, what="the question was sent", timeout_s=30)
             await clock.advance(30)
             with pytest.raises(GnoiUnavailable, match="did not respond within 30 s"):
                 await running
@@ -276,7 +277,7 @@ async def test_a_version_that_does_not_boot_brings_the_old_one_back(says: str, t
         async def is_back() -> bool:
             return switch.device["gnoi"]["reboot"] is None and not switch.device["pending"]
 
-        await until(is_back, what="the switch is back")
+        await until(is_back, what="the switch is back", timeout_s=30)
         await until_it_runs(switch, OLD, fail_message=f"{NEW} did not boot" if says == "message" else "")
 
 

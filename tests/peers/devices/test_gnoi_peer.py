@@ -1,7 +1,5 @@
 """The simulated device follows the gNOI OS specification. Tested with the bare stubs, not our client."""
 
-import asyncio
-import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -16,6 +14,7 @@ from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, start_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
+from tests.support.waiting import block_until, until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -198,9 +197,7 @@ async def test_only_a_cold_reboot_is_possible_and_one_at_a_time(tmp_path: Path) 
         assert await code(stub, again) is grpc.StatusCode.FAILED_PRECONDITION
         await stub.CancelReboot(system_pb2.CancelRebootRequest())
         assert await code(stub, again) is grpc.StatusCode.OK
-        async with asyncio.timeout(30):
-            while not switch.device["bootTime"]:
-                await asyncio.sleep(0.02)
+        await until(lambda: switch.device["bootTime"], what="the switch boots", timeout_s=30)
         assert switch.device["running"] == OLD
 
 
@@ -211,9 +208,7 @@ def test_a_process_keeps_its_state_and_takes_orders(tmp_path: Path, pki: GnoiPki
         assert [fault["on"] for fault in switch.state()["faults"]] == ["Verify"]
         switch.clear_faults()
         switch.order("reboot")
-        deadline = time.monotonic() + 30
-        while not switch.state()["bootTime"]:
-            assert time.monotonic() < deadline
+        block_until(lambda: switch.state()["bootTime"], what="the switch boots")
         switch.stop()
         switch.start()
         state = switch.state()

@@ -1,6 +1,5 @@
 """One switch with real gNOI and NETCONF servers: NETCONF commits what gNOI activates."""
 
-import asyncio
 import time
 
 import pytest
@@ -17,6 +16,7 @@ from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import LOGIN, NEW, OLD, start_switch
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["pki"]
@@ -39,9 +39,7 @@ async def test_an_upgrade_is_activated_on_one_side_and_committed_on_the_other(tm
         switch.set(packages=[*switch.state()["packages"], {"version": NEW, "state": "added", "file": "", "addedAt": 0}])
         async with open_gnoi_session(target, clock=SystemClock()) as session:
             await session.activate(NEW, standby=False, no_reboot=False)
-        async with asyncio.timeout(60):
-            while (state := switch.state())["running"] != NEW or state["downUntil"] > time.time():
-                await asyncio.sleep(0.05)
+        await until(switch.state, holds=lambda state: state["running"] == NEW and state["downUntil"] <= time.time())
         async with client.session(device.endpoint()) as session:
             seen = await queries.read_install_state(session)
             assert observe_commit(seen, version=NEW).state is CommitState.NEEDED

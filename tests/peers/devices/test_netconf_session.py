@@ -19,6 +19,7 @@ from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 from tests.support.devices.access.netconf_password import PasswordServer
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 IMPATIENT = replace(QUICK, rpc_s=0.5, read_s=0.5)
@@ -54,10 +55,9 @@ def open_sockets() -> int:
 
 
 async def until_quiet(threads: int, sockets: int) -> None:
-    """Until nothing of a session is left; fails by the time-out of the test otherwise."""
-    async with asyncio.timeout(60):
-        while threading.active_count() > threads or open_sockets() > sockets:
-            await asyncio.sleep(0.02)
+    await until(
+        lambda: threading.active_count() <= threads and open_sockets() <= sockets, what="nothing of a session is left"
+    )
 
 
 @pytest.fixture

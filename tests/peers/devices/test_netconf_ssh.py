@@ -36,6 +36,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.netconf_device import QUICK
 from tests.support.devices.access.sshd import run_sshd
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 AUTHENTICATION = "userauth-request"
@@ -165,9 +166,12 @@ class TestJumpHost:
         with ExitStack() as stack:
             stack.callback(connection.abort)
             transport = connection.open()
-            while device.log.read_text().count("keepalive@openssh.com") < 12:
+
+            def count_keepalives():
                 assert transport.is_active()
-                await asyncio.sleep(0.05)
+                return device.log.read_text().count("keepalive@openssh.com")
+
+            await until(count_keepalives, holds=lambda count: count >= 12)
             for pid in list_descendants(device.pid):
                 os.kill(pid, signal.SIGSTOP)
                 stack.callback(os.kill, pid, signal.SIGCONT)

@@ -12,8 +12,8 @@ import pytest
 from gitops_ctl.git.source.checks.messages import MARKER
 from tests.support.git.forge.gitea import GiteaHandle
 from tests.support.git.source.checks_gitea import NAMESPACE, SOURCE, GiteaChecksHarness, lab_on
-from tests.support.sync.harness import until
 from tests.support.trust.scenario import POLICY_PATH, config_map
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 

@@ -7,7 +7,7 @@ from gitops_ctl.git.forge.model import select_approvals, select_latest_reviews
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.gitea_adapter import Forge, adapter_of, described_by, forge_on
 from tests.support.git.forge.openapi import Interface
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -96,7 +96,7 @@ async def test_a_protection_that_dismisses_stale_approvals_dismisses_them(forge)
     forge.repo.review(pr.number, APPROVER, "APPROVED")
     forge.repo.push(HEAD, {"values.yaml": "kubeProxyReplacement: true\nmore: 1\n"})
     path = f"/pulls/{pr.number}/reviews"
-    until(lambda: forge.repo.api("GET", path).body[0]["dismissed"], what="the server has dismissed the approval")
+    block_until(lambda: forge.repo.api("GET", path).body[0]["dismissed"], what="the server has dismissed the approval")
     fresh = await forge.adapter.get(pr.number)
     reviews = await forge.adapter.list_reviews(fresh)
     assert [(each.state, each.dismissed, each.stale) for each in reviews] == [("dismissed", True, True)]

@@ -15,7 +15,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.server.forge.gitea import GiteaProgram, GiteaServer, find_gitea
-from tests.support.runner.processes import is_running, processes_of, until
+from tests.support.runner.processes import is_running, processes_of
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -107,7 +108,7 @@ def test_it_ends_when_its_parent_is_killed(gitea_program, tmp_path):
     finally:
         parent.kill()
         parent.communicate()
-    until(lambda: not is_running(pid), what="Gitea is gone")
+    block_until(lambda: not is_running(pid), what="Gitea is gone")
     assert processes_of(str(tmp_path)) == []
 
 
@@ -133,7 +134,7 @@ def test_up_with_a_forge_prints_where_it_is_and_down_ends_it(gitea_program, tmp_
             pid = json.loads(run(*up, "-o", "json").stdout)["processes"].get("gitea")
             return bool(pid) and pid != state["processes"]["gitea"] and is_running(pid)
 
-        until(is_restarted, timeout_s=120, what="the forge runs again")
+        block_until(is_restarted, timeout_s=120, what="the forge runs again")
     finally:
         assert run("down", "--purge").returncode == 0
     assert processes_of(str(directory)) == []

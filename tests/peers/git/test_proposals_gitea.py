@@ -17,7 +17,7 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.git.forge.gitea import GiteaHandle
 from tests.support.git.proposal.controller import ready_of
 from tests.support.git.proposal.gitea import FILE, PORT, SWITCH, GiteaProposalHarness, gitea_harness
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(240)]
 

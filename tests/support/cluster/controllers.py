@@ -29,7 +29,8 @@ from gitops_ctl.server.programs.renderers import locate_renderer
 from tests.support.core.repository.forks import forked_children
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
-from tests.support.sync.harness import RIGHTS, install_crds, until
+from tests.support.sync.harness import RIGHTS, install_crds
+from tests.support.waiting import until
 
 AUTHOR, PLATFORM, ADMIN = "network-author", "platform-author", "policy-admin"
 SOURCE = "network"

@@ -9,7 +9,7 @@ from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal
 from tests.support.cluster.controllers import SOURCE
 from tests.support.cluster.manager_process import Managed
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 NAME, SECRET = "settings", "proposer"
 _ROLES = "/apis/rbac.authorization.k8s.io/v1/namespaces/{}/roles"

@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import NotFound
 from tests.doubles.peer_crds import peer_crds
 from tests.support.api.topology import WORKER_NAMESPACE, a_reference, in_config_map, on_webhook
 from tests.support.cluster.manager_process import Managed
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 LEVEL: Final = "topology.gpustack.ai/rack"
 PROFILE: Final = "topology.gpustack.ai/profile"

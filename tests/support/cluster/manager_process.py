@@ -35,7 +35,7 @@ from tests.support.cluster.rbac import denied
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Authority, HttpsGitServer
 from tests.support.runner.forks import Forked
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 USER = f"system:serviceaccount:{SYSTEM_NAMESPACE}:gitops-ctl-manager"
 GROUPS = ("system:serviceaccounts", f"system:serviceaccounts:{SYSTEM_NAMESPACE}", "system:authenticated")

@@ -3,13 +3,13 @@
 import http.client
 import json
 import ssl
-import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import build_crd
+from tests.support.waiting import block_until
 
 MERGE = "application/merge-patch+json"
 APPLY = "application/apply-patch+yaml"
@@ -112,19 +112,8 @@ def install_crds(api: PlainApi, *, deadline_s: float = 30.0) -> None:
         reply = api.apply(f"{CRDS_PATH}/{name}?fieldValidation=Strict", crd)
         assert reply.status in (200, 201), reply.body
         assert reply.warning == ""
-        eventually(
-            lambda path=f"/apis/{crd['spec']['group']}/v1alpha1/{plural}": api.get(path).status == 200, deadline_s
+        block_until(
+            lambda path=f"/apis/{crd['spec']['group']}/v1alpha1/{plural}": api.get(path).status == 200,
+            timeout_s=deadline_s,
         )
     _have_our_kinds.add(server)
-
-
-def eventually(holds: Any, deadline_s: float = 20.0) -> None:
-    """Return when `holds()` is true.
-
-    Raises:
-        AssertionError: it was not true before the deadline.
-    """
-    end = time.monotonic() + deadline_s
-    while not holds():
-        assert time.monotonic() < end, "the deadline passed"
-        time.sleep(0.05)

@@ -26,7 +26,7 @@ from gitops_ctl.kube.resources import GIT_SOURCE, LEASE, SYNC
 from tests.support.cluster.controllers import PLATFORM
 from tests.support.cluster.manager_process import GROUPS, USER, Managed, ManagerProcess, put_all
 from tests.support.core.repository.repositories import RepoBuilder
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 LEASES = LEASE.path(SYSTEM_NAMESPACE)

@@ -41,13 +41,6 @@ def expired() -> dict[str, Any]:
     return event("ERROR", {"kind": "Status", "code": 410, "reason": "Expired", "message": "too old"})
 
 
-async def until(condition: Callable[[], bool], *, deadline_s: float = 10.0) -> None:
-    """Return when `condition` holds; TimeoutError when it does not in time."""
-    async with asyncio.timeout(deadline_s):
-        while not condition():
-            await asyncio.sleep(0.001)
-
-
 class Watching:
     """A running informer and what it reported, as `(kind, name)`."""
 

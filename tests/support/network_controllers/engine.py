@@ -29,9 +29,9 @@ from gitops_ctl.network_controllers.worker.worker import ControllerWorker, build
 from gitops_ctl.server.workers.volumes import write_volume
 from tests.support.cluster.plain_api import PlainApi, install_crds
 from tests.support.kube.clocks import JumpingClock
+from tests.support.waiting import until
 
 TASK_TIMEOUT_S = 120
-DEADLINE_S = 60
 
 
 @dataclass(frozen=True)
@@ -61,17 +61,6 @@ def find_condition(status: Any, kind: str = "Ready") -> Any:
 def summarize(status: Any) -> tuple[str, str]:
     """The phase and the reason of Ready."""
     return status.get("phase", ""), find_condition(status).get("reason", "")
-
-
-async def wait_until(read: Callable[[], Awaitable[Any]], holds: Callable[[Any], object] = bool) -> Any:
-    value = None
-    try:
-        async with asyncio.timeout(DEADLINE_S):
-            while not holds(value := await read()):
-                await asyncio.sleep(0.05)
-    except TimeoutError:
-        pytest.fail(f"the deadline passed at {value}")
-    return value
 
 
 class EngineHarness:
@@ -116,7 +105,7 @@ class EngineHarness:
         for role in (self.case.registration.descriptor.worker_role, MUTATION_ROLE):
             await self._bind(role)
         await self.restart()
-        await wait_until(self._may_hold_leases)
+        await until(self._may_hold_leases)
 
     async def _bind(self, role: str) -> None:
         rules = [{"apiGroups": [r.group], "resources": [r.resource], "verbs": r.verbs} for r in WORKER_ROLES[role]]

@@ -15,6 +15,7 @@ import pytest
 
 from gitops_ctl import __version__
 from gitops_ctl.server.processes import signal_group
+from tests.support.waiting import until
 from tools.pods.commands import ROOT
 
 MANAGER_NAMESPACE = "gitops-ctl-system"
@@ -34,17 +35,6 @@ def read_commands(page: str, heading: str) -> list[str]:
 def is_ready(obj: Mapping[str, Any]) -> bool:
     conditions = obj.get("status", {}).get("conditions", ())
     return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
-
-
-async def poll(condition: Any, *, what: str, timeout_s: float = DEADLINE_S) -> Any:
-    """The first true result of an async function. It is asked once a second, because each question starts kubectl."""
-    try:
-        async with asyncio.timeout(timeout_s):
-            while not (result := await condition()):
-                await asyncio.sleep(1)
-    except TimeoutError:
-        raise AssertionError(f"not within {timeout_s:g} s: {what}") from None
-    return result
 
 
 @dataclass(frozen=True)
@@ -112,7 +102,7 @@ class PodCluster:
             pods = (await self.get(f"pods -n {namespace} -l {shlex.quote(selector)}")).get("items", ())
             return next((pod for pod in pods if is_ready(pod) and "deletionTimestamp" not in pod["metadata"]), None)
 
-        return await poll(find, what=f"a Ready Pod with {selector} in {namespace}")
+        return await until(find, what=f"a Ready Pod with {selector} in {namespace}", timeout_s=DEADLINE_S)
 
     async def wait_for_manager(self) -> Any:
         return await self.wait_for_pod(MANAGER_NAMESPACE, MANAGER_SELECTOR)

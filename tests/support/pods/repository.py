@@ -11,7 +11,8 @@ from typing import Any
 import yaml
 
 from gitops_ctl.lab.git.server import GitServer
-from tests.support.pods.cluster import PodCluster, is_ready, poll
+from tests.support.pods.cluster import DEADLINE_S, PodCluster, is_ready
+from tests.support.waiting import until
 
 
 def install_command(source: Path, directory: Path) -> Path:
@@ -109,7 +110,7 @@ class Repository:
             obj = await self.cluster.get(f"syncs.gitops-ctl.dev {sync} -n {namespace}")
             return obj if is_ready(obj) and obj["status"].get("lastAppliedRevision") == commit else None
 
-        return await poll(find, what=f"Sync {namespace}/{sync} is Ready at {commit}")
+        return await until(find, what=f"Sync {namespace}/{sync} is Ready at {commit}", timeout_s=DEADLINE_S)
 
 
 def format_config_map(name: str, namespace: str, **data: str) -> str:

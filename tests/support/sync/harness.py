@@ -7,7 +7,7 @@ names. Everything after that is production code.
 import asyncio
 import secrets
 from collections import Counter
-from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
@@ -35,9 +35,8 @@ from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, Fie
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.kube.verbs import WRITE_VERBS
-from tests.support.runner.processes import pauses_s
+from tests.support.waiting import until
 
-DEADLINE_S = 60.0
 CRDS = Path(__file__).resolve().parents[3] / "schemas" / "crds"
 DOMAINS = frozenset({"cisco.vk", "ops.cisco.vk", "ichor.maesh.dev", "worker.gpustack.ai"})
 """Groups that sources, syncs and proposals do without; a server in memory takes long over their definitions."""
@@ -45,23 +44,6 @@ SOURCE = "network"
 DEEP = "/".join(letter * 250 for letter in "deep")
 """A directory whose name takes a kilobyte in each entry of an inventory: 450 objects in it are more than one shard holds."""
 TIMING = InformerTiming(absent_s=0.2, absent_cap_s=0.4, backoff_s=0.1, confirm_s=0.5)
-
-
-async def until(condition: Callable[[], Any], *, timeout_s: float = DEADLINE_S, what: str = "") -> Any:
-    """The first true answer of `condition` (awaited when it has to be); fails after the deadline."""
-    last: Any = None
-    pauses = pauses_s()
-    try:
-        async with asyncio.timeout(timeout_s):
-            while True:
-                last = condition()
-                if asyncio.iscoroutine(last):
-                    last = await last
-                if last:
-                    return last
-                await asyncio.sleep(next(pauses))
-    except TimeoutError:
-        raise AssertionError(f"not within {timeout_s:g} s: {what or condition}; last {last!r}") from None
 
 
 @cache
@@ -269,7 +251,7 @@ class SyncHarness:
         status = await self.status(name)
         return next((item for item in status.get("conditions", ()) if item["type"] == kind), {})
 
-    async def until_ready(self, name: str = "site", *, commit: str = "", timeout_s: float = DEADLINE_S) -> Any:
+    async def until_ready(self, name: str = "site", *, commit: str = "", timeout_s: float = 60.0) -> Any:
         """The status once the Sync is Ready at a commit (the published one by default)."""
         revision = self.revisions.get(NamespacedName(self.namespace, SOURCE))
         desired = commit or (revision.commit if revision is not None else "")

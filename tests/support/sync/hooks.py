@@ -19,8 +19,9 @@ from gitops_ctl.sync.render.objects import build_document_set
 from gitops_ctl.sync.render.upgrade_hooks import RenderOutput
 from gitops_ctl.trust.provenance import AcceptedRevision
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SyncHarness, fake_harness, until
+from tests.support.sync.harness import SyncHarness, fake_harness
 from tests.support.sync.render.inputs import manifest
+from tests.support.waiting import until
 
 RUN: Any = {"kustomize": {}, "hooks": "Run", "randomValues": "CreateOnce"}
 

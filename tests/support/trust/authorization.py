@@ -14,8 +14,8 @@ from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
 from tests.support.cluster.controllers import ADMIN, AUTHOR, PLATFORM, RunningControllers, config_map, policy_text
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
-from tests.support.sync.harness import until
 from tests.support.trust.scenario import NOW, ssh_line
+from tests.support.waiting import until
 
 APPROVER, FORGE, ROBOT, SECOND_KEY = "change-approver", "forge", "gitops-ctl-proposer", "network-author-second"
 CLUSTER, ROLLOUT, GUARDED = "site/clusters/one.yaml", "rollouts/r.yaml", "site/guarded/a.yaml"

@@ -24,7 +24,8 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.peer_crds import install
 from tests.support.api.model_deployments import build_deployment, build_role
-from tests.support.sync.harness import TIMING, until
+from tests.support.sync.harness import TIMING
+from tests.support.waiting import until
 
 IDLE_MANAGER = """
 import asyncio, sys, tempfile

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.sandbox.child import start_child
-from tests.support.runner.processes import is_running, until
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until
 
 
 async def test_a_child_responds_and_leaves_no_directory(tmp_path: Path) -> None:
@@ -49,4 +50,4 @@ async def test_the_descendants_of_a_child_that_has_exited_are_killed_on_close(tm
         assert is_running(descendant)
     finally:
         await child.close()
-    until(lambda: not is_running(descendant))
+    block_until(lambda: not is_running(descendant))

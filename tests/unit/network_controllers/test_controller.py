@@ -16,7 +16,8 @@ from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry, Re
 from tests.doubles.apiserver import ApiServer, FakeApiServer
 from tests.support.api.network_controllers import a_controller
 from tests.support.network_controllers.manager import OPTIONS, WRITER
-from tests.support.sync.harness import TIMING, install_crds, until
+from tests.support.sync.harness import TIMING, install_crds
+from tests.support.waiting import until
 
 
 @pytest.fixture

@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, get_timer_slack_environment, read_log_tail
-from tests.support.runner.processes import is_running, until
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until
 
 WAIT = "import time; print('ready', flush=True); time.sleep(600)"
 
@@ -61,7 +62,7 @@ async def test_stop_ends_the_youngest_first_and_kills_who_does_not_listen(tmp_pa
     await family.spawn(spec(tmp_path, "store", reported))
     await family.spawn(spec(tmp_path, "deaf", deaf, grace_s=0.2))
     await family.spawn(spec(tmp_path, "server", reported))
-    await asyncio.to_thread(until, lambda: all(read_log_tail(tmp_path / f"{name}.log") for name in family.pids))
+    await asyncio.to_thread(block_until, lambda: all(read_log_tail(tmp_path / f"{name}.log") for name in family.pids))
     pids = list(family.pids.values())
     await family.stop()
     assert not any(is_running(pid) for pid in pids)
@@ -77,11 +78,11 @@ async def test_what_a_process_started_itself_goes_with_it(tmp_path: Path) -> Non
     )
     family = ProcessGroup()
     await family.spawn(spec(tmp_path, "parent", code))
-    await asyncio.to_thread(until, lambda: read_log_tail(tmp_path / "parent.log"))
+    await asyncio.to_thread(block_until, lambda: read_log_tail(tmp_path / "parent.log"))
     grandchild = int(read_log_tail(tmp_path / "parent.log"))
     assert is_running(grandchild)
     await family.stop()
-    await asyncio.to_thread(until, lambda: not is_running(grandchild))
+    await asyncio.to_thread(block_until, lambda: not is_running(grandchild))
 
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGSEGV], ids=lambda number: number.name)
@@ -104,7 +105,7 @@ def test_children_die_with_a_parent_that_cannot_say_goodbye(tmp_path: Path, numb
         assert len(pids) == 2
         assert all(is_running(pid) for pid in pids)
         parent.send_signal(number)
-    until(lambda: not any(is_running(pid) for pid in pids))
+    block_until(lambda: not any(is_running(pid) for pid in pids))
 
 
 async def test_a_program_that_is_not_there_ends_immediately_with_its_name(tmp_path: Path) -> None:

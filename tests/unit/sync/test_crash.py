@@ -12,7 +12,8 @@ import pytest
 
 from tests.doubles.apiserver import FakeApiServer, Fault
 from tests.support.kube.verbs import WRITE_VERBS
-from tests.support.sync.harness import SyncHarness, fake_harness, until
+from tests.support.sync.harness import SyncHarness, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -12,7 +12,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SyncHarness, document, fake_harness, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -10,7 +10,8 @@ from gitops_ctl.kube.runtime.status import write_status
 from gitops_ctl.sync import reconciler
 from gitops_ctl.sync.pipeline import run_pipeline
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import fake_harness, until
+from tests.support.sync.harness import fake_harness
+from tests.support.waiting import until
 
 STALE = "0" * 40
 

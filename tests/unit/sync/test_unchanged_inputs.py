@@ -16,7 +16,8 @@ from gitops_ctl.sync.desired.changes import RevisionChanges, collect_changes
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.trust.provenance import AcceptedRevision, FieldOrigin, Provenance
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import document, fake_harness, until
+from tests.support.sync.harness import document, fake_harness
+from tests.support.waiting import until
 
 SOURCE = NamespacedName("team", "network")
 NOW = datetime(2026, 11, 30, tzinfo=UTC)

@@ -16,7 +16,8 @@ from tests.support.api.documents import COMMIT, MOMENT
 from tests.support.api.talos import ID, a_cluster, a_machine, an_operation, full_talos_objects
 from tests.support.cluster.chart_install import Installation, installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, Reply, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, Reply, install_crds
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -45,12 +46,15 @@ def chart(admin: PlainApi) -> Iterator[Installation]:
     }
     with installed_chart(admin, namespace, values) as installation:
         place = f"{GROUP}/{namespace}/talosclusters"
-        eventually(lambda: admin.post(f"{place}?dryRun=All", agreed(a_cluster(namespace=namespace))).status == 403)
+        block_until(
+            lambda: admin.post(f"{place}?dryRun=All", agreed(a_cluster(namespace=namespace))).status == 403,
+            timeout_s=20,
+        )
         operations = f"{GROUP}/{namespace}/talosoperations?dryRun=All"
-        eventually(lambda: admin.post(operations, an_operation(namespace=namespace)).status == 403)
+        block_until(lambda: admin.post(operations, an_operation(namespace=namespace)).status == 403, timeout_s=20)
         assert admin.post(place, a_cluster(name="probe", namespace=namespace)).status == 201
         change = {"spec": {"cni": {"kubeProxy": "replaced"}}}
-        eventually(lambda: admin.merge(f"{place}/probe?dryRun=All", change).status == 403)
+        block_until(lambda: admin.merge(f"{place}/probe?dryRun=All", change).status == 403, timeout_s=20)
         yield installation
     admin.delete(f"/api/v1/namespaces/{namespace}")
 

@@ -27,8 +27,8 @@ from tests.support.cluster.controllers import (  # noqa: F401
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.core.repository.keys import SshKey
-from tests.support.sync.harness import until
 from tests.support.trust.authorization import APPROVER, CLUSTER, FORGE, ROBOT, SECOND_KEY, AuthorizationHarness
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 

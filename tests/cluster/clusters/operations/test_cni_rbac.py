@@ -17,11 +17,11 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from tests.support.cluster.chart_install import Installation, installed_chart
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle, UserFactory
-from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, install_crds
 from tests.support.cluster.rbac import denied, is_of_a_switch, needs_of, rights_of, unused
 from tests.support.clusters.operations.harness import TalosClusterHarness, make_plane
 from tests.support.clusters.operations.simulation.environment import FakeProposals
-from tests.support.sync.harness import until
+from tests.support.waiting import block_until, until
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
@@ -63,7 +63,7 @@ def chart(admin: PlainApi) -> Iterator[Installation]:
             "metadata": {"name": "x"},
             "spec": spec,
         }
-        eventually(lambda: admin.post(operations, obj).status == 403)
+        block_until(lambda: admin.post(operations, obj).status == 403, timeout_s=20)
         yield installation
     admin.delete(f"/api/v1/namespaces/{namespace}")
 

@@ -14,7 +14,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.clusters.operations.harness import CLUSTER, TalosClusterHarness, make_plane
 from tests.support.clusters.operations.live_cluster import Live
-from tests.support.sync.harness import install_crds, until
+from tests.support.sync.harness import install_crds
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(240)]
 

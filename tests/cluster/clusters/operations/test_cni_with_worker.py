@@ -24,7 +24,7 @@ from tests.support.clusters.operations.target_cluster import (
     target_harness,
     target_plane,
 )
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 __all__ = ["kwok", "peers", "target_harness", "target_plane"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(900)]

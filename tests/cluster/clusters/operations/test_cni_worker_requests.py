@@ -32,7 +32,7 @@ from tests.support.clusters.operations.target_cluster import (
 )
 from tests.support.clusters.talos.configs import KEY, SECRET
 from tests.support.clusters.talos.peer import ROOT
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 __all__ = ["helm_harness", "kwok", "peers", "target_harness", "target_plane"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]

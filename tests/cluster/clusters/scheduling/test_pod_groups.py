@@ -10,7 +10,7 @@ from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.cluster.documents.test_documents_on_server import accepts
 from tests.support.cluster.controllers import config_map, people, running_controllers  # noqa: F401
 from tests.support.documents.builders import document
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -14,7 +14,8 @@ from tests.doubles.peer_crds import kueue_crds
 from tests.support.api.topology import a_reference, a_topology_source, in_config_map, on_webhook
 from tests.support.cluster.chart_install import CHART_LABEL, Installation, installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, Reply, eventually, install_crds
+from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, Reply, install_crds
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -32,7 +33,7 @@ def admin(control_plane: ControlPlaneHandle) -> Iterator[PlainApi]:
     install_crds(api)
     (queues,) = (obj for obj in kueue_crds() if obj["spec"]["names"]["kind"] == "ClusterQueue")
     assert api.apply(f"{CRDS_PATH}/{queues['metadata']['name']}", queues).status in (200, 201)
-    eventually(lambda: api.get(QUEUES).status == 200)
+    block_until(lambda: api.get(QUEUES).status == 200, timeout_s=20)
     yield api
     api.close()
 
@@ -52,7 +53,7 @@ def chart(admin: PlainApi) -> Iterator[Installation]:
             labelled(on_webhook(bearerTokenSecretRef=a_reference("t", f"{namespace}-worker")), installation),
             labelled(annotated(a_topology_source(), **{"gitops-ctl.dev/allow-node-drop": DIGEST}), installation),
         ):
-            eventually(lambda probe=probe: stranger.post(f"{SOURCES}?dryRun=All", probe).status == 403)
+            block_until(lambda probe=probe: stranger.post(f"{SOURCES}?dryRun=All", probe).status == 403, timeout_s=20)
         stranger.close()
         yield installation
         _remove_all(admin, installation)
@@ -215,11 +216,13 @@ def test_without_the_parameter_every_write_is_denied(admin: PlainApi, client_of:
     obj = labelled(a_topology_source(), chart)
     assert admin.delete(place).status == 200
     try:
-        eventually(lambda: "no params found" in client_of("pointer").post(f"{SOURCES}?dryRun=All", obj).message)
+        block_until(
+            lambda: "no params found" in client_of("pointer").post(f"{SOURCES}?dryRun=All", obj).message, timeout_s=20
+        )
     finally:
         body = {"metadata": {"name": kept["metadata"]["name"]}, "data": kept["data"]}
         assert admin.post(place.rpartition("/")[0], body).status == 201
-    eventually(lambda: client_of("pointer").post(f"{SOURCES}?dryRun=All", obj).status == 201)
+    block_until(lambda: client_of("pointer").post(f"{SOURCES}?dryRun=All", obj).status == 201, timeout_s=20)
 
 
 # The verb `endpoint`.

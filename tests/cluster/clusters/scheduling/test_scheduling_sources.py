@@ -21,7 +21,7 @@ from gitops_ctl.kube.resources import NODE_FEATURE, TOPOLOGY_SOURCE
 from tests.doubles.peer_crds import nfd_crds
 from tests.support.cluster.control_plane import AuditLog
 from tests.support.clusters.scheduling.source_harness import HALL, REGION, ZONE, snapshot
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

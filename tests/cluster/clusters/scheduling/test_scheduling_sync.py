@@ -9,7 +9,8 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.errors import NotFound
 from tests.doubles.peer_crds import kueue_crds
-from tests.support.sync.harness import SyncHarness, document, sync_site, until  # noqa: F401
+from tests.support.sync.harness import SyncHarness, document
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

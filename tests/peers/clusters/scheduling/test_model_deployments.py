@@ -21,7 +21,7 @@ from tests.support.clusters.scheduling.kueue import BASE, HOSTNAME, cluster_queu
 from tests.support.clusters.scheduling.kueue_plane import KueuePlane, kueue_pod_plane
 from tests.support.clusters.scheduling.pool import CPUS, Pool
 from tests.support.core.repository.keys import SshKey
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 __all__ = ["kueue_pod_plane", "kwok", "people"]

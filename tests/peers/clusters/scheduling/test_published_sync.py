@@ -17,7 +17,8 @@ from gitops_ctl.documents.check.cache import CheckCache
 from gitops_ctl.documents.check.repository import CheckRequest, check_repository
 from tests.support.cluster.control_plane import AuditLog
 from tests.support.cluster.published_manifests import published_manifests
-from tests.support.sync.harness import SyncHarness, sync_site, until  # noqa: F401
+from tests.support.sync.harness import SyncHarness
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.cluster]
 

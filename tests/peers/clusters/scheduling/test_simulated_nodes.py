@@ -15,7 +15,8 @@ from gitops_ctl.server.job import SupervisorJob
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import start_supervisor, stop_supervisor
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.runner.processes import processes_of, until
+from tests.support.runner.processes import processes_of
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -49,14 +50,14 @@ def system(control_plane: ControlPlaneHandle, kwok: Kwok, tmp_path: Path) -> Ite
 def test_a_deployment_becomes_available_and_a_foreign_node_is_left_alone(system: ControlPlaneHandle) -> None:
     foreign = {"metadata": {"name": "switch-1"}, "spec": {"unschedulable": True}}
     assert system.request("POST", "/api/v1/nodes", foreign).status == 201
-    until(lambda: _conditions(system, "/api/v1/nodes/node-1").get("Ready") == "True")
+    block_until(lambda: _conditions(system, "/api/v1/nodes/node-1").get("Ready") == "True")
 
     labels = {"app": "web"}
     pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "web", "image": "example.net/web:1"}]}}
     spec = {"replicas": 3, "selector": {"matchLabels": labels}, "template": pod}
     path = "/apis/apps/v1/namespaces/default/deployments"
     assert system.request("POST", path, {"metadata": {"name": "web"}, "spec": spec}).status == 201
-    until(lambda: _conditions(system, f"{path}/web").get("Available") == "True", timeout_s=60)
+    block_until(lambda: _conditions(system, f"{path}/web").get("Available") == "True", timeout_s=60)
 
     assert _conditions(system, "/api/v1/nodes/switch-1").get("Ready") != "True"
 

@@ -19,7 +19,7 @@ from tests.support.clusters.scheduling.control_planes import WORKER_NAMESPACE, T
 from tests.support.clusters.scheduling.kueue import BASE, is_observed, reason, totals, workload
 from tests.support.clusters.scheduling.pool import LEVELS, PROFILES, SOURCES, Pool, evictions_finished
 from tests.support.core.repository.keys import SshKey
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 __all__ = ["kwok", "people", "topology_plane"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow]

@@ -26,7 +26,7 @@ from tests.support.clusters.scheduling.control_planes import PeerProcess, instal
 from tests.support.clusters.scheduling.gpu_nodes import GPU_TAINT, build_node
 from tests.support.clusters.scheduling.kueue import BASE
 from tests.support.clusters.scheduling.kueue_plane import kueue_plane
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 __all__ = ["kueue_plane"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.exclusive("kueue webhooks")]
@@ -102,7 +102,7 @@ def move_manager(plane, run, line, manager):
     pod = PeerProcess(build_manager_spec(manager, manager.certs / "manager.kubeconfig"))
     with ThreadPoolExecutor() as pool:
         moved = pool.submit(run, line)
-        until(
+        block_until(
             lambda: moved.done() or plane.request("GET", DEPLOYMENT).status == 200, timeout_s=120, what="the Deployment"
         )
         pod.start()

@@ -18,7 +18,7 @@ from tests.support.clusters.scheduling.kueue import BASE, cluster_queue, groups,
 from tests.support.clusters.scheduling.kueue_plane import KueuePlane, kueue_plane
 from tests.support.clusters.scheduling.pool import CPUS, Pool
 from tests.support.core.repository.keys import SshKey
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 __all__ = ["kueue_plane", "people"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.exclusive("kueue webhooks")]

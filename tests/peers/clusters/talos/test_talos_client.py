@@ -36,6 +36,7 @@ from tests.support.clusters.talos.harness import (
 )
 from tests.support.clusters.talos.peer import start_machine
 from tests.support.clusters.talos.pki import TalosPki
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane", "one_worker", "worker_machine"]
@@ -160,9 +161,7 @@ class TestApplying:
             desired = replaced(await client.machine_config("v1alpha1"))
             await client.apply_configuration(desired, dry_run=False)
             assert "kubelet" not in await client.services()
-            async with asyncio.timeout(20):
-                while "kubelet" not in await client.services():
-                    await asyncio.sleep(0.05)
+            await until(client.services, holds=lambda services: "kubelet" in services, timeout_s=20)
 
     async def test_warnings_are_reported(self, control_plane_machine: MachineHarness):
         async with control_plane_machine.client() as client:
@@ -264,9 +263,7 @@ class TestOneCallAtATime:
         base = machine_config(form="document", image=IMAGE)
         async with control_plane_machine.client() as one, control_plane_machine.client() as other:
             first = asyncio.create_task(one.apply_configuration(replaced(base), dry_run=False))
-            async with asyncio.timeout(10):
-                while not control_plane_machine.machine.state()["calls"].get("ApplyConfiguration"):
-                    await asyncio.sleep(0.02)
+            await until(lambda: control_plane_machine.machine.state()["calls"].get("ApplyConfiguration"), timeout_s=10)
             with pytest.raises(MachineBusy):
                 await other.apply_configuration(base, dry_run=True)
             await first

@@ -1,6 +1,5 @@
 """Failures between a worker and a machine are reported accurately, and nothing is done twice."""
 
-import asyncio
 import subprocess
 import sys
 from collections.abc import Awaitable, Callable
@@ -26,7 +25,8 @@ from tests.support.clusters.talos.harness import (
     worker_machine,
 )
 from tests.support.clusters.talos.peer import ROOT
-from tests.support.runner.processes import is_running, until
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until, until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane", "one_worker", "worker_machine"]
@@ -53,12 +53,14 @@ async def applied(harness: MachineHarness, **members: object) -> machine_pb2.App
 
 async def once_reachable(ask: Callable[[], Awaitable[T]]) -> T:
     """Retry until the machine is reachable, because a call right after a lost connection may still use it."""
-    async with asyncio.timeout(20):
-        while True:
-            try:
-                return await ask()
-            except MachineUnreachable:
-                await asyncio.sleep(0.1)
+
+    async def try_once() -> T | MachineUnreachable:
+        try:
+            return await ask()
+        except MachineUnreachable as error:
+            return error
+
+    return await until(try_once, holds=lambda answer: not isinstance(answer, MachineUnreachable), timeout_s=20)
 
 
 class TestLostReplies:
@@ -179,9 +181,7 @@ class TestOrderOfAnApply:
         assert "automatically reverted back" in response.mode_details
         state = machine.state()
         assert (state["active"], state["persistent"], state["trying"]) == (config_hash(WANTED), config_hash(BASE), True)
-        async with asyncio.timeout(20):
-            while machine.state()["active"] != config_hash(BASE):
-                await asyncio.sleep(0.1)
+        await until(lambda: machine.state()["active"] == config_hash(BASE), what="the try is undone", timeout_s=20)
 
     async def test_a_try_after_a_boot_from_disk_is_not_taken_for_the_saved_configuration(self, control_plane_machine):
         await applied(control_plane_machine, mode="TRY")
@@ -303,4 +303,4 @@ def test_a_machine_ends_when_whoever_started_it_is_gone(tmp_path):
         "import os; os._exit(0)\n"
     )
     subprocess.run([sys.executable, "-c", owner, str(tmp_path)], cwd=ROOT, check=True, timeout=60)
-    until(lambda: not is_running(int((tmp_path / "pid").read_text())), what="the machine to end")
+    block_until(lambda: not is_running(int((tmp_path / "pid").read_text())), what="the machine to end")

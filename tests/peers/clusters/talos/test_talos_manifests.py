@@ -1,10 +1,8 @@
 """The Talos simulator's manifest controller and manifest sync, against a real API server."""
 
-import asyncio
 import subprocess
 import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +16,7 @@ from tests.support.clusters.talos.configs import machine_config
 from tests.support.clusters.talos.harness import IMAGE, MachineHarness, machine_harness
 from tests.support.clusters.talos.kube_proxy_lock import kube_proxy_turn
 from tests.support.clusters.talos.peer import ROOT
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.cluster]
 
@@ -57,11 +56,8 @@ class Objects:
         assert done.status in {200, 201}, done.body
 
 
-async def eventually(condition: Callable[[], object], *, what: str) -> None:
-    deadline = time.monotonic() + 30
-    while not await asyncio.to_thread(condition):
-        assert time.monotonic() < deadline, f"not within 30 s: {what}"
-        await asyncio.sleep(0.1)
+async def until_inventory(objects: Objects) -> None:
+    await until(lambda: len(objects.entries()) == 4, what="the inventory", timeout_s=30)
 
 
 @pytest.fixture
@@ -97,8 +93,8 @@ async def switched(harness: MachineHarness, config: bytes) -> None:
 
 
 async def test_it_creates_what_it_renders_and_keeps_an_inventory(harness: MachineHarness, objects: Objects):
-    await eventually(lambda: objects.live(DAEMON_SET), what="the DaemonSet")
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until(lambda: objects.live(DAEMON_SET), what="the DaemonSet", timeout_s=30)
+    await until_inventory(objects)
     assert {item for item in objects.entries() if "ConfigMap" not in item} == {
         "kube-system_kube-proxy_apps_DaemonSet",
         "kube-system_kube-proxy__ServiceAccount",
@@ -112,10 +108,12 @@ async def test_it_creates_what_it_renders_and_keeps_an_inventory(harness: Machin
 
 
 async def test_disabling_never_deletes(harness: MachineHarness, objects: Objects):
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until_inventory(objects)
     before = objects.live(DAEMON_SET)
     await switched(harness, WANTED)
-    await eventually(lambda: harness.machine.state()["manifests_applied"] == [], what="a run without kube-proxy")
+    await until(
+        lambda: harness.machine.state()["manifests_applied"] == [], what="a run without kube-proxy", timeout_s=30
+    )
     after = objects.live(DAEMON_SET)
     assert before is not None
     assert after is not None
@@ -123,12 +121,14 @@ async def test_disabling_never_deletes(harness: MachineHarness, objects: Objects
 
 
 async def test_what_was_deleted_stays_away_as_long_as_the_inventory_lists_it(harness: MachineHarness, objects: Objects):
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until_inventory(objects)
     await switched(harness, WANTED)
     objects.delete_all()
     await switched(harness, BASE)
-    await eventually(
-        lambda: harness.machine.state()["manifests_applied"] == ["10-kube-proxy"], what="a run with kube-proxy"
+    await until(
+        lambda: harness.machine.state()["manifests_applied"] == ["10-kube-proxy"],
+        what="a run with kube-proxy",
+        timeout_s=30,
     )
     assert objects.live(DAEMON_SET) is None
     assert objects.live(ACCOUNT) is None
@@ -137,7 +137,7 @@ async def test_what_was_deleted_stays_away_as_long_as_the_inventory_lists_it(har
 async def test_restored_objects_are_accepted_by_the_next_sync(
     harness: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
 ):
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until_inventory(objects)
     objects.delete_all()
     async with harness.client() as client:
         rendered = await client.kube_proxy_manifests()
@@ -156,7 +156,7 @@ async def test_restored_objects_are_accepted_by_the_next_sync(
 async def test_a_sync_refuses_objects_without_the_annotation(
     harness: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
 ):
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until_inventory(objects)
     objects.delete_all()
     objects.apply(ACCOUNT, {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "kube-proxy"}})
     done = manifest_sync(harness, control_plane, "--inventory-policy=MustMatch")
@@ -167,15 +167,15 @@ async def test_a_sync_refuses_objects_without_the_annotation(
 async def test_a_sync_prunes_what_is_no_longer_rendered_and_then_the_controller_creates_it_again(
     harness: MachineHarness, objects: Objects, control_plane: ControlPlaneHandle
 ):
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until_inventory(objects)
     await switched(harness, WANTED)
     assert manifest_sync(harness, control_plane, "--no-prune").returncode == 0
     assert objects.live(DAEMON_SET) is not None
     assert manifest_sync(harness, control_plane).returncode == 0
     assert objects.entries() == set()
-    await eventually(lambda: objects.live(DAEMON_SET) is None, what="the DaemonSet to be gone")
+    await until(lambda: objects.live(DAEMON_SET) is None, what="the DaemonSet to be gone", timeout_s=30)
     await switched(harness, BASE)
-    await eventually(lambda: objects.live(DAEMON_SET), what="the DaemonSet again")
+    await until(lambda: objects.live(DAEMON_SET), what="the DaemonSet again", timeout_s=30)
 
 
 async def test_an_object_that_exists_is_taken_into_the_inventory_unchanged(
@@ -185,18 +185,16 @@ async def test_an_object_that_exists_is_taken_into_the_inventory_unchanged(
     before = objects.live(ACCOUNT)
     for harness in machine_harness(tmp_path, config=BASE, kubeconfig=control_plane.kubeconfig):
         assert harness.machine.name
-        await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+        await until_inventory(objects)
         assert objects.live(ACCOUNT) == before
 
 
 async def test_manifests_that_are_rendered_late_are_created_late(harness: MachineHarness, objects: Objects):
-    await eventually(lambda: len(objects.entries()) == 4, what="the inventory")
+    await until_inventory(objects)
     await switched(harness, WANTED)
     harness.machine.stage(manifests_late_s=1.0)
     await switched(harness, BASE)
     async with harness.client() as client:
         assert await client.bootstrap_proxy_enabled() is True
         assert await client.kube_proxy_manifests() is None
-        async with asyncio.timeout(20):
-            while await client.kube_proxy_manifests() is None:
-                await asyncio.sleep(0.1)
+        await until(client.kube_proxy_manifests, holds=lambda manifests: manifests is not None, timeout_s=20)

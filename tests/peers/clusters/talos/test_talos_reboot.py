@@ -4,7 +4,7 @@ import pytest
 
 from gitops_ctl.core.errors import TransientError
 from tests.support.clusters.talos.harness import control_plane_machine, one_control_plane
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.slow
 

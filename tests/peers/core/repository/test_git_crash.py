@@ -16,11 +16,12 @@ from gitops_ctl.core.repository.remote.transport import ChildTransport, FetchLim
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.core.repository.url import parse_url
-from tests.support.core.repository.children import error_of, fetch_processes, start_fetch, wait_for
+from tests.support.core.repository.children import WAIT_S, error_of, fetch_processes, start_fetch
 from tests.support.core.repository.clones import measure_size
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer
 from tests.support.runner.processes import is_running
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 WAITS = """
@@ -71,7 +72,7 @@ def a_request(tmp_path, authority, server):
 async def kill_when(transport, request, condition, *, what):
     """Start a fetch, kill its child once `condition` holds, and return the error."""
     call = asyncio.create_task(transport.fetch(request))
-    await wait_for(condition, what=what)
+    await until(condition, what=what, timeout_s=WAIT_S)
     for child in fetch_processes():
         os.kill(child, signal.SIGKILL)
     return await error_of(call)
@@ -91,7 +92,11 @@ async def test_G10_killed_fetches_leave_no_temporary_packs(repo, server, a_reque
     for number in range(kills):
         process = start_fetch(a_request, tmp_path / f"home{number}")
         asked = server.count("POST")
-        await wait_for(lambda: server.count("POST") > asked and temporary_files(copy), what="a temporary pack")  # noqa: B023
+        await until(
+            lambda: server.count("POST") > asked and temporary_files(copy),  # noqa: B023
+            what="a temporary pack",
+            timeout_s=WAIT_S,
+        )
         process.kill()
         process.join()
         assert len(temporary_files(copy)) <= 2
@@ -168,13 +173,13 @@ async def test_a_process_that_waits_takes_the_next_call_and_only_that_one(repo, 
     try:
         repo.commit({"a": b"1"})
         await transport.fetch(a_request)
-        (first,) = await wait_for(fetch_processes, what="a process waits")
+        (first,) = await until(fetch_processes, what="a process waits", timeout_s=WAIT_S)
         repo.commit({"a": b"2"})
         assert (await transport.fetch(a_request)).tip == repo.head()
         assert not is_running(first)
-        (second,) = await wait_for(fetch_processes, what="another one waits")
+        (second,) = await until(fetch_processes, what="another one waits", timeout_s=WAIT_S)
         os.kill(second, signal.SIGKILL)
-        await wait_for(lambda: not is_running(second), what="it is gone")
+        await until(lambda: not is_running(second), what="it is gone", timeout_s=WAIT_S)
         repo.commit({"a": b"3"})
         assert (await transport.fetch(a_request)).tip == repo.head()
     finally:
@@ -186,8 +191,8 @@ async def test_a_process_that_waits_ends_with_its_parent(repo, a_request, server
     repo.commit({"a": b"1"})
     parent = subprocess.Popen([sys.executable, "-c", WAITS, server.url("work/.git"), str(a_request.repository)])
     try:
-        (child,) = await wait_for(lambda: fetch_processes(parent.pid), what="a process waits")
+        (child,) = await until(lambda: fetch_processes(parent.pid), what="a process waits", timeout_s=WAIT_S)
     finally:
         parent.kill()
         parent.wait()
-    await wait_for(lambda: not is_running(child), what="it ends too")
+    await until(lambda: not is_running(child), what="it ends too", timeout_s=WAIT_S)

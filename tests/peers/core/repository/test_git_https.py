@@ -18,10 +18,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, RateLimited, Refused, TransientError, Unavailable
 from gitops_ctl.core.repository.remote.transport import ChildTransport, Credentials, FetchLimits, FetchRequest, Ref
 from gitops_ctl.core.repository.url import parse_url
-from tests.support.core.repository.children import error_of, fetch_processes, wait_for
+from tests.support.core.repository.children import WAIT_S, error_of, fetch_processes
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.core.repository.servers import Authority, Fault, HttpsGitServer, silent_port
 from tests.support.runner.processes import is_running
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 FORKED = pytest.mark.usefixtures("forked_fetches")
@@ -265,7 +266,7 @@ async def test_a_tag_of_something_else_than_a_commit_is_rejected(server, transpo
 async def test_G13_a_server_that_never_ends_is_left_at_the_deadline(server, transport, request_for, repo, fault):
     server.script(fault)
     call = asyncio.create_task(transport.fetch(request_for(server, limits=SHORT)))
-    (child,) = await wait_for(fetch_processes, what="the child starts")
+    (child,) = await until(fetch_processes, what="the child starts", timeout_s=WAIT_S)
     assert os.getpgid(child) == child
     error = await error_of(call)
     assert isinstance(error, TransientError)
@@ -285,7 +286,7 @@ async def test_G13_a_port_that_accepts_and_says_nothing_is_left_at_the_deadline(
 async def test_G13_a_cancelled_fetch_leaves_no_process(server, transport, request_for):
     server.script(Fault(on="info/refs", hang=True))
     call = asyncio.create_task(transport.fetch(request_for(server)))
-    (child,) = await wait_for(fetch_processes, what="the child starts")
+    (child,) = await until(fetch_processes, what="the child starts", timeout_s=WAIT_S)
     call.cancel()
     with pytest.raises(asyncio.CancelledError):
         await call
@@ -306,10 +307,10 @@ async def test_a_killed_manager_takes_its_fetch_along(server, authority, tmp_pat
     arguments = [server.url("work/.git"), str(tmp_path / "copy"), str(ca), str(tmp_path)]
     manager = subprocess.Popen([sys.executable, "-c", program, *arguments], start_new_session=True)
     try:
-        await wait_for(lambda: server.count("info/refs"), what="the child asks the server")
+        await until(lambda: server.count("info/refs"), what="the child asks the server", timeout_s=WAIT_S)
         (child,) = fetch_processes(manager.pid)
         manager.kill()
-        await wait_for(lambda: not is_running(child), what="the child dies with the manager")
+        await until(lambda: not is_running(child), what="the child dies with the manager", timeout_s=WAIT_S)
     finally:
         manager.kill()
         manager.wait()
@@ -328,7 +329,7 @@ async def test_secrets_are_in_no_argument_no_environment_and_no_message(
         )
         request = request_for(server, credentials=request_parts)
         call = asyncio.create_task(transport.fetch(request))
-        await wait_for(lambda: server.count("info/refs"), what="the child asks the server")
+        await until(lambda: server.count("info/refs"), what="the child asks the server", timeout_s=WAIT_S)
         (child,) = fetch_processes()
         seen = Path(f"/proc/{child}/cmdline").read_bytes() + Path(f"/proc/{child}/environ").read_bytes()
         assert b"HTTP_PROXY" not in seen.upper()

@@ -17,7 +17,8 @@ from ipaddress import ip_address
 from pathlib import Path
 from typing import Any
 
-from tests.support.runner.processes import processes_of, until
+from tests.support.runner.processes import processes_of
+from tests.support.waiting import block_until
 
 STILL = "Still running; press Ctrl-C to stop."
 LISTENING, SAMPLE_S = "0A", 0.1
@@ -49,20 +50,20 @@ class Demo:
     def until_over(self, *, timeout_s: float) -> None:
         """Wait until the scenario has finished or failed."""
         ended = lambda: self.process.poll() is not None or STILL in self.printed  # noqa: E731
-        until(ended, timeout_s=timeout_s, what="the end of the story")
+        block_until(ended, timeout_s=timeout_s, what="the end of the story")
         assert STILL in self.printed, self.printed[-6000:]
 
     def kill(self) -> None:
         """As loss of its terminal and more: it cannot end anything itself."""
         self.process.kill()
         self.process.wait()
-        until(lambda: not processes_of(str(self.directory)), what="everything ended with the demo", timeout_s=30)
+        block_until(lambda: not processes_of(str(self.directory)), what="everything ended with the demo", timeout_s=30)
 
     def interrupt(self, number: signal.Signals = signal.SIGINT) -> int:
         """Ctrl-C, or another signal; its exit code once nothing of it is left."""
         self.process.send_signal(number)
         code = self.process.wait(60)
-        until(lambda: not processes_of(str(self.directory)), what="no process of the demo is left", timeout_s=15)
+        block_until(lambda: not processes_of(str(self.directory)), what="no process of the demo is left", timeout_s=15)
         return code
 
     def machine(self, name: str) -> Any:

@@ -26,7 +26,8 @@ from tests.support.clusters.operations.simulation.environment import (
     known_before,
 )
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
-from tests.support.sync.harness import TIMING, until
+from tests.support.sync.harness import TIMING
+from tests.support.waiting import until
 
 CLUSTER = "north"
 

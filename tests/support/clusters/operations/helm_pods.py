@@ -16,7 +16,7 @@ from gitops_ctl.lab.simulators.target_cluster import build_worker_rbac
 from gitops_ctl.server.programs.renderers import locate_renderer
 from tests.support.clusters.operations.helm import ACCOUNT, build_helm
 from tests.support.clusters.operations.target_cluster import CLUSTER, SYSTEM, TargetHarness, put_all
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 
 @dataclass

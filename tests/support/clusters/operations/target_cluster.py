@@ -50,7 +50,8 @@ from tests.support.clusters.talos.configs import machine_config
 from tests.support.clusters.talos.peer import TalosPeer, start_machine
 from tests.support.clusters.talos.pki import TalosPki
 from tests.support.runner.forks import Forked
-from tests.support.sync.harness import install_crds, until
+from tests.support.sync.harness import install_crds
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 CLUSTER, OPERATION = "north", "north-replaced"

@@ -60,8 +60,8 @@ class ContractHarness:
 
         try:
             await self.until(holds)
-        except TimeoutError:
-            raise AssertionError(last) from None
+        except AssertionError as error:
+            raise AssertionError(f"{error}; object {last}") from None
         return last
 
     async def until_workload(self, name: str, what: Callable[[Any], bool]) -> Any:
@@ -79,8 +79,8 @@ class ContractHarness:
 
         try:
             await self.until(holds)
-        except TimeoutError:
-            raise AssertionError(last) from None
+        except AssertionError as error:
+            raise AssertionError(f"{error}; object {last}") from None
         return last
 
     async def _finish_evictions(self) -> None:

@@ -30,7 +30,7 @@ from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import start_supervisor, stop_supervisor
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.clusters.scheduling.nfd import node_feature
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 WORKER_NAMESPACE = "gpustack-system"
 HOME = "nfd-home"
@@ -74,7 +74,7 @@ class PeerProcess:
             assert not ended, f"{self.spec.name} ended: {read_log_tail(self.spec.log)}"
             return words in self.spec.log.read_text()
 
-        until(output, timeout_s=60, what=f"{self.spec.name} says {words}")
+        block_until(output, timeout_s=60, what=f"{self.spec.name} says {words}")
 
 
 @dataclass
@@ -144,7 +144,7 @@ def install_definitions(plane: ControlPlaneHandle, trees: Sequence[dict[str, Any
         for version in obj["spec"]["versions"]
         if version["served"]
     }
-    until(lambda: desired <= _found(plane, desired), what=f"the server announces and serves {sorted(desired)}")
+    block_until(lambda: desired <= _found(plane, desired), what=f"the server announces and serves {sorted(desired)}")
 
 
 def _found(plane: ControlPlaneHandle, among: Set[tuple[str, str, str]]) -> Set[tuple[str, str, str]]:

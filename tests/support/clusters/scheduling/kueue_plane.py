@@ -20,7 +20,7 @@ from tests.support.clusters.scheduling.control_planes import (
     stopped_plane,
 )
 from tests.support.clusters.scheduling.kueue import BASE, cluster_queue
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 from tools.peers.kueue_manager import SECRET, SERVICE_RANGE, manager_objects, manager_process
 
 _COLLECTIONS = {
@@ -72,7 +72,7 @@ def _run(program: Path, directory: Path, kwok: Kwok | None) -> Iterator[KueuePla
         made.manager.start()
         _mount(plane, directory / "certificates")
         made.manager.until_says("Starting workers")
-        until(lambda: _judges(plane), timeout_s=60, what="the webhooks answer")
+        block_until(lambda: _judges(plane), timeout_s=60, what="the webhooks answer")
         yield made
     finally:
         made.manager.stop()
@@ -97,7 +97,7 @@ def _mount(plane: ControlPlaneHandle, directory: Path) -> None:
         obj = plane.request("GET", f"{_COLLECTIONS['Secret']}/{SECRET}").body
         return obj.get("data", {}) if "tls.crt" in obj.get("data", {}) else None
 
-    until(made, timeout_s=60, what="the manager has made its certificates")
+    block_until(made, timeout_s=60, what="the manager has made its certificates")
     directory.mkdir(exist_ok=True)
     for name, value in made().items():
         (directory / name).write_bytes(b64decode(value))

@@ -13,8 +13,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.client import KubeClient
 from tests.support.clusters.scheduling.control_planes import WORKER_NAMESPACE
 from tests.support.clusters.scheduling.kueue import BASE, eviction_finished, local_queue
-from tests.support.runner.processes import pauses_s
-from tests.support.sync.harness import until
+from tests.support.waiting import generate_pauses_s, until
 
 LEVELS = tuple(f"topology.gpustack.ai/{name}" for name in ("region", "zone", "rack"))
 SOURCES = "/apis/worker.gpustack.ai/v1alpha1/topologysources"
@@ -127,7 +126,7 @@ async def evictions_finished(client: KubeClient, namespace: str = "default") -> 
 
 
 async def _finish(client: KubeClient, path: str) -> None:
-    for pause_s in pauses_s():
+    for pause_s in generate_pauses_s():
         for obj in (await client.list_all(path)).items:
             whole: dict[str, Any] = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "Workload", **obj}
             if (done := eviction_finished(whole)) is not None:

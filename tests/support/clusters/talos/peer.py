@@ -12,7 +12,7 @@ from typing import Any
 from gitops_ctl.core.system.ports import pick_ports
 from tests.support.clusters.talos.pki import TalosPki
 from tests.support.runner.forks import Forked
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 from tools.peers.talos.__main__ import main
 
 ROOT = Path(__file__).parents[4]
@@ -52,7 +52,7 @@ class TalosPeer:
         def is_ready() -> bool:
             return "ready" in self._log.read_text().splitlines()
 
-        until(lambda: is_ready() or process.poll() is not None, timeout_s=60, what=f"{self.name} boots")
+        block_until(lambda: is_ready() or process.poll() is not None, timeout_s=60, what=f"{self.name} boots")
         assert is_ready(), self._log.read_text()
 
     @property
@@ -124,7 +124,7 @@ class TalosPeer:
         process, self._process = self._process, None
         if process is not None and process.poll() is None:
             os.kill(process.pid, signal.SIGKILL if kill else signal.SIGTERM)
-            until(lambda: process.poll() is not None, timeout_s=10, what=f"{self.name} ends")
+            block_until(lambda: process.poll() is not None, timeout_s=10, what=f"{self.name} ends")
 
     def _request(self, method: str, path: str, body: object = None) -> dict[str, Any]:
         data = None if body is None else json.dumps(body).encode()

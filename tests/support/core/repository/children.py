@@ -1,9 +1,8 @@
 """Inspect the fetch child processes of this or another process (Linux only)."""
 
-import asyncio
 import multiprocessing
 import os
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable
 from pathlib import Path
 from typing import TypeVar
 
@@ -32,16 +31,6 @@ def fetch_processes(parent: int | None = None) -> list[int]:
         if FETCH_MODULE.encode() in command.split(b"\0") and state != "Z" and int(its_parent) == desired:
             result.append(int(place.name))
     return result
-
-
-async def wait_for(condition: Callable[[], Value], *, what: str) -> Value:
-    """The first true value of `condition`, or a failure after a deadline."""
-    async with asyncio.timeout(WAIT_S):
-        while not (value := condition()):
-            await asyncio.sleep(0.005)
-    if not value:
-        raise AssertionError(f"never happened: {what}")
-    return value
 
 
 async def error_of(call: Awaitable[object]) -> Exception:

@@ -4,7 +4,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -12,6 +11,8 @@ from pathlib import Path
 
 from proxy.http.exception import HttpRequestRejected
 from proxy.http.proxy import HttpProxyBasePlugin
+
+from tests.support.waiting import block_until
 
 HOST = "git.test"
 USER, PASSWORD = "manager", "planted@proxy/word"
@@ -66,13 +67,14 @@ def run_proxy(directory: Path) -> Iterator[RunningProxy]:
     }
     argv = [sys.executable, "-m", "proxy", *(f"--{name}={value}" for name, value in options.items())]
     process = subprocess.Popen(argv, cwd=_ROOT, env={**os.environ, "HOME": str(directory)}, start_new_session=True)
+
+    def read_port() -> str:
+        assert process.poll() is None, "the proxy ended"
+        return port_file.read_text().strip() if port_file.exists() else ""
+
     try:
-        deadline = time.monotonic() + 60
-        while not (port_file.exists() and port_file.read_text().strip()):
-            assert process.poll() is None, "the proxy ended"
-            assert time.monotonic() < deadline, "the proxy did not start"
-            time.sleep(0.05)
-        yield RunningProxy(int(port_file.read_text()), directory)
+        port = block_until(read_port, what="the proxy starts", timeout_s=60)
+        yield RunningProxy(int(port), directory)
     finally:
         os.killpg(process.pid, signal.SIGKILL)
         process.wait()

@@ -29,6 +29,7 @@ from cryptography.x509.oid import NameOID
 
 from gitops_ctl.core.system.ports import pick_ports
 from tests.support.core.repository.keys import SshKey
+from tests.support.waiting import block_until
 
 START_TIMEOUT_S = 20.0
 HTTP_BACKEND = ("git", "http-backend")
@@ -380,13 +381,13 @@ class SshGitServer:
 
 
 def _wait_for_port(port: int, process: subprocess.Popen[bytes], *, host: str = "127.0.0.1") -> None:
-    tick = threading.Event()
-    deadline = datetime.now(UTC) + timedelta(seconds=START_TIMEOUT_S)
-    while datetime.now(UTC) < deadline and process.poll() is None:
+    def is_listening() -> bool:
+        assert process.poll() is None, f"sshd ended with the exit code {process.returncode}"
         with suppress(OSError), socket.create_connection((host, port), timeout=1):
-            return
-        tick.wait(0.02)
-    raise RuntimeError(f"sshd does not listen (exit code {process.poll()})")
+            return True
+        return False
+
+    block_until(is_listening, what="sshd listens", timeout_s=START_TIMEOUT_S)
 
 
 @contextmanager

@@ -1,12 +1,11 @@
 """A simulated gNOI switch, in the test process (`a_switch`) or in a separate one (`start_switch`)."""
 
-import asyncio
 import json
 import os
 import subprocess
 import sys
 import urllib.request
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 from types import TracebackType
@@ -25,16 +24,6 @@ ROOT = Path(__file__).parents[4]
 LOGIN = Login("network-author", "hunter-2-and-more")
 OLD = "17.18.02.0.4112.1766116039"
 NEW = "17.18.03.0.5496.1776157760"
-
-
-async def until(condition: Callable[[], Awaitable[bool]], *, what: str, timeout_s: float = 30.0) -> None:
-    """Return as soon as the condition holds; fail after `timeout_s`."""
-    try:
-        async with asyncio.timeout(timeout_s):
-            while not await condition():
-                await asyncio.sleep(0.02)
-    except TimeoutError:
-        raise AssertionError(f"not within {timeout_s:g} s: {what}") from None
 
 
 class Switch:

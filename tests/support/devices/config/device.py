@@ -25,6 +25,7 @@ from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.simulators.iosxe import switch as simulator
 from tests.support.kube.clocks import JumpingClock
+from tests.support.waiting import until
 
 CISCO = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
 SECRET = "amber<&>lantern"
@@ -71,13 +72,6 @@ def build_change(**fields):
         ),
     )
     return replace(change, **fields)
-
-
-async def wait_for(condition, interval_s=0.05):
-    """Poll a server that sends no event for what is awaited."""
-    async with asyncio.timeout(60):
-        while not await condition():
-            await asyncio.sleep(interval_s)
 
 
 class DeviceUnderTest:
@@ -181,7 +175,7 @@ class RealDevice(DeviceUnderTest):
             async def is_unlocked():
                 return (await editor.session.get(state)).data[0].find(".//{*}global-lock") is None
 
-            await wait_for(is_unlocked)
+            await until(is_unlocked)
 
     async def advance(self, timestamp):
         """Wait until no confirmed commit is pending, which a granted lock shows, and skip the rest of the time."""
@@ -191,10 +185,11 @@ class RealDevice(DeviceUnderTest):
                 try:
                     await editor.lock("running")
                 except NetconfRefused:
+                    # netconfd runs its timer only after a second without requests.
+                    await asyncio.sleep(1.2)
                     return False
                 await editor.unlock()
                 return True
 
-            # netconfd runs its timer only after a second without requests.
-            await wait_for(is_settled, interval_s=1.2)
+            await until(is_settled)
         self.clock.skipped += max(timestamp - self.clock.wall(), timedelta())

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from gitops_ctl.lab.simulators.netconf.tree import get_node
 from gitops_ctl.server.processes import build_child_argv
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 UPLINK = "TenGigabitEthernet1/1/2"
 _DEVICE = "uplink"
@@ -38,7 +38,7 @@ class Router(ExitStack):
         for name in daemons:
             files = ("-i", f"{self._directory}/{name}.pid", "-z", f"{self._directory}/zserv", "-f", "/dev/null")
             self._spawn(*self._enter, f"/usr/lib/frr/{name}", *files, "--vty_socket", str(self._directory), "-P", "0")
-            until((self._directory / f"{name}.vty").exists)
+            block_until((self._directory / f"{name}.vty").exists)
 
     def _spawn(self, program, *arguments, stdin=subprocess.DEVNULL):
         words = shutil.which(program), *arguments

@@ -13,7 +13,8 @@ from gitops_ctl.devices.model.identity import device_key
 from tests.support.api.rollouts import an_upgrade
 from tests.support.cluster.chart_install import keep_the_parameter_watch
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, eventually
+from tests.support.cluster.plain_api import PlainApi
+from tests.support.waiting import block_until
 from tools.render_install import chart_objects
 
 ADMIN = "gitops-ctl:admin"
@@ -102,10 +103,10 @@ def _wait(api: PlainApi, judged: PolicyCheckedDevice) -> None:
     person = api.acting_as("network-author@example.net", "system:masters")
     upgrades = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{judged.namespace}/iosxesoftwareupgrades?dryRun=All"
     upgrade = an_upgrade(namespace=judged.namespace)
-    eventually(lambda: "created by the manager" in person.post(upgrades, upgrade).message, 60)
+    block_until(lambda: "created by the manager" in person.post(upgrades, upgrade).message, timeout_s=60)
     if judged.device:
         node, probe = f"/api/v1/nodes/{judged.device}?dryRun=All", {"metadata": {"labels": {"probe": "a"}}}
-        eventually(lambda: "change the CiscoDevice" in person.merge(node, probe).message, 60)
+        block_until(lambda: "change the CiscoDevice" in person.merge(node, probe).message, timeout_s=60)
     person.close()
 
 

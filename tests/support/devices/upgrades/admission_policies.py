@@ -19,7 +19,8 @@ from tests.support.api.rollouts import a_device, a_frozen_plan, a_rollout, a_tar
 from tests.support.api.upgrades import an_admission
 from tests.support.cluster.chart_install import CHART_LABEL, Installation, installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
-from tests.support.cluster.plain_api import PlainApi, Reply, eventually, install_crds
+from tests.support.cluster.plain_api import PlainApi, Reply, install_crds
+from tests.support.waiting import block_until
 
 APP, NETWORK = "gitops-ctl-app-hosting", "gitops-ctl-network-management"
 POLICY, LEDGER = "gitops-ctl-topology-policy", "gitops-ctl-topology-ledger"
@@ -110,7 +111,7 @@ def _allowed(send: Callable[[], Reply], *, deadline_s: float = 30.0) -> Reply:
         return replies[-1].status < 300
 
     try:
-        eventually(done, deadline_s)
+        block_until(done, timeout_s=deadline_s)
     except AssertionError as error:
         raise AssertionError(replies[-1].message) from error
     return replies[-1]
@@ -369,5 +370,7 @@ def _remove_the_rest(admin: PlainApi, namespace: str) -> None:
         for obj in admin.get(directory).body["items"]:
             # The server follows the removal of a policy a moment later, and a namespace that cannot end is asked to for the rest of the run.
             path = f"{directory}/{obj['metadata']['name']}"
-            eventually(lambda path=path: admin.merge(path, {"metadata": {"finalizers": []}}).status in (200, 404))
+            block_until(
+                lambda path=path: admin.merge(path, {"metadata": {"finalizers": []}}).status in (200, 404), timeout_s=20
+            )
     admin.delete(f"/api/v1/namespaces/{namespace}")

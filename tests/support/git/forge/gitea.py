@@ -36,7 +36,7 @@ from gitops_ctl.lab.git.server import build_git_environment
 from gitops_ctl.server.forge.gitea import BOT, OWNER, GiteaServer, build_gitea, find_gitea
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.needs import prefers_newest
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 REVIEWERS = ("network-author", "change-approver", "second-approver", "stranger")
 Result = TypeVar("Result")
@@ -261,13 +261,15 @@ class GiteaRepo:
         self.git("commit", "--quiet", "--allow-empty", *(["-S"] if sign else []), "-m", message, user=user)
         commit = self.git("rev-parse", "HEAD").strip()
         self.put(branch, commit=commit, source=self.checkout, user=user)
-        until(lambda: self._heads_of(branch) <= {commit}, what="the open pull requests of the branch show the push")
+        block_until(
+            lambda: self._heads_of(branch) <= {commit}, what="the open pull requests of the branch show the push"
+        )
         return commit
 
     def delete_branch(self, branch: str, *, user: str = BOT) -> None:
         """Delete a branch, and wait until the server has closed what was open for it."""
         self.git("push", "--quiet", "origin", f":refs/heads/{branch}", user=user)
-        until(lambda: not self._heads_of(branch), what="no pull request of the branch is open")
+        block_until(lambda: not self._heads_of(branch), what="no pull request of the branch is open")
 
     def _heads_of(self, branch: str) -> set[str]:
         """Head commits of the open pull requests of a branch of this repository; the server works on them after the push."""
@@ -297,7 +299,7 @@ class GiteaRepo:
             assert output.status == 200 or again, output
             return output.status == 200
 
-        until(merged, what=f"pull request {number} is merged")
+        block_until(merged, what=f"pull request {number} is merged")
         return str(self.pull(number)["merge_commit_sha"])
 
 

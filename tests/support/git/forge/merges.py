@@ -1,7 +1,6 @@
 """A trust scenario on a real Gitea: people and a proposer push, the forge merges, and reviews are read back."""
 
 import base64
-import time
 from collections.abc import Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
@@ -25,6 +24,7 @@ from gitops_ctl.trust.verify.reviews import ReviewEvidence
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.trust.scenario import DEFAULT_RULES, URL, Team, TrustScenario, person
+from tests.support.waiting import block_until
 
 AUTHOR, APPROVER, SECOND, STRANGER = "network-author", "change-approver", "second-approver", "stranger"
 RULES = (
@@ -87,14 +87,14 @@ class OnForge:
 
     def open(self, branch: str, *, user: str = BOT) -> int:
         """A pull request into main, as soon as the forge has seen the push."""
-        deadline = time.monotonic() + 30
-        while True:
-            output = self.repo.api("POST", "/pulls", {"head": branch, "base": "main", "title": branch}, user=user)
-            if output.status == 201:
-                return int(output.body["number"])
-            assert output.status == 404, output
-            assert time.monotonic() < deadline, output
-            time.sleep(0.05)
+        body = {"head": branch, "base": "main", "title": branch}
+        output = block_until(
+            lambda: self.repo.api("POST", "/pulls", body, user=user),
+            holds=lambda output: output.status != 404,
+            what=f"the forge knows the branch {branch}",
+        )
+        assert output.status == 201, output
+        return int(output.body["number"])
 
     def take_back(self) -> None:
         """The documented way back: main is what was accepted last."""

@@ -13,8 +13,9 @@ from gitops_ctl.server.forge.gitea import BOT
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.forge import gitlab
-from tests.support.git.forge.gitea import GiteaHandle, until
+from tests.support.git.forge.gitea import GiteaHandle
 from tests.support.git.forge.github import FakeGithub
+from tests.support.waiting import block_until
 
 
 class PullDriver(ABC):
@@ -83,7 +84,9 @@ class GiteaPulls(PullDriver):
         head = self.repo.head(branch)
         self.project.put(branch, commit=head, source=self.repo.path)
         refs = [f"refs/pull/{number}/head" for number, name in self._open.items() if name == branch]
-        until(lambda: all(self.git("rev-parse", ref) == head for ref in refs), what="the pull request has the push")
+        block_until(
+            lambda: all(self.git("rev-parse", ref) == head for ref in refs), what="the pull request has the push"
+        )
 
     def open(self, branch: str, *, user: str = BOT, base: str = "main") -> int:
         answers: list[Any] = []
@@ -92,7 +95,7 @@ class GiteaPulls(PullDriver):
             answers.append(self.project.api("POST", "/pulls", {"head": branch, "base": base, "title": "t"}, user=user))
             return bool(answers[-1].status == 201)
 
-        until(is_open, what="the forge has seen the branch")
+        block_until(is_open, what="the forge has seen the branch")
         number = int(answers[-1].body["number"])
         self._open[number] = branch
         return number
@@ -119,7 +122,7 @@ class GiteaPulls(PullDriver):
     def mark_merged(self, number: int, commit: str) -> None:
         assert self.project.api("PATCH", "", {"has_pull_requests": True, "allow_manual_merge": True}).status == 200
         body = {"Do": "manually-merged", "MergeCommitID": commit}
-        until(lambda: self.project.api("POST", f"/pulls/{number}/merge", body).status == 200, what="it is marked")
+        block_until(lambda: self.project.api("POST", f"/pulls/{number}/merge", body).status == 200, what="it is marked")
         del self._open[number]
 
 

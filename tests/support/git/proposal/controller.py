@@ -23,7 +23,8 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.git.forge.fake import FakeForge
 from tests.support.git.forge.run import run_with
 from tests.support.git.proposal.harness import PURPOSE, REPLACE, TEXT, VALUES, LocalGit
-from tests.support.sync.harness import DOMAINS, install_crds, until
+from tests.support.sync.harness import DOMAINS, install_crds
+from tests.support.waiting import until
 
 TIMING = InformerTiming(absent_s=0.2, absent_cap_s=0.4, backoff_s=0.1, confirm_s=0.5)
 SUBJECT = {"apiVersion": "ichor.maesh.dev/v1alpha1", "kind": "TalosCluster", "namespace": "lab", "name": "site-1"}

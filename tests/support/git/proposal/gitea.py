@@ -20,7 +20,8 @@ from tests.support.core.repository.forks import forked_children
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.run import run_with
 from tests.support.git.proposal.controller import PROPOSER, TIMING, ControllerHarness, ready_of
-from tests.support.sync.harness import DOMAINS, install_crds, until
+from tests.support.sync.harness import DOMAINS, install_crds
+from tests.support.waiting import until
 
 FILE = "values.yaml"
 SWITCH = (FILE, YamlEdit(0, "/kubeProxyReplacement", "replace", False, True))

@@ -35,8 +35,9 @@ from tests.support.core.repository.keys import SshKey
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.run import run_with
 from tests.support.git.source.checks import build_forge_settings
-from tests.support.sync.harness import install_crds, until
+from tests.support.sync.harness import install_crds
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map
+from tests.support.waiting import until
 
 NAMESPACE, SOURCE = "lab", "network"
 SYNC = Resource(GroupVersionKind(GROUP, VERSION, "Sync"), "syncs", namespaced=True)

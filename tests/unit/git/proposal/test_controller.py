@@ -20,7 +20,7 @@ from tests.doubles.apiserver import ApiServer, FakeApiServer
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.proposal.controller import TOKEN, Tenant, tenant
 from tests.support.git.proposal.harness import ADD, REPLACE, TEXT, VALUES
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 
 async def _running(tmp_path: Path, key: SshKey, *, plain: bool) -> AsyncIterator[Tenant]:

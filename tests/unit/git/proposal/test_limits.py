@@ -13,7 +13,7 @@ from tests.doubles.apiserver import ApiServer, FakeApiServer
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.proposal.controller import Tenant, tenant
 from tests.support.git.proposal.harness import TEXT, VALUES
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.git.forge.fake import FakeForge
 from tests.support.git.proposal.controller import Tenant
 from tests.support.git.proposal.harness import TEXT, VALUES
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 from tests.unit.git.proposal.test_controller import lab
 
 __all__ = ["lab"]

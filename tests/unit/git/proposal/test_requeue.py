@@ -6,7 +6,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.forge.errors import AnswerRefused
 from tests.support.git.proposal.controller import Tenant
 from tests.support.git.proposal.harness import ADD, no_point
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 from tests.unit.git.proposal.test_controller import lab
 
 __all__ = ["lab"]

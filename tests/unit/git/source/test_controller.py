@@ -39,8 +39,8 @@ from tests.doubles.peer_crds import install
 from tests.support.cluster.controllers import ShiftedClock
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.proposal.harness import BareRemoteReader, LocalGit
-from tests.support.sync.harness import until
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map, ssh_line
+from tests.support.waiting import until
 
 SOURCES = f"/apis/{API_VERSION}/namespaces/lab/gitsources"
 HANGS = "https://hangs.example.net/network.git"

@@ -14,7 +14,7 @@ from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.support.kube.clocks import SteppedClock
-from tests.support.kube.informer import until
+from tests.support.waiting import until
 
 
 def a_queue(clock: SteppedClock | SystemClock, *, workers: int = 4) -> AsyncQueue[str]:
@@ -214,7 +214,7 @@ async def test_H14_a_reconcile_that_outlives_the_drain_deadline_is_cancelled() -
 async def test_a_closed_queue_wakes_whoever_waits() -> None:
     queue = a_queue(SystemClock())
     waiting = asyncio.create_task(queue.get())
-    await until(lambda: not waiting.done())
+    await until(lambda: not waiting.done(), timeout_s=10)
     queue.close()
     with pytest.raises(QueueClosed):
         await asyncio.wait_for(waiting, 5)
@@ -263,7 +263,7 @@ async def test_results_and_durations_are_exported_under_controller_runtimes_name
     async with running(reconcile, queue):
         for key in ("fine", "later", *errors):
             queue.add(key)
-        await until(lambda: read("workqueue_work_duration_seconds_count", {"name": "test"}) == 6)
+        await until(lambda: read("workqueue_work_duration_seconds_count", {"name": "test"}) == 6, timeout_s=10)
     results = {"success": 1, "requeue_after": 1, "requeue": 1, "error": 3}
     for result, count in results.items():
         assert read("controller_runtime_reconcile_total", {"controller": "test", "result": result}) == count

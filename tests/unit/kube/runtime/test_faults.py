@@ -18,7 +18,7 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 from gitops_ctl.kube.runtime.workqueue import WorkQueue
 from tests.doubles.apiserver import FakeApiServer, Fault
 from tests.support.kube.clocks import TickingClock
-from tests.support.kube.informer import until
+from tests.support.waiting import until
 
 PATH = "/api/v1/namespaces/default/configmaps"
 TIMING = InformerTiming(idle_s=0.3, confirm_s=0.1)
@@ -101,10 +101,12 @@ async def follow(server: FakeApiServer, client: KubeClient, script: dict[str, An
         await client.delete(f"{PATH}/b")
         await put(client, "d", "1")
         desired = await stored(client)
-        await until(lambda: {key.name: value for key, value in informer.cache.items()} == desired, deadline_s=30)
-        await until(lambda: {name: value for name, value in reconciled.items() if value is not None} == desired)
+        await until(lambda: {key.name: value for key, value in informer.cache.items()} == desired, timeout_s=30)
+        await until(
+            lambda: {name: value for name, value in reconciled.items() if value is not None} == desired, timeout_s=10
+        )
         # A list may have brought all of it, and the fault may strike once more at the watch after it.
-        await until(lambda: informer.usable)
+        await until(lambda: informer.usable, timeout_s=10)
     finally:
         for task in tasks:
             task.cancel()

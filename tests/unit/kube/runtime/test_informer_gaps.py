@@ -9,8 +9,9 @@ import pytest
 
 from gitops_ctl.kube.runtime.informer import InformerState
 from tests.support.kube.clocks import JumpingClock
-from tests.support.kube.informer import PATH, a_list, an_object, bookmark, event, expired, until, watching
+from tests.support.kube.informer import PATH, a_list, an_object, bookmark, event, expired, watching
 from tests.support.kube.server import KubeServer, reply, status_object, stream
+from tests.support.waiting import until
 
 WATCH = "WATCH GET"
 
@@ -40,7 +41,7 @@ async def test_a_list_and_its_watch_make_one_cache(server: KubeServer, hold: asy
     ]
     server.on(WATCH, PATH, stream(*events, hold=hold))
     async with watching(server) as result:
-        await until(lambda: result.names == {"a", "c"})
+        await until(lambda: result.names == {"a", "c"}, timeout_s=10)
     assert result.changes == [("added", "a"), ("added", "b"), ("added", "c"), ("modified", "a"), ("deleted", "b")]
     query = next(seen.query for seen in server.requests if "watch" in seen.query)
     assert query["resourceVersion"] == "10"
@@ -59,7 +60,7 @@ async def test_H09_objects_deleted_during_a_gap_are_reported_deleted(
     server.on("GET", PATH, reply(200, a_list(an_object("a"), an_object("b"))), reply(200, a_list(an_object("a"))))
     server.on(WATCH, PATH, form, stream(hold=hold))
     async with watching(server) as result:
-        await until(lambda: result.names == {"a"})
+        await until(lambda: result.names == {"a"}, timeout_s=10)
     assert result.changes == [("added", "a"), ("added", "b"), ("deleted", "b")]
     assert server.count("GET", PATH) == 2
 
@@ -71,7 +72,7 @@ async def test_H09_an_object_made_again_during_a_gap_is_a_delete_and_an_add(
     server.on("GET", PATH, reply(200, a_list(an_object("a"))), reply(200, a_list(again)))
     server.on(WATCH, PATH, stream(expired()), stream(hold=hold))
     async with watching(server) as result:
-        await until(lambda: len(result.changes) == 3)
+        await until(lambda: len(result.changes) == 3, timeout_s=10)
     assert result.changes == [("added", "a"), ("deleted", "a"), ("added", "a")]
 
 
@@ -84,7 +85,7 @@ async def test_H09_a_server_that_answers_410_for_ever_is_not_stormed(server: Kub
     server.on("GET", PATH, reply(200, a_list(an_object("a"))))
     server.on(WATCH, PATH, form)
     async with watching(server) as result:
-        await until(lambda: sum(result.clock.slept) > 60)
+        await until(lambda: sum(result.clock.slept) > 60, timeout_s=10)
     assert all(delay_s >= 0.79 for delay_s in result.clock.slept)
     assert result.changes == [("added", "a")]
 
@@ -93,7 +94,7 @@ async def test_H09_a_410_that_stays_slows_the_relists_down(server: KubeServer) -
     server.on("GET", PATH, reply(200, a_list(an_object("a"))))
     server.on(WATCH, PATH, stream(expired()))
     async with watching(server) as result:
-        await until(lambda: sum(result.clock.slept) > 60)
+        await until(lambda: sum(result.clock.slept) > 60, timeout_s=10)
     assert 3 <= rounds_in_a_minute(result.clock) <= 10
 
 
@@ -104,7 +105,7 @@ async def test_H09_a_stream_that_is_closed_at_once_costs_at_most_ten_requests_in
     server.on("GET", PATH, reply(200, a_list(an_object("a"))))
     server.on(WATCH, PATH, form)
     async with watching(server) as result:
-        await until(lambda: sum(result.clock.slept) > 60)
+        await until(lambda: sum(result.clock.slept) > 60, timeout_s=10)
         assert result.informer.usable
     assert server.count("GET", PATH) == 1
     assert 1 + rounds_in_a_minute(result.clock) <= 10
@@ -119,7 +120,7 @@ async def test_H09_a_healthy_stream_that_ends_is_resumed_at_once_from_the_last_v
         WATCH, PATH, stream(event("ADDED", an_object("b", version="11")), bookmark("17"), cut=cut), stream(hold=hold)
     )
     async with watching(server) as result:
-        await until(lambda: server.count("GET", PATH, watch=True) == 2)
+        await until(lambda: server.count("GET", PATH, watch=True) == 2, timeout_s=10)
     assert [seen.query["resourceVersion"] for seen in server.requests if "watch" in seen.query] == ["10", "17"]
     assert result.clock.slept == []
     assert server.count("GET", PATH) == 1
@@ -134,7 +135,7 @@ async def test_H17_a_server_that_was_away_is_listed_again_and_one_that_was_busy_
     caught_up = stream(event("ADDED", an_object("later", version="11")), hold=hold)
     server.on(WATCH, PATH, reply(status, status_object(status, "")), caught_up)
     async with watching(server) as result:
-        await until(lambda: "later" in result.names)
+        await until(lambda: "later" in result.names, timeout_s=10)
     assert result.names == {*names, "later"}
 
 
@@ -145,8 +146,10 @@ async def test_H09_events_that_come_again_after_a_resume_reach_no_handler_twice(
     added = event("ADDED", an_object("b", version="11"))
     server.on(WATCH, PATH, stream(added), stream(added, bookmark("12"), hold=hold))
     async with watching(server) as result:
-        await until(lambda: server.count("GET", PATH, watch=True) == 2 and result.informer.health.failures == 0)
-        await until(lambda: result.names == {"a", "b"})
+        await until(
+            lambda: server.count("GET", PATH, watch=True) == 2 and result.informer.health.failures == 0, timeout_s=10
+        )
+        await until(lambda: result.names == {"a", "b"}, timeout_s=10)
     assert result.changes == [("added", "a"), ("added", "b")]
 
 
@@ -157,7 +160,7 @@ async def test_H09_a_late_delete_of_a_former_bearer_of_the_name_removes_nothing(
     late = event("DELETED", an_object("a", uid="first", version="11"))
     server.on(WATCH, PATH, stream(late, event("ADDED", an_object("b", version="12")), hold=hold))
     async with watching(server) as result:
-        await until(lambda: "b" in result.names)
+        await until(lambda: "b" in result.names, timeout_s=10)
     assert result.names == {"a", "b"}
 
 
@@ -166,7 +169,7 @@ async def test_H09_a_cut_off_last_line_is_dropped_and_comes_again(server: KubeSe
     half = b'{"type":"ADDED","object":{"metadata":{"name":"x"'
     server.on(WATCH, PATH, stream(bookmark("11"), half, cut=True), stream(event("ADDED", an_object("x")), hold=hold))
     async with watching(server) as result:
-        await until(lambda: result.names == {"x"})
+        await until(lambda: result.names == {"x"}, timeout_s=10)
     assert [seen.query["resourceVersion"] for seen in server.requests if "watch" in seen.query][-1] == "11"
 
 
@@ -174,7 +177,7 @@ async def test_a_line_of_two_megabytes_is_one_event(server: KubeServer, hold: as
     server.on("GET", PATH, reply(200, a_list()))
     server.on(WATCH, PATH, stream(event("ADDED", an_object("big", value="x" * 2_000_000)), hold=hold))
     async with watching(server) as result:
-        await until(lambda: result.names == {"big"})
+        await until(lambda: result.names == {"big"}, timeout_s=10)
         assert [len(value) for _, value in result.informer.cache.items()] == [2_000_000]
 
 
@@ -182,7 +185,7 @@ async def test_403_is_asked_for_slowly_and_names_the_missing_right(server: KubeS
     text = 'configmaps is forbidden: User "x" cannot list resource "configmaps" in API group "" at the cluster scope'
     server.on("GET", PATH, reply(403, status_object(403, "Forbidden", text)))
     async with watching(server) as result:
-        await until(lambda: sum(result.clock.slept) > 60)
+        await until(lambda: sum(result.clock.slept) > 60, timeout_s=10)
         assert result.informer.health.state is InformerState.FORBIDDEN
         assert 'cannot list resource "configmaps"' in str(result.informer.health.error)
         assert result.informer.settled.is_set()
@@ -205,7 +208,7 @@ async def test_H18_a_kind_that_disappears_is_parked_and_its_objects_are_not_eval
             await original(seconds)
 
         result.clock.sleep = sleep  # type: ignore[method-assign]
-        await until(lambda: result.names == {"b"})
+        await until(lambda: result.names == {"b"}, timeout_s=10)
         assert result.informer.usable
     assert states == [(InformerState.ABSENT, False, {"a"})] * 3
     assert result.clock.slept == [2.5, 5.0, 10.0]
@@ -216,7 +219,7 @@ async def test_H18_another_kind_goes_on_while_one_is_absent(server: KubeServer, 
     server.on("GET", PATH, reply(200, a_list(an_object("a"))))
     server.on(WATCH, PATH, stream(event("ADDED", an_object("b", version="11")), hold=hold))
     async with KubeServer() as without, watching(without) as absent, watching(server) as present:
-        await until(lambda: absent.informer.settled.is_set() and present.names == {"a", "b"})
+        await until(lambda: absent.informer.settled.is_set() and present.names == {"a", "b"}, timeout_s=10)
         assert absent.informer.health.state is InformerState.ABSENT
         assert present.informer.usable
 
@@ -232,7 +235,7 @@ async def test_a_list_that_lacks_most_of_the_cache_is_suspect_until_a_second_lis
         result.informer.add_handler(
             lambda change: suspicions.append(result.informer.suspect) if change.kind == "deleted" else None
         )
-        await until(lambda: server.count("GET", PATH) == 3 and result.informer.usable)
+        await until(lambda: server.count("GET", PATH) == 3 and result.informer.usable, timeout_s=10)
         assert len(result.names) == 30
     assert suspicions == [True] * 30
     assert result.clock.slept[-1] == 5.0
@@ -265,5 +268,5 @@ async def test_an_object_that_cannot_be_taken_hides_its_kind_until_it_is_fixed(
     usable_when_lost: list[bool] = []
     async with watching(server, trim=lambda obj: {"": "", "mended": "mended"}[obj["data"]["value"]]) as result:
         result.informer.on_lost = lambda: usable_when_lost.append(result.informer.usable)
-        await until(lambda: ("modified", "a") in result.changes and result.informer.usable)
+        await until(lambda: ("modified", "a") in result.changes and result.informer.usable, timeout_s=10)
     assert usable_when_lost == [False]

@@ -9,8 +9,9 @@ import pytest
 from aiohttp import web
 
 from tests.support.kube.clocks import TickingClock
-from tests.support.kube.informer import FAST, PATH, a_list, an_object, bookmark, event, until, watching
+from tests.support.kube.informer import FAST, PATH, a_list, an_object, bookmark, event, watching
 from tests.support.kube.server import KubeServer, line, reply, stream
+from tests.support.waiting import until
 
 WATCH = "WATCH GET"
 
@@ -32,7 +33,7 @@ async def test_H08_a_stream_that_falls_silent_is_closed_and_resumed_from_the_las
         stream(hold=hold),
     )
     async with watching(server) as result:
-        await until(lambda: result.names == {"a", "b"})
+        await until(lambda: result.names == {"a", "b"}, timeout_s=10)
         assert server.count("GET", PATH) == 1
         assert result.informer.counts["silent"] == 1
         hold.set()
@@ -44,7 +45,7 @@ async def test_H08_two_silent_streams_in_a_row_end_in_a_full_list(server: KubeSe
     server.on("GET", PATH, reply(200, a_list(an_object("a"))), reply(200, a_list(an_object("b"))))
     server.on(WATCH, PATH, stream(hold=hold))
     async with watching(server) as result:
-        await until(lambda: result.names == {"b"})
+        await until(lambda: result.names == {"b"}, timeout_s=10)
         hold.set()
     asked = ["watch" if "watch" in seen.query else "list" for seen in server.requests]
     assert asked[:4] == ["list", "watch", "watch", "list"]
@@ -66,7 +67,7 @@ async def test_H08_bytes_without_a_complete_line_are_silence_too(server: KubeSer
     server.on(WATCH, PATH, drip)
     clock = TickingClock()
     async with watching(server, clock=clock) as result:
-        await until(lambda: result.informer.counts["silent"] >= 1)
+        await until(lambda: result.informer.counts["silent"] >= 1, timeout_s=10)
     assert result.informer.counts["silent"] >= 1
 
 
@@ -78,7 +79,7 @@ async def test_H08_everything_is_listed_again_after_some_hours_and_what_was_miss
     server.on(WATCH, PATH, stream(bookmark("11")), stream(hold=hold))
     timing = replace(FAST, safety_s=(0.0, 0.0))
     async with watching(server, timing=timing) as result:
-        await until(lambda: result.names == {"a", "b"})
+        await until(lambda: result.names == {"a", "b"}, timeout_s=10)
         hold.set()
     assert result.informer.counts["safety_found"] >= 1
 

@@ -19,7 +19,8 @@ from gitops_ctl.server.programs import builder, golang
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.recipes import CONTROL_PLANE, ETCD, KUBERNETES, KWOK
 from tests.support.runner.fake_go import FakeGo
-from tests.support.runner.processes import processes_of, until
+from tests.support.runner.processes import processes_of
+from tests.support.waiting import block_until
 
 ALL = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl"]
 
@@ -227,4 +228,4 @@ async def test_a_damaged_progress_file_does_not_stop_who_waits(go: FakeGo) -> No
 
 async def _until(condition: object) -> None:
     assert callable(condition)
-    await asyncio.to_thread(until, condition)
+    await asyncio.to_thread(block_until, condition)

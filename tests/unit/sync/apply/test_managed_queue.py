@@ -11,7 +11,8 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import FakeApiServer, Request
 from tests.doubles.peer_crds import install, kueue_crds
-from tests.support.sync.harness import SyncHarness, document, fake_harness, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

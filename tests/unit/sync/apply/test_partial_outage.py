@@ -8,7 +8,8 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SyncHarness, document, fake_harness, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -10,7 +10,8 @@ from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_GROUP
 from gitops_ctl.core.ids import ObjectId
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.talos import a_cluster
-from tests.support.sync.harness import SyncHarness, document, fake_harness, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -13,7 +13,8 @@ from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.rollouts import an_approval
 from tests.support.devices.upgrades.git import APPROVER, AUTHOR, bare_plan, introduced, live, path_of, rollout
-from tests.support.sync.harness import SyncHarness, fake_harness, until
+from tests.support.sync.harness import SyncHarness, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -14,7 +14,8 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.devices import a_lock
 from tests.support.api.rollouts import OTHER_DIGEST, a_control, a_device, a_frozen_plan, an_approval
 from tests.support.devices.upgrades.git import APPROVER, AUTHOR, introduced, live, path_of, rollout
-from tests.support.sync.harness import SyncHarness, document, fake_harness, until
+from tests.support.sync.harness import SyncHarness, document, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -11,7 +11,8 @@ import pytest
 
 from gitops_ctl.api.names import API_VERSION
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import RIGHTS, SOURCE, SyncHarness, document, fake_harness, until
+from tests.support.sync.harness import RIGHTS, SOURCE, SyncHarness, document, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

@@ -11,9 +11,9 @@ from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.core.codes import ErrorCode
 from tests.doubles.apiserver import Fault
 from tests.support.kube.verbs import WRITE_VERBS
-from tests.support.sync.harness import until
 from tests.support.sync.hooks import RUN, HookHarness, argo, helm, job, open_hook_harness
 from tests.support.sync.render.inputs import config_map, manifest
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow]
 

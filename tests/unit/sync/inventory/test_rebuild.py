@@ -9,7 +9,8 @@ from gitops_ctl.sync.inventory.rebuild import merge_recovered
 from gitops_ctl.sync.model import InventoryEntry
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.builders import config_map, desired, entry
-from tests.support.sync.harness import SyncHarness, fake_harness, until
+from tests.support.sync.harness import SyncHarness, fake_harness
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.simulation
 

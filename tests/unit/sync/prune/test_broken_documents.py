@@ -7,7 +7,8 @@ import pytest
 
 from gitops_ctl.core.ids import NamespacedName
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import SOURCE, SyncHarness, fake_harness, until
+from tests.support.sync.harness import SOURCE, SyncHarness, fake_harness
+from tests.support.waiting import until
 
 BROKEN = "  bad: [\n"
 

@@ -33,8 +33,9 @@ from tests.support.git.forge.run import run_with
 from tests.support.git.proposal.harness import LocalGit
 from tests.support.git.source.checks_forge import ChecksForge, DirectCheck
 from tests.support.git.source.checks_gitea import SYNC, TIMING
-from tests.support.sync.harness import DOMAINS, install_crds, until
+from tests.support.sync.harness import DOMAINS, install_crds
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map
+from tests.support.waiting import until
 
 API = "/apis/gitops-ctl.dev/v1alpha1/namespaces/lab"
 CONTEXT = "gitops-ctl/verdict"

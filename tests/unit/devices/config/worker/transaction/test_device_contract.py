@@ -8,7 +8,8 @@ from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.drivers.model import TransactionMode
-from tests.support.devices.config.device import CISCO, OLD, list_vlans, native, vlan, vlans, wait_for
+from tests.support.devices.config.device import CISCO, OLD, list_vlans, native, vlan, vlans
+from tests.support.waiting import until
 
 ADDED = {**OLD, 30: "new"}
 
@@ -185,7 +186,7 @@ class TestConfirmedCommit:
         async def is_reverted():
             return device.list_vlans() == OLD
 
-        await wait_for(is_reverted)
+        await until(is_reverted)
 
     async def test_another_session_confirms_it_with_the_persist_id_only_and_only_once(self, make_device):
         device = make_device()
