@@ -17,10 +17,10 @@ from aiohttp import web
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.source.webhook import build_webhook_app
+from tests.support.clocks import ShiftedClock
 from tests.support.cluster.controllers import (  # noqa: F401
     SOURCE,
     RunningControllers,
-    ShiftedClock,
     config_map,
     people,
     running_controllers,

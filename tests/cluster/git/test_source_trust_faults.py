@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
+from tests.support.clocks import ShiftedClock
 from tests.support.cluster.controllers import (  # noqa: F401
     ADMIN,
     AUTHOR,
     PLATFORM,
     RunningControllers,
-    ShiftedClock,
     config_map,
     people,
     policy_text,

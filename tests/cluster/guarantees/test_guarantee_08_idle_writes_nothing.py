@@ -5,12 +5,12 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.ids import NamespacedName
+from tests.support.clocks import ShiftedClock
 from tests.support.cluster.control_plane import AuditLog
 from tests.support.cluster.controllers import (  # noqa: F401
     AUTHOR,
     SOURCE,
     RunningControllers,
-    ShiftedClock,
     config_map,
     people,
     running_controllers,

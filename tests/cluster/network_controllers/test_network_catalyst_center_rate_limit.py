@@ -10,7 +10,7 @@ import pytest
 from gitops_ctl.lab.simulators.controllers.server import LoggedRequest, RateWindow
 from gitops_ctl.network_controllers.worker.plan.checkpoint import MAX_IDLE_S
 from gitops_ctl.network_controllers.worker.transport import ControllerTransport
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.network_controllers.catalyst_center import build_case
 from tests.support.network_controllers.engine import EngineHarness, StartEngine, start_engine, summarize
 

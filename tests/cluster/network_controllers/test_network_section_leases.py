@@ -14,7 +14,7 @@ from gitops_ctl.api.fields import ObjectMeta
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import LEASE
 from gitops_ctl.network_controllers.worker.leases import LeaseLost, SectionLease, SectionLeaser, build_lease_name
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.network_controllers.engine import StartEngine, start_engine
 from tests.support.network_controllers.example import EXAMPLE
 

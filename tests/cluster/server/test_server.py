@@ -18,7 +18,7 @@ from gitops_ctl.cli.commands.control import set_suspend
 from gitops_ctl.cli.commands.server import wait_for_manager
 from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.cli.kinds import parse_object_ref
-from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError, Refused
 from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.core.system.ports import pick_ports
@@ -44,6 +44,7 @@ from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_o
 from gitops_ctl.workflows.bootstrap.rbac import ROLLOUT_VERBS, ServiceAccountRef
 from gitops_ctl.workflows.bootstrap.rollout_rights import add_rollout_rights, list_missing_rollout_rights
 from tests.support.api.write_holds import PAUSED, RELEASED
+from tests.support.clocks import ShiftedClock
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.runner.cli import run_cli
 from tests.support.waiting import until
@@ -51,17 +52,9 @@ from tests.support.waiting import until
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(400)]
 
 
-class ShiftedClock(SystemClock):
-    """Its date can be set, and no wait lasts more than a moment."""
-
-    def __init__(self, days: float = 0) -> None:
-        self.days = days
-
-    def wall(self):
-        return super().wall() + timedelta(days=self.days)
-
-    async def sleep(self, seconds: float) -> None:
-        await super().sleep(min(seconds, 0.5))
+def build_clock(*, days: float = 0) -> ShiftedClock:
+    """Return a clock whose date is off by `days`, and on which no wait lasts more than a moment."""
+    return ShiftedClock(wall_s=timedelta(days=days).total_seconds(), longest_sleep_s=0.5)
 
 
 @pytest.fixture
@@ -98,14 +91,14 @@ def find_in_store(directory: SystemDirectory, text: str) -> set[str]:
     return {file.suffix or file.name for file in files if text.encode() in file.read_bytes()}
 
 
-async def list_checks(directory: SystemDirectory, clock: SystemClock) -> list[str]:
+async def list_checks(directory: SystemDirectory, clock: Clock) -> list[str]:
     return [problem.check for problem in await find_problems(directory, clock=clock) if problem.check != "disk"]
 
 
 async def test_certificates_are_renewed_while_it_runs_and_an_old_kubeconfig_still_works(binaries, tmp_path):
-    directory, clock = SystemDirectory(tmp_path / "system"), ShiftedClock(-300)
+    directory, clock = SystemDirectory(tmp_path / "system"), build_clock(days=-300)
     # A CA that was just not due at the start.
-    ca = CertificateAuthority(directory.certs, "ca", clock=ShiftedClock(-2800), fast_verify=True).certificate_path
+    ca = CertificateAuthority(directory.certs, "ca", clock=build_clock(days=-2800), fast_verify=True).certificate_path
     async with run_system(directory.path, binaries, clock) as system:
         url, old_kubeconfig = system.url, tmp_path / "old.kubeconfig"
         old_kubeconfig.write_bytes(directory.admin_kubeconfig.read_bytes())
@@ -113,10 +106,10 @@ async def test_certificates_are_renewed_while_it_runs_and_an_old_kubeconfig_stil
         async with connect_as_admin(directory, url) as client:
             await create_secret(client, "kept", "never-in-plain-text")
 
-        clock.days = 0
+        clock.wall_s = 0
         await until(lambda: directory.state() not in (None, old_state), timeout_s=120)
         assert read_validity(ca)[1] - old_ca_end > timedelta(days=2790)
-        assert await list_checks(directory, ShiftedClock(200)) == []
+        assert await list_checks(directory, build_clock(days=200)) == []
         async with connect(ClusterTarget(old_kubeconfig, None, "")) as client:
             assert await client.find(SECRET.path("default", "kept"))
         assert system.url == url
@@ -139,7 +132,7 @@ async def test_secrets_of_an_earlier_release_leave_every_file_of_etcd_and_nospac
     assert find_in_store(directory, "plain-kept") == {"db", ".wal"}
     assert "encryption" in await list_checks(directory, SystemClock())
 
-    async with run_system(directory.path, binaries, ShiftedClock()) as system:
+    async with run_system(directory.path, binaries, build_clock()) as system:
         await until(directory.encryption_marker.exists, timeout_s=200)
         assert find_in_store(directory, "plain-kept") | find_in_store(directory, "plain-deleted") == set()
 
@@ -156,7 +149,7 @@ async def test_secrets_of_an_earlier_release_leave_every_file_of_etcd_and_nospac
             await until(is_cleared, timeout_s=60)
             await create_secret(client, "later", "value")
 
-    async with run_system(directory.path, binaries, ShiftedClock()) as system:
+    async with run_system(directory.path, binaries, build_clock()) as system:
         async with connect_as_admin(directory, system.url) as client:
             stored = await client.get(SECRET.path("default", "kept"))
         assert base64.b64decode(stored["data"]["password"]) == b"plain-kept"

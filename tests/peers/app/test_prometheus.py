@@ -17,7 +17,7 @@ from gitops_ctl.kube.runtime.workqueue import WorkQueue
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.kube.telemetry.resource_metrics import ResourceState
 from gitops_ctl.notify.model import Topic
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tools.render_install import CHART
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]

@@ -11,11 +11,11 @@ from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
+from tests.support.clocks import SteppedClock
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_images import FileContent, order_of, terms
 from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
-from tests.support.kube.clocks import SteppedClock
 from tests.support.waiting import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]

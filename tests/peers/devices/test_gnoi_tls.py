@@ -14,11 +14,11 @@ from gitops_ctl.devices.access.gnoi.channel import GnoiTlsRefused, GnoiUnavailab
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.tls_probe import TlsReason, probe_tls
+from tests.support.clocks import JumpingClock
 from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import OLD, a_switch
 from tests.support.devices.access.gnoi_pki import GnoiPki
-from tests.support.kube.clocks import JumpingClock
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 

@@ -12,8 +12,8 @@ from gitops_ctl.devices.drivers.registry import load_capability
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.configuration import MODELS
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
+from tests.support.clocks import JumpingClock
 from tests.support.devices.recording import ENDPOINT, DirectClient, record_device
-from tests.support.kube.clocks import JumpingClock
 
 EDITS = {
     "XE": f'<native xmlns="{NATIVE}"><hostname>renamed</hostname></native>',

@@ -9,7 +9,6 @@ import secrets
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +18,7 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, POLICY_PA
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
 from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.core.clock import Clock, SystemClock
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
@@ -325,17 +324,3 @@ async def running_controllers(
         await made.start()
         await made.until_applied(made.root)
         yield made
-
-
-@dataclass
-class ShiftedClock(SystemClock):
-    """The system clocks, each shifted by an offset that a test can change."""
-
-    wall_s: float = 0.0
-    ahead_s: float = 0.0
-
-    def wall(self) -> datetime:
-        return SystemClock.wall(self) + timedelta(seconds=self.wall_s)
-
-    def boot_s(self) -> float:
-        return SystemClock.boot_s(self) + self.ahead_s

@@ -11,9 +11,9 @@ from gitops_ctl.devices.recording.file import parse_lines
 from gitops_ctl.devices.recording.recorder import list_state_readers
 from gitops_ctl.devices.yang.encoding.compare import list_differences
 from gitops_ctl.lab.simulators.recorded import build_recorded_device
+from tests.support.clocks import JumpingClock
 from tests.support.devices.config.worker import open_session
 from tests.support.devices.recording import ENDPOINT, DirectClient, import_device
-from tests.support.kube.clocks import JumpingClock
 
 
 async def list_unread(recording):

@@ -11,7 +11,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.server import KubeServer
 
 CONFIG_MAPS = Resource(GroupVersionKind("", "v1", "ConfigMap"), "configmaps", namespaced=True)

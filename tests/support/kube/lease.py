@@ -10,7 +10,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.request import KubeClientLimits
 from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLost, LeaseTiming
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 
 
 class LeaseStore:

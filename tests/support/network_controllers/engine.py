@@ -27,8 +27,8 @@ from gitops_ctl.network_controllers.worker.material import MaterialPaths
 from gitops_ctl.network_controllers.worker.reconciler import ConfigReconciler, WorkerView
 from gitops_ctl.network_controllers.worker.worker import ControllerWorker, build_dependencies
 from gitops_ctl.server.workers.volumes import write_volume
+from tests.support.clocks import JumpingClock
 from tests.support.cluster.plain_api import PlainApi, install_crds
-from tests.support.kube.clocks import JumpingClock
 from tests.support.waiting import until
 
 TASK_TIMEOUT_S = 120

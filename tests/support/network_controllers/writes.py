@@ -16,7 +16,7 @@ from gitops_ctl.network_controllers.worker.plan.journal import Journal
 from gitops_ctl.network_controllers.worker.plan.model import ControllerPlan, DesiredState, Difference, PlanPolicy
 from gitops_ctl.network_controllers.worker.plan.operations import build_scope, compute_plan
 from gitops_ctl.server.workers.volumes import write_volume
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.network_controllers.engine import AdapterCase
 
 Member = tuple[str | int, ...]

@@ -24,7 +24,7 @@ from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.leader_election import LeaderElector
 from gitops_ctl.kube.runtime.workqueue import WorkQueue
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.kube.server import KubeServer, reply
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/system/leases"

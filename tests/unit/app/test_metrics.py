@@ -10,7 +10,7 @@ from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchRequest, FetchResult, Ref, RemoteTip
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.kube.telemetry.metrics import Metrics
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 REQUEST = FetchRequest(
     url=parse_url("https://git.example.net/lab.git"),

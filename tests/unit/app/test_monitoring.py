@@ -26,7 +26,7 @@ from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
 from tests.support.api.write_holds import a_paused_sync
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.notify.endpoints import write_settings
 
 

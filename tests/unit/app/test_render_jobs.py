@@ -19,7 +19,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.sync.desired.rendered import RenderPending
 from gitops_ctl.sync.explain.dry_run import build_checkout_revision
 from gitops_ctl.sync.render.errors import build_fetch_error
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.sync.render.inputs import make_sync
 
 DEADLINE_S = 120

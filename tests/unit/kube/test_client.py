@@ -14,7 +14,7 @@ from gitops_ctl.kube.config import ClusterConfig, ClusterCredentials
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, Unauthenticated
 from gitops_ctl.kube.request import KubeClientLimits, parse_resource, retry_delay
 from gitops_ctl.kube.runtime.leader_election import LeadershipLost
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.server import KubeServer, hang, lose_reply, reply, status_object
 
 PATH = "/api/v1/namespaces/default/configmaps/a"

@@ -17,7 +17,7 @@ from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.kube.config import ClusterConfig, load_cluster, load_remote_cluster
 from gitops_ctl.kube.exec_credential import run_exec_plugin
 from gitops_ctl.kube.kubeconfig import resolve_proxy
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.pki import a_certificate
 
 API = "client.authentication.k8s.io/v1"

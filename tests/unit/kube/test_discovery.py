@@ -12,7 +12,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import Resource
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.server import KubeServer, reply, status_object
 
 

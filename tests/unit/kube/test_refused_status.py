@@ -11,7 +11,7 @@ from gitops_ctl.kube.client import KubeClient
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install
-from tests.support.cluster.controllers import ShiftedClock
+from tests.support.clocks import ShiftedClock
 from tests.support.kube.refused_status import RefusedStatusContract
 
 

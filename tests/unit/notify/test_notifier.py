@@ -12,7 +12,7 @@ from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.notify.notifier import RELOAD_S, REPEAT_S, Notifier
 from gitops_ctl.notify.outbox import BURST, INTERVAL_S, MAX_AGE_S, MAX_QUEUED, MAX_RETRY_S, NotifyDependencies
 from gitops_ctl.notify.trouble.model import SERVER, Trouble, TroubleReason
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.notify.endpoints import a_subject, write_settings
 
 

@@ -9,17 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.processes import ProcessExit, ProcessGroup, ProcessSpec, RestartingProcess
+from tests.support.clocks import ShiftedClock
 from tests.support.runner.processes import is_running
 
 FULL = OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
-
-
-class FastClock(SystemClock):
-    async def sleep(self, seconds: float) -> None:
-        await asyncio.sleep(0)
 
 
 @pytest.mark.parametrize("failing", ["its log", "the record"])
@@ -42,7 +37,7 @@ async def test_the_manager_is_kept_after_a_disk_that_was_full(
 
     monkeypatch.setattr(ProcessGroup, "spawn", spawning)
     spec = ProcessSpec("manager", (sys.executable, "-S", "-c", "import signal; signal.pause()"), tmp_path / "log")
-    manager = RestartingProcess(spec, clock=FastClock(), on_change=record)
+    manager = RestartingProcess(spec, clock=ShiftedClock(longest_sleep_s=0), on_change=record)
     await manager.start()
     try:
         pid = recorded.get_nowait()

@@ -27,7 +27,7 @@ from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.replacements import Replacement
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.trouble import find_backup_trouble, find_disk_trouble
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.notify.endpoints import TOKEN, run_receiver, write_settings
 
 RUNNING = SystemState("processes", "https://gitops.example.net", "", "v1", 1, {})

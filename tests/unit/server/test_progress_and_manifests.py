@@ -14,22 +14,13 @@ from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.server.programs import golang
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
+from tests.support.clocks import JumpingClock
 from tests.support.runner.fake_go import FakeGo
 
 
-class ManualClock:
-    """A clock that tests advance."""
-
-    def __init__(self) -> None:
-        self.now_s = 100.0
-
-    def boot_s(self) -> float:
-        return self.now_s
-
-
 def test_lines_come_when_the_text_changes_and_otherwise_at_intervals() -> None:
-    stream, clock = io.StringIO(), ManualClock()
-    progress = LineProgress(stream, clock=clock, interval_s=15)  # type: ignore[arg-type]
+    stream, clock = io.StringIO(), JumpingClock()
+    progress = LineProgress(stream, clock=clock, interval_s=15)
     progress.update("compiling", done=1, total=9)
     progress.update("compiling", done=2, total=9)
     clock.now_s += 15

@@ -2,7 +2,7 @@
 
 from gitops_ctl.server.replacements import ReplacementRecord, read_replacements
 from gitops_ctl.server.state import SystemDirectory
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 
 def test_each_replacement_is_recorded_once_and_outlasts_the_supervisor(tmp_path):

@@ -12,7 +12,7 @@ from gitops_ctl.server.health import check_service
 from gitops_ctl.server.processes import cancel_task
 from gitops_ctl.server.service.installation import render_unit
 from gitops_ctl.server.service.watchdog import SystemdNotifier
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,6 @@ import os
 import socket
 import tempfile
 from collections.abc import Awaitable, Callable
-from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -15,6 +14,7 @@ from gitops_ctl.clusters.talos.errors import ConfigRefused, MachineUnreachable, 
 from gitops_ctl.clusters.talos.machine_config import set_kube_proxy_mode
 from gitops_ctl.clusters.talos.talosconfig import parse_talosconfig
 from gitops_ctl.core.clock import SystemClock
+from tests.support.clocks import ShiftedClock
 from tests.support.clusters.talos.configs import machine_config
 from tests.support.clusters.talos.harness import (
     IMAGE,
@@ -29,13 +29,6 @@ pytestmark = [pytest.mark.peers, pytest.mark.slow]
 __all__ = ["control_plane_machine", "one_control_plane"]
 
 SERVER, CLIENT = ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH
-
-
-class LateClock(SystemClock):
-    """Two days ahead."""
-
-    def wall(self) -> datetime:
-        return datetime.now(UTC) + timedelta(days=2)
 
 
 async def _version(client: TalosClient) -> None:
@@ -86,7 +79,7 @@ async def test_a_certificate_for_another_host_is_refused(control_plane_machine: 
 async def test_an_expired_client_certificate_is_reported_before_anything_is_sent(control_plane_machine: MachineHarness):
     harness = control_plane_machine
     assert "of the talosconfig expired at" in await refusal(harness, harness.pki.talosconfig(expired=True))
-    assert "of the talosconfig expired at" in await refusal(harness, b"", clock=LateClock())
+    assert "of the talosconfig expired at" in await refusal(harness, b"", clock=ShiftedClock(wall_s=2 * 24 * 3600))
 
 
 @pytest.mark.parametrize("usages", [(SERVER,), (CLIENT, SERVER)], ids=["server", "both"])

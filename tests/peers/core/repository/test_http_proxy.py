@@ -17,13 +17,13 @@ from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.sync.render.download import HttpsGet
+from tests.support.clocks import JumpingClock
 from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.core.repository.children import error_of
 from tests.support.core.repository.http_proxy import HOST, run_proxy
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Authority, HttpsGitServer, SshGitServer
 from tests.support.core.repository.socks_proxy import run_socks_proxy
-from tests.support.kube.clocks import JumpingClock
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 AUTHORITY = Authority()

@@ -43,8 +43,8 @@ from gitops_ctl.kube.client import KubeClient
 from tests.doubles.apiserver import ApiServer, Request
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.apiserver.direct import Point, direct_client
+from tests.support.clocks import JumpingClock
 from tests.support.clusters.talos.configs import machine_config
-from tests.support.kube.clocks import JumpingClock
 
 NAMESPACE, CLUSTER, OPERATION = "team-a", "north", "north-replaced"
 KEY = NamespacedName(NAMESPACE, OPERATION)

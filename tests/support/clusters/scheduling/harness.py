@@ -8,7 +8,6 @@ import asyncio
 import contextlib
 import json
 from collections.abc import AsyncIterator, Callable, Coroutine, Mapping
-from datetime import datetime, timedelta
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -27,6 +26,7 @@ from tests.doubles.apiserver.request import Request
 from tests.doubles.kueue import KueueStandIn, Variant, variant_crds
 from tests.doubles.nfd import NfdStandIn
 from tests.doubles.peer_crds import install, nfd_crds
+from tests.support.clocks import ShiftedClock
 from tests.support.clusters.scheduling.kueue import BASE, eviction_finished, local_queue, workload
 from tests.support.kube.verbs import WRITE_VERBS
 from tests.support.simulation.loop import LoopClock, run_virtually
@@ -66,16 +66,6 @@ def flavor_name(profile: str, *, count: int = 4) -> str:
     return f"gpustack--amd-25-linux-amd64-{count}c-{profile}"
 
 
-class _ManagersClock(LoopClock):
-    """The manager's clock, whose wall time may be wrong."""
-
-    def __init__(self, harness: "SchedulingHarness") -> None:
-        self._harness = harness
-
-    def wall(self) -> datetime:
-        return super().wall() + timedelta(seconds=self._harness.skew_s)
-
-
 class Crash(BaseException):
     """Simulates the death of the process."""
 
@@ -85,7 +75,7 @@ class SchedulingHarness:
 
     Attributes:
         warnings: the Warning events, as (reason, name of the object, note).
-        skew_s: by how much the wall clock of the manager is ahead of everybody else's.
+        manager_clock: the manager's own clock, whose wall time may be wrong.
     """
 
     def __init__(
@@ -104,7 +94,7 @@ class SchedulingHarness:
         self.warnings: list[tuple[str, str, str]] = []
         self.writes: list[ApiRequest] = []
         self.clings = False
-        self.skew_s = 0.0
+        self.manager_clock = ShiftedClock(self.clock)
         self.crash_at: Callable[[ApiRequest, Side], bool] = lambda _call, _side: False
         self.controller: SchedulingController | None = None
         self._running: asyncio.Task[None] | None = None
@@ -133,7 +123,7 @@ class SchedulingHarness:
     async def start(self, options: SchedulingOptions | None = None, **more: Any) -> SchedulingController:
         """A manager leads. Without `options` it needs no consent, so that a label change starts a drain."""
         options = options or SchedulingOptions(require_drain_approval=False)
-        self._client = direct_client(self.api, component="manager", clock=_ManagersClock(self), point=self._point)
+        self._client = direct_client(self.api, component="manager", clock=self.manager_clock, point=self._point)
         await self._client.__aenter__()
         self.controller = SchedulingController(
             self._client, options=options, emit=self._tell, pace=RetryIntervals(blocked_s=5.0, bug_s=5.0), **more

@@ -17,7 +17,7 @@ from gitops_ctl.kube.resources import NODE_FEATURE, TOPOLOGY_SOURCE
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.peer_crds import install, nfd_crds
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 NAMESPACE = "gpustack-system"
 SOURCES = ("worker.gpustack.ai", "topologysources")

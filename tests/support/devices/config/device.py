@@ -6,11 +6,9 @@ The tests in `device_contract` and `transaction_contract` take a fixture `make_d
 import asyncio
 from contextlib import asynccontextmanager
 from dataclasses import replace
-from datetime import timedelta
 
 from lxml import etree
 
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfLimits, NetconfRefused
 from gitops_ctl.devices.config.worker.transaction.model import (
     PreparedChange,
@@ -24,7 +22,7 @@ from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.simulators.iosxe import switch as simulator
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock, ShiftedClock
 from tests.support.waiting import until
 
 CISCO = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
@@ -149,21 +147,12 @@ class SimulatedDevice(DeviceUnderTest):
         await self.clock.sleep((timestamp - self.clock.wall()).total_seconds())
 
 
-class ForwardClock(SystemClock):
-    """Real time, plus the waits that were skipped."""
-
-    skipped = timedelta()
-
-    def wall(self):
-        return super().wall() + self.skipped
-
-
 class RealDevice(DeviceUnderTest):
     """A server whose timer runs in real time, so it is short."""
 
     def __init__(self, server, mode):
         options = TransactionOptions(confirm_timeout_s=8, margin_s=1, allow_without_timer=not mode.has_rollback_timer)
-        super().__init__(server, server.endpoint, ForwardClock(), options)
+        super().__init__(server, server.endpoint, ShiftedClock(), options)
 
     async def wait_until_idle(self):
         """Wait until the sessions that were cut have lost their locks."""
@@ -192,4 +181,4 @@ class RealDevice(DeviceUnderTest):
                 return True
 
             await until(is_settled)
-        self.clock.skipped += max(timestamp - self.clock.wall(), timedelta())
+        self.clock.wall_s += max((timestamp - self.clock.wall()).total_seconds(), 0)

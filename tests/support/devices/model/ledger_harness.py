@@ -11,7 +11,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import ApiRequest
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.direct import Side, direct_client
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.crash import Crash
 from tests.support.kube.verbs import WRITE_VERBS
 

@@ -42,6 +42,7 @@ from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.apiserver.schema_facts import Fact
 from tests.doubles.apiserver.structure import copied
 from tests.doubles.peer_crds import install
+from tests.support.clocks import JumpingClock
 from tests.support.devices.model.ledger_harness import Faults
 from tests.support.devices.upgrades.planning import (
     NAMESPACE,
@@ -54,7 +55,6 @@ from tests.support.devices.upgrades.planning import (
     policy_map,
     rollout,
 )
-from tests.support.kube.clocks import JumpingClock
 from tests.support.kube.verbs import WRITE_VERBS
 
 SYSTEM = "topology-system"

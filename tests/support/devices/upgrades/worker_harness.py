@@ -25,10 +25,10 @@ from gitops_ctl.lab.simulators.iosxe.state import new_device
 from tests.doubles.apiserver.direct import Side, direct_client
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
+from tests.support.clocks import GatedClock
 from tests.support.devices.model.ledger_harness import Faults
 from tests.support.devices.upgrades.admission_harness import NODES, UPGRADES, AdmissionHarness, granted
 from tests.support.devices.upgrades.planning import NAMESPACE, REVISION
-from tests.support.kube.clocks import JumpingClock
 from tests.support.runner.hypothesis_profiles import is_full_size
 
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
@@ -39,22 +39,6 @@ QUIET_S = 720.0
 """After so long without a write every wait of the worker for a device to stand still is over."""
 LONGEST_PAUSE_S = 900.0
 POD = "network-management-1"
-
-
-class UpgradeClock(JumpingClock):
-    """Skips short sleeps. Polling during a transfer waits for the test, so that time does not advance unnoticed."""
-
-    def __init__(self, like: JumpingClock) -> None:
-        super().__init__()
-        self.now_s, self.wall_offset = like.now_s, like.wall_offset
-        self.look = asyncio.Event()
-
-    async def sleep(self, seconds: float) -> None:
-        if seconds < POLL_S:
-            await super().sleep(seconds)
-            return
-        await self.look.wait()
-        self.look.clear()
 
 
 class FreeMaintenance:
@@ -94,7 +78,7 @@ class UpgradeHarness(AdmissionHarness):
             "sources": [{"name": "north", "priority": 10, "url": f"https://images.example.net/cat9k.{NEW[:8]}.bin"}],
         }
         super().__init__(count, **{"image": image, **(plan or {})})
-        self.clock: UpgradeClock = UpgradeClock(self.clock)
+        self.clock: GatedClock = GatedClock(self.clock, poll_s=POLL_S)
         self.directory = directory
         self.switches: dict[str, MemorySwitch] = {}
         for number in range(1, count + 1):

@@ -30,7 +30,7 @@ from gitops_ctl.trust.provenance import AcceptedRevisions, FieldOrigin
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install
-from tests.support.cluster.controllers import ShiftedClock
+from tests.support.clocks import ShiftedClock
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.forge.merges import APPROVER, AUTHOR, SECOND
 from tests.support.git.forge.pulls import PullDriver

@@ -23,6 +23,7 @@ from gitops_ctl.git.proposal.executor import ProposalExecutor
 from gitops_ctl.git.proposal.model import ProposalRecord
 from gitops_ctl.git.proposal.request import ProposalOutcome, ProposalRequest
 from gitops_ctl.trust.signatures.signing import load_signer
+from tests.support.clocks import JumpingClock
 from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.forge.fake import FakeForge
@@ -92,23 +93,6 @@ class BareRemoteReader:
         return place.read_text().strip() if place.exists() else None
 
 
-class ManualClock:
-    """Sleeps return immediately; `slept` records their durations."""
-
-    def __init__(self) -> None:
-        self.now = CREATED
-        self.slept: list[float] = []
-
-    def boot_s(self) -> float:
-        return (self.now - CREATED).total_seconds()
-
-    def wall(self) -> datetime:
-        return self.now
-
-    async def sleep(self, seconds: float) -> None:
-        self.slept.append(seconds)
-
-
 @dataclass
 class ProposalHarness:
     """The manager and its environment. `status` is the stored status of the Proposal."""
@@ -121,7 +105,7 @@ class ProposalHarness:
     edits: tuple[FileEdit, ...] = (REPLACE,)
     operation: str = "op-1"
     status: ProposalRecord = field(default_factory=ProposalRecord)
-    clock: ManualClock = field(default_factory=ManualClock)
+    clock: JumpingClock = field(default_factory=lambda: JumpingClock(wall=CREATED))
     point: Callable[[str, str], None] = no_point
     plain: bool = False
     options: dict[str, Any] = field(default_factory=dict)

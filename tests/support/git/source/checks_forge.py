@@ -5,7 +5,7 @@ from base64 import b64encode
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
@@ -33,9 +33,10 @@ from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, Provenance
+from tests.support.clocks import JumpingClock
 from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.core.repository.repositories import Signer
-from tests.support.git.proposal.harness import LocalGit, ManualClock
+from tests.support.git.proposal.harness import CREATED, LocalGit
 from tests.support.git.source.checks import build_forge_settings
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map, usual_team
 
@@ -158,7 +159,7 @@ class ChecksHarness:
     root: str
     digest: str
     forge: ChecksForge = field(default_factory=ChecksForge)
-    clock: ManualClock = field(default_factory=ManualClock)
+    clock: JumpingClock = field(default_factory=lambda: JumpingClock(wall=CREATED))
     api: Secrets = field(default_factory=Secrets)
     events: Events = field(default_factory=Events)
     git: LocalGit = field(default_factory=LocalGit)
@@ -295,7 +296,7 @@ class ChecksHarness:
 
     def passes(self, seconds: float) -> None:
         """Time goes by."""
-        self.clock.now += timedelta(seconds=seconds)
+        self.clock.now_s += seconds
 
     async def tell(self) -> float | None:
         """One pass."""

@@ -15,7 +15,7 @@ from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.errors import Conflict, GitopsError, ReplyLost
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import ObjectListPage
-from tests.support.cluster.controllers import ShiftedClock
+from tests.support.clocks import ShiftedClock
 
 DURATION_S = 15.0
 SOURCE = NamespacedName("team-a", "apps")

@@ -13,7 +13,7 @@ from gitops_ctl.kube.resources import SYNC
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
 from gitops_ctl.kube.runtime.informer import Informer
 from gitops_ctl.kube.runtime.leader_election import LeadershipLost
-from tests.support.cluster.controllers import ShiftedClock
+from tests.support.clocks import ShiftedClock
 
 KEY = NamespacedName("team-a", "apps")
 

@@ -17,8 +17,8 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.kube import resources
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.workflows.doctor.bundle import MAX_LOG_LINES, MAX_OBJECTS_PER_KIND, SupportBundle
+from tests.support.clocks import JumpingClock
 from tests.support.devices.recording import IPV4, MARKS, NAME, SECRET, SENTENCE
-from tests.support.kube.clocks import JumpingClock
 
 READY = {"type": "Ready", "status": "True", "reason": "InSync", "lastTransitionTime": "2026-01-02T03:04:05Z"}
 FAILED = {

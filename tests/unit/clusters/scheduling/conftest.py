@@ -5,8 +5,8 @@ import pytest
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.direct import direct_client
+from tests.support.clocks import JumpingClock
 from tests.support.clusters.scheduling.source_harness import SourceHarness, first_store
-from tests.support.kube.clocks import JumpingClock
 
 
 @pytest.fixture(params=[SchedulingOptions(), SchedulingOptions.upstream_defaults()], ids=["ours", "reference-defaults"])

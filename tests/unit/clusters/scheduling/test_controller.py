@@ -281,7 +281,7 @@ def test_a_clock_that_is_set_back_makes_no_node_wait_longer_for_its_first_profil
         await inventory(harness, "n1")
         await harness.start()
         await harness.clock.sleep(20.0)
-        harness.skew_s = -3600.0
+        harness.manager_clock.wall_s = -3600.0
         await harness.clock.sleep(20.0)
         assert await harness.profile("n1") == HOSTNAME_ONLY
 

@@ -20,7 +20,7 @@ def test_labels_that_are_published_while_nfd_is_down_are_waited_for_a_minute_and
     """The manager's wall clock does not matter, because write times come from the server."""
 
     async def scenario(harness: SchedulingHarness) -> None:
-        harness.skew_s = skew_s
+        harness.manager_clock.wall_s = skew_s
         await hall(harness)
         harness.nfd.away = True
         places = "".join(

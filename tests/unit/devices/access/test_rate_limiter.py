@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter, compute_delay_s
-from tests.support.kube.clocks import JumpingClock, SteppedClock
+from tests.support.clocks import JumpingClock, SteppedClock
 
 
 async def test_already_the_first_chunk_waits() -> None:

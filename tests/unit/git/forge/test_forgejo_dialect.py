@@ -5,7 +5,6 @@ Forgejo cannot be built from Go modules, so all other tests use Gitea.
 
 import json
 from collections.abc import Mapping
-from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -17,8 +16,7 @@ from gitops_ctl.git.forge import registry
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import Conflict, PullRequestExists
 from gitops_ctl.git.forge.registry import build_adapter
-from tests.support.git.proposal.harness import ManualClock
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 BASE = "https://git.example.net"
 REPO = "/api/v1/repos/net/fabric"
@@ -133,7 +131,7 @@ async def test_a_deleted_fork_has_no_repository_and_is_none_of_ours():
 
 
 def test_passes_share_an_adapter_until_the_token_changes_or_it_is_old():
-    clock = ManualClock()
+    clock = JumpingClock()
     make = registry.build_adapter_factory(Recorded("1.26.0", own_version=False), clock)
     forge = {"provider": "gitea", "baseURL": BASE, "project": "net/fabric"}
     spec = {"url": f"{BASE}/net/fabric.git", "ref": {"branch": "main"}, "forge": forge}
@@ -141,5 +139,5 @@ def test_passes_share_an_adapter_until_the_token_changes_or_it_is_old():
     first = make(source, "t", None)
     assert make(source, "t", None) is first
     assert make(source, "other", None) is not first
-    clock.now += timedelta(hours=1)
+    clock.now_s += 3600
     assert make(source, "t", None) is not first

@@ -23,10 +23,10 @@ from gitops_ctl.git.forge.errors import (
 from gitops_ctl.git.forge.merge_queue import list_queue_statuses
 from gitops_ctl.git.forge.model import ForgeBranch, select_approvals, select_latest_reviews
 from gitops_ctl.git.forge.registry import build_adapter
+from tests.support.clocks import JumpingClock
 from tests.support.git.forge.github import OPERATIONS, FakeGithub
 from tests.support.git.forge.http_server import ServedForge
 from tests.support.git.forge.openapi import Interface
-from tests.support.kube.clocks import JumpingClock
 
 pytestmark = pytest.mark.ci
 

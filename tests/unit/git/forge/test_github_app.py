@@ -30,12 +30,12 @@ from gitops_ctl.kube.runtime.events import EventRecorder
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install
+from tests.support.clocks import JumpingClock
 from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.git.forge.github import FakeGithub
 from tests.support.git.forge.github_gateway import APP_ID, INSTALLATION_ID, GithubGateway
 from tests.support.git.proposal.controller import ControllerHarness
 from tests.support.git.proposal.harness import TEXT, VALUES, LocalGit
-from tests.support.kube.clocks import JumpingClock
 from tests.support.trust.scenario import usual_team
 
 pytestmark = pytest.mark.ci

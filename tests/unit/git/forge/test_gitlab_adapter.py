@@ -18,9 +18,9 @@ from gitops_ctl.git.forge.errors import (
 )
 from gitops_ctl.git.forge.model import select_approvals
 from gitops_ctl.git.forge.registry import build_adapter
+from tests.support.clocks import JumpingClock
 from tests.support.git.forge.gitlab import BASE, FakeGitlab, account
 from tests.support.git.forge.http_server import ServedForge
-from tests.support.kube.clocks import JumpingClock
 
 HEAD = "gitops-ctl/cni-fabric-3f1c9a52e07b6d84"
 TIP, OLD, MERGE = "a" * 40, "c" * 40, "f" * 40

@@ -22,8 +22,8 @@ from gitops_ctl.core.http_session import (
 from gitops_ctl.git.forge.errors import AnswerRefused, RedirectRefused
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.forge.rate_limit import parse_rate_limit, parse_retry_after
+from tests.support.clocks import JumpingClock
 from tests.support.core.repository.servers import Authority
-from tests.support.kube.clocks import JumpingClock
 
 HERE = "https://git.example.net/api"
 TOKEN = "not-for-anybody-5f1c"

@@ -7,7 +7,7 @@ from aiohttp.test_utils import RawTestServer
 from gitops_ctl.git.forge.errors import RedirectRefused
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.forge.rest import RestClient, get_next_link
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 
 @pytest.fixture

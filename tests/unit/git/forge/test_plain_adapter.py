@@ -9,7 +9,7 @@ from gitops_ctl.core.http import HttpResponse
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import HeadMissing, NotOffered
 from gitops_ctl.git.forge.registry import build_adapter
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 HEAD, TIP, BASE = "gitops-ctl/cni-fabric-3f1c9a52e07b6d84", "a" * 40, "b" * 40
 URL = "https://git.example.net/net/fabric.git"

@@ -18,7 +18,7 @@ from gitops_ctl.git.forge.errors import (
 )
 from gitops_ctl.git.forge.registry import build_adapter, get_api_url
 from gitops_ctl.git.forge.rest import RestClient, find_time, get_next_link, get_time, parse_body, take, validate_token
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 TOKEN = "not-for-anybody-5f1c"
 BASE = "https://git.example.net/api/v1"

@@ -8,8 +8,8 @@ import pytest
 from gitops_ctl.git.forge.errors import BaseMissing, RepositoryUnavailable
 from gitops_ctl.git.forge.project import get_active_project
 from gitops_ctl.git.forge.registry import build_adapter
+from tests.support.clocks import JumpingClock
 from tests.support.git.proposal.harness import ADD, REPLACE, Crash, ProposalHarness, no_point
-from tests.support.kube.clocks import JumpingClock
 from tests.unit.git.forge.test_forgejo_dialect import BASE, Recorded
 
 

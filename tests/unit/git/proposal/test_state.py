@@ -5,7 +5,8 @@ import pytest
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.git.proposal.state import ProposalState
 from gitops_ctl.kube.runtime.expectations import DEADLINE_S
-from tests.support.git.proposal.harness import ManualClock
+from tests.support.clocks import JumpingClock
+from tests.support.git.proposal.harness import CREATED
 
 
 def proposal(version: str, *, uid: str = "1") -> JsonObject:
@@ -16,7 +17,7 @@ def proposal(version: str, *, uid: str = "1") -> JsonObject:
 def written_state() -> ProposalState:
     """Return a state whose last write has just returned version 10."""
     result = ProposalState()
-    result.record_write(proposal("10"), ManualClock())
+    result.record_write(proposal("10"), JumpingClock(wall=CREATED))
     return result
 
 

@@ -36,7 +36,7 @@ from gitops_ctl.workflows.status.objects import summarize_object
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install
-from tests.support.cluster.controllers import ShiftedClock
+from tests.support.clocks import ShiftedClock
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.proposal.harness import BareRemoteReader, LocalGit
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map, ssh_line

@@ -8,7 +8,6 @@ import hashlib
 import hmac
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
 
 import aiohttp
 import pytest
@@ -16,6 +15,7 @@ from aiohttp import web
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.source.webhook import BODY_LIMIT_BYTES, SECRET_TTL_S, build_webhook_app, is_signed
+from tests.support.clocks import JumpingClock
 
 SECRET = b"hook-secret-for-tests"
 SOURCE = NamespacedName("tenant", "network")
@@ -27,23 +27,9 @@ def signed(body: bytes, secret: bytes = SECRET) -> str:
 
 
 @dataclass
-class HandClock:
-    now_s: float = 100.0
-
-    def boot_s(self) -> float:
-        return self.now_s
-
-    def wall(self) -> datetime:
-        return datetime(2026, 11, 2, tzinfo=UTC)
-
-    async def sleep(self, seconds: float) -> None:
-        self.now_s += seconds
-
-
-@dataclass
 class Endpoint:
     url: str
-    clock: HandClock
+    clock: JumpingClock
     triggered: list[NamespacedName] = field(default_factory=list)
     reads: int = 0
 
@@ -59,7 +45,7 @@ class Endpoint:
 
 @pytest.fixture
 async def endpoint() -> AsyncIterator[Endpoint]:
-    clock = HandClock()
+    clock = JumpingClock()
     result = Endpoint("", clock)
 
     async def secret_of(source: NamespacedName) -> bytes | None:

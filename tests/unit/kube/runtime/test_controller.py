@@ -13,7 +13,7 @@ from gitops_ctl.kube.runtime.async_queue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 from gitops_ctl.kube.telemetry.metrics import Metrics
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.waiting import until
 
 

@@ -10,7 +10,7 @@ import pytest
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.leader_election import LeadershipLost
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.server import KubeServer, lose_reply, reply, status_object
 
 PATH = "/apis/events.k8s.io/v1/namespaces/team-a/events"

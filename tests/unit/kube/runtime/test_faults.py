@@ -17,7 +17,7 @@ from gitops_ctl.kube.runtime.controller import Controller
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 from gitops_ctl.kube.runtime.workqueue import WorkQueue
 from tests.doubles.apiserver import FakeApiServer, Fault
-from tests.support.kube.clocks import TickingClock
+from tests.support.clocks import TickingClock
 from tests.support.waiting import until
 
 PATH = "/api/v1/namespaces/default/configmaps"

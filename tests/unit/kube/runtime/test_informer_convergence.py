@@ -20,7 +20,7 @@ from gitops_ctl.kube.client import KubeClient, ListResult, StreamSilent, WatchEv
 from gitops_ctl.kube.errors import Forbidden, Gone, KindNotServed
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.informer import CONFIG_MAPS, an_object
 from tests.support.runner.hypothesis_profiles import examples
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.kube.runtime.informer import InformerState
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.informer import PATH, a_list, an_object, bookmark, event, expired, watching
 from tests.support.kube.server import KubeServer, reply, status_object, stream
 from tests.support.waiting import until

@@ -8,7 +8,7 @@ from itertools import pairwise
 import pytest
 from aiohttp import web
 
-from tests.support.kube.clocks import TickingClock
+from tests.support.clocks import TickingClock
 from tests.support.kube.informer import FAST, PATH, a_list, an_object, bookmark, event, watching
 from tests.support.kube.server import KubeServer, line, reply, stream
 from tests.support.waiting import until

@@ -15,7 +15,7 @@ from gitops_ctl.kube.runtime.leader_election import (
     format_micro_time,
     plan_lease_step,
 )
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.lease import LeaseStore, Process, pass_time
 from tests.support.runner.hypothesis_profiles import examples
 

@@ -3,7 +3,7 @@
 import asyncio
 
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 
 
 async def test_H12_a_held_up_loop_is_measured() -> None:

@@ -19,7 +19,7 @@ from gitops_ctl.kube.runtime.status import (
     swap_status,
     write_status,
 )
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.kube.server import KubeServer, reply, status_object
 
 SYNCS = Resource(GroupVersionKind("gitops-ctl.dev", "v1alpha1", "Sync"), "syncs", namespaced=True)

@@ -23,7 +23,7 @@ from gitops_ctl.lab.simulators.iosxe.flash import read_file
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.state import AUTO_ABORT_S
 from gitops_ctl.lab.simulators.iosxe.switch import RELOAD_S, SimulatedSwitch
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 pytestmark = pytest.mark.slow
 

@@ -12,7 +12,7 @@ from gitops_ctl.network_controllers.adapters.model import EntryOperation, Key
 from gitops_ctl.network_controllers.worker.client import ControllerClient
 from gitops_ctl.network_controllers.worker.material import MaterialPaths
 from gitops_ctl.server.workers.volumes import write_volume
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 OPERATION = EntryOperation("Add", Key("area", "Global/North"), {})
 

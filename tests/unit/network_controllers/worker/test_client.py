@@ -18,7 +18,7 @@ from gitops_ctl.network_controllers.worker.client import SESSION_LIFETIME_S, Con
 from gitops_ctl.network_controllers.worker.material import MaterialPaths, MaterialWatcher
 from gitops_ctl.network_controllers.worker.transport import MAX_WAIT_S, NoCompleteReply
 from gitops_ctl.server.workers.volumes import write_volume
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 from tests.support.network_controllers.example import PAGING, ExampleAdapter, ExampleSimulator
 
 

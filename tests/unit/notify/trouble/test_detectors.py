@@ -16,8 +16,8 @@ from gitops_ctl.server.certificates import CertificateAuthority, build_kubeconfi
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
+from tests.support.clocks import SteppedClock
 from tests.support.clusters.talos.pki import TalosPki
-from tests.support.kube.clocks import SteppedClock
 from tests.support.notify.endpoints import a_subject
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)

@@ -15,7 +15,7 @@ from gitops_ctl.server.liveness.activity import read_activity
 from gitops_ctl.server.liveness.probe import ProbeResult, send_probe
 from gitops_ctl.server.processes import HEALTH_PROBE, ProcessGroup, ProcessSpec, cancel_task
 from gitops_ctl.server.state import SystemDirectory, SystemState
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 from tests.support.waiting import until
 
 pytestmark = pytest.mark.slow

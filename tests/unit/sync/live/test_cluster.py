@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
@@ -13,20 +12,12 @@ from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
 from gitops_ctl.kube.runtime.informer import Informer, InformerHealth, InformerState
 from gitops_ctl.sync.live.cluster import WRITE_OVERLAY_S, LiveCluster
 from gitops_ctl.sync.model import UNSEEN, LiveView, OwnerId
+from tests.support.clocks import JumpingClock
 from tests.support.sync.builders import OWNER
 
 KIND = GroupVersionKind("", "v1", "ConfigMap")
 ITEM = ObjectId("", "ConfigMap", "lab", "a")
 KEY = NamespacedName("lab", "a")
-
-
-class Clock(SystemClock):
-    """Time that the test moves."""
-
-    now_s = 1000.0
-
-    def boot_s(self) -> float:
-        return self.now_s
 
 
 def seen(version: str, *, uid: str = "u") -> LiveView:
@@ -37,7 +28,7 @@ class Stage:
     """A cluster with one informer, which the test feeds."""
 
     def __init__(self) -> None:
-        self.clock = Clock()
+        self.clock = JumpingClock()
         client = KubeClient(ClusterConfig("http://127.0.0.1:1"), component="tests", clock=self.clock)
         self.heard: list[tuple[OwnerId, ObjectId]] = []
         self.cluster = LiveCluster(client, on_change=lambda owner, item: self.heard.append((owner, item)))

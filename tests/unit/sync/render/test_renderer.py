@@ -22,7 +22,7 @@ from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
 from gitops_ctl.sync.render.renderer import FAILURE_TTL_S, SyncRenderer
 from gitops_ctl.sync.render.trees import WorkTree
-from tests.support.cluster.controllers import ShiftedClock
+from tests.support.clocks import ShiftedClock
 from tests.support.sync.render.inputs import (
     ENDLESS_TEMPLATE,
     chart,

@@ -8,7 +8,7 @@ from gitops_ctl.kube.resources import LEASE
 from gitops_ctl.workflows.status.manager import build_manager_hint, fetch_manager_hint
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 
 NOW = from_rfc3339("2026-11-30T09:00:00Z")
 READY = {"ready": "True", "reason": "Succeeded"}

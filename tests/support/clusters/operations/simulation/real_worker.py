@@ -154,7 +154,7 @@ class Scripted:
             self.broken.append("kube-proxy was removed while a control plane renders it")
 
 
-class TickingClock:
+class OrderedClock:
     """Virtual time that advances with every reading, so that events are strictly ordered as on a real machine."""
 
     def __init__(self, clock: Clock) -> None:
@@ -176,7 +176,7 @@ class RealWorker(Process[TalosClusterSimulation]):
     """A process that runs the real worker."""
 
     def __init__(self, harness: TalosClusterSimulation, *, name: str = "worker") -> None:
-        super().__init__(harness, name="worker", clock=TickingClock(harness.clock))
+        super().__init__(harness, name="worker", clock=OrderedClock(harness.clock))
         self._scripted: Scripted = harness.live
         directory = _credentials()
         self._target: Any = direct_client(

@@ -6,7 +6,6 @@ Only the manager crashes; scenarios can make Kueue and NFD unavailable. `invaria
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
 from typing import Any
 
 import yaml
@@ -21,6 +20,7 @@ from gitops_ctl.kube.request import ApiRequest, KubeClientLimits
 from gitops_ctl.kube.runtime.leader_election import LeaderElector
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.kueue import KueueStandIn, Variant
+from tests.support.clocks import ShiftedClock
 from tests.support.clusters.scheduling.harness import REGION, SOURCES, ZONE, SchedulingHarness
 from tests.support.clusters.scheduling.simulation.invariants import PROFILE, SchedulingInvariants, quotas
 from tests.support.simulation.environment import STOPPED_S, Broken
@@ -62,7 +62,7 @@ class Simulation:
 
     Attributes:
         leased: two managers and one Lease.
-        jumped_s: by how much the wall clock of the manager's machine is wrong.
+        manager_clock: the clock of the manager's machine, whose wall time may be wrong.
         told: Events, as reason and name.
         others: what runs beside the managers.
     """
@@ -72,7 +72,7 @@ class Simulation:
     rules: SchedulingInvariants
     options: SchedulingOptions = field(default_factory=lambda: SchedulingOptions(require_drain_approval=False))
     leased: bool = False
-    jumped_s: float = 0.0
+    manager_clock: ShiftedClock = field(default_factory=lambda: ShiftedClock(LoopClock()))
     inventory: Inventory = field(default_factory=Inventory)
     managers: list["Manager"] = field(default_factory=list)
     deaths: int = 0
@@ -268,22 +268,12 @@ class Simulation:
         }
 
 
-class _WrongClock(LoopClock):
-    """The manager's clock, whose wall time may be wrong."""
-
-    def __init__(self, harness: Simulation) -> None:
-        self._harness = harness
-
-    def wall(self) -> datetime:
-        return super().wall() + timedelta(seconds=self._harness.jumped_s)
-
-
 class Manager(Process[Simulation]):
     """A manager process. If it has an identity, it works only while it holds the Lease."""
 
     def __init__(self, harness: Simulation, *, identity: str = "") -> None:
         self._awake_s = 0.0
-        super().__init__(harness, name="manager", clock=_WrongClock(harness))
+        super().__init__(harness, name="manager", clock=harness.manager_clock)
         self.leader = (
             LeaderElector(self.client, namespace=NAMESPACE, name="manager", identity=identity) if identity else None
         )

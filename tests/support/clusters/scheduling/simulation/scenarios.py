@@ -244,10 +244,10 @@ async def clock_jumps(sim: Simulation) -> None:
     sim.hands.clings = True
     await racks(sim)
     await sim.until(lambda: sim.marks.get("migration-phase") == "draining")
-    sim.jumped_s = -3600.0
+    sim.manager_clock.wall_s = -3600.0
     end_s = sim.clock.boot_s() + 60
     await sim.until(lambda: sim.clock.boot_s() >= end_s)
-    sim.jumped_s = 3600.0
+    sim.manager_clock.wall_s = 3600.0
     sim.hands.clings = False
     await sim.until(lambda: came_back(sim, RACKED), quiet_s=REST_S)
 

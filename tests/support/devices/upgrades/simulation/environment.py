@@ -29,6 +29,7 @@ from gitops_ctl.devices.upgrades.reconciler import RolloutDependencies, RolloutR
 from gitops_ctl.lab.simulators.iosxe.state import new_device
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.gnoi import MemorySwitch
+from tests.support.clocks import GatedClock
 from tests.support.devices.upgrades.admission_harness import (
     CONFIG_MAPS,
     DEVICES,
@@ -41,7 +42,7 @@ from tests.support.devices.upgrades.planning import NAMESPACE, rollout, source
 from tests.support.devices.upgrades.simulation.faults import SERVER, At, Effect, Event, Process
 from tests.support.devices.upgrades.simulation.invariants import RolloutInvariants
 from tests.support.devices.upgrades.simulation.operators import ACTIONS, Operators
-from tests.support.devices.upgrades.simulation.worker import ACCOUNT, NEW, OLD, POD, WaitingClock, Worker, image
+from tests.support.devices.upgrades.simulation.worker import ACCOUNT, NEW, OLD, POD, POLL_S, Worker, image
 from tests.support.simulation.faults import Crash
 
 LEASES = ("coordination.k8s.io", "leases")
@@ -110,7 +111,8 @@ class RolloutSimulation(AdmissionHarness):
     ) -> None:
         super().__init__(count, **_plan_of(NEW) | plan)
         self.uses_gnoi = gnoi
-        self.clock = WaitingClock(self.clock)
+        # Nothing polls during a transfer, because transfers finish immediately.
+        self.clock = GatedClock(self.clock, poll_s=POLL_S)
         self.api.now = self.clock.wall
         self.api.restore(self.api.snapshot())
         self.api.store.new_uid = self.new_uuid  # type: ignore[method-assign]

@@ -33,7 +33,6 @@ from tests.doubles.netconf import DirectNetconf, DirectShell
 from tests.support.devices.upgrades.admission_harness import DEVICES, ROLLOUTS
 from tests.support.devices.upgrades.planning import NAMESPACE, REVISION
 from tests.support.devices.upgrades.simulation.faults import Effect, Process
-from tests.support.kube.clocks import JumpingClock
 
 if TYPE_CHECKING:
     from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
@@ -73,19 +72,6 @@ async def _download(endpoint: Any, _login: None) -> AsyncIterator[ImageDownload]
         yield data
 
     yield ImageDownload(len(data), chunks())
-
-
-class WaitingClock(JumpingClock):
-    """Skips short sleeps. Polling during a transfer never happens, because transfers finish immediately."""
-
-    def __init__(self, like: JumpingClock) -> None:
-        super().__init__()
-        self.now_s, self.wall_offset = like.now_s, like.wall_offset
-
-    async def sleep(self, seconds: float) -> None:
-        if seconds >= POLL_S:
-            await asyncio.Event().wait()
-        await super().sleep(seconds)
 
 
 _BASELINES: dict[tuple[str, str], bytes] = {}

@@ -18,6 +18,7 @@ from gitops_ctl.clusters.talos.machine_config import config_hash, set_kube_proxy
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from tests.doubles.apiserver.direct import direct_client
+from tests.support.clocks import SteppedClock
 from tests.support.clusters.operations.simulation.real_worker import ScriptedTarget
 from tests.support.clusters.operations.target_cluster_fakes import (
     CLUSTER,
@@ -30,7 +31,6 @@ from tests.support.clusters.operations.target_cluster_fakes import (
 )
 from tests.support.clusters.talos.configs import KEY, SECRET, machine_config
 from tests.support.clusters.talos.read_once import read_once
-from tests.support.kube.clocks import SteppedClock
 
 __all__ = ["read_once"]
 

@@ -17,8 +17,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server.certificates import CertificateAuthority
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.direct import direct_client
+from tests.support.clocks import JumpingClock
 from tests.support.clusters.operations.target_cluster_fakes import WorkerHarness
-from tests.support.kube.clocks import JumpingClock
 
 ON = ProbeOptions("on")
 

@@ -11,8 +11,8 @@ from gitops_ctl.kube.request import ApiRequest
 from gitops_ctl.kube.resources import TOPOLOGY_SOURCE
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.direct import direct_client
+from tests.support.clocks import JumpingClock
 from tests.support.clusters.scheduling.source_harness import HALL, REGION, SourceHarness, first_store, snapshot
-from tests.support.kube.clocks import JumpingClock
 
 Story = Callable[[SourceHarness], Awaitable[None]]
 

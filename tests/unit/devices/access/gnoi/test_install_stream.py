@@ -20,7 +20,7 @@ from gitops_ctl.devices.access.gnoi.install_stream import (
 )
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
-from tests.support.kube.clocks import SteppedClock
+from tests.support.clocks import SteppedClock
 
 READY = os_pb2.InstallResponse(transfer_ready=os_pb2.TransferReady())
 VALIDATED = os_pb2.InstallResponse(validated=os_pb2.Validated(version="17.18.03.0.1"))

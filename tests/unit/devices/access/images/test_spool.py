@@ -17,7 +17,7 @@ from gitops_ctl.devices.access.images import spool as spool_module
 from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.images.spool import ImageSpec, ImageSpool, SpooledImage, SpoolFull
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 
 def content_of(name: str, size: int = 1000) -> bytes:

@@ -20,7 +20,7 @@ from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.onboarding.host_keys import scan_host_keys
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
-from tests.support.kube.clocks import JumpingClock
+from tests.support.clocks import JumpingClock
 
 
 def build_reply(content):

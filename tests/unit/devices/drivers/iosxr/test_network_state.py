@@ -19,6 +19,7 @@ from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxr.models import build_operational_data
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.lab.simulators.netconf.device import Fault
+from tests.support.clocks import JumpingClock
 from tests.support.devices.config.router import (
     PEER,
     PORT,
@@ -30,7 +31,6 @@ from tests.support.devices.config.router import (
     nest,
 )
 from tests.support.devices.config.verdicts.rows import connect_directly, edit_data
-from tests.support.kube.clocks import JumpingClock
 
 IPV4, IPV6 = ({"name": f"{family}-unicast"} for family in ("ipv4", "ipv6"))
 AREAS = [{"id": 0, "interfaces": [{"name": PORT}]}]

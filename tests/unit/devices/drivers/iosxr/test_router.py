@@ -17,6 +17,7 @@ from gitops_ctl.devices.drivers.iosxr.operational import queries
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
+from tests.support.clocks import JumpingClock
 from tests.support.devices.config.router import (
     PEER,
     PORT,
@@ -31,7 +32,6 @@ from tests.support.devices.config.router import (
     nest,
 )
 from tests.support.devices.config.worker import open_session
-from tests.support.kube.clocks import JumpingClock
 
 ENDPOINT = SimpleNamespace(name="edge-1", login=SimpleNamespace(secrets=(), next=None, turns=None))
 REMOTE_AS = nest("remote-as", 65002)

@@ -1,8 +1,12 @@
-"""Fake clocks. Sleeping advances them, so that hours of backoff take no time."""
+"""The clocks that tests inject. The one that follows a virtual event loop is in tests/support/simulation/loop.py."""
 
 import asyncio
 import heapq
+import math
+from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+
+from gitops_ctl.core.clock import Clock, SystemClock
 
 _BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
 
@@ -10,10 +14,12 @@ _BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
 class JumpingClock:
     """`sleep` advances the clock immediately and records its duration. The wall clock can be set freely."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, wall: datetime | None = None) -> None:
         self.now_s = 1000.0
         self.wall_offset = timedelta()
         self.slept: list[float] = []
+        if wall is not None:
+            self.wall_offset = wall - self.wall()
 
     def boot_s(self) -> float:
         return self.now_s
@@ -66,8 +72,51 @@ class SteppedClock(JumpingClock):
             await asyncio.sleep(0)
 
 
+class GatedClock(JumpingClock):
+    """Starts at the time of `like`, and skips sleeps below `poll_s`. A longer one lasts until the test sets `look`."""
+
+    def __init__(self, like: JumpingClock, *, poll_s: float) -> None:
+        super().__init__()
+        self.now_s = like.now_s
+        self.wall_offset = like.wall_offset
+        self.look = asyncio.Event()
+        self._poll_s = poll_s
+
+    async def sleep(self, seconds: float) -> None:
+        if seconds < self._poll_s:
+            await super().sleep(seconds)
+            return
+        await self.look.wait()
+        self.look.clear()
+
+
 class TickingClock(JumpingClock):
     """Follows the loop's time, and skips sleeps."""
 
     def boot_s(self) -> float:
         return self.now_s + asyncio.get_running_loop().time()
+
+
+@dataclass
+class ShiftedClock:
+    """A running clock with offsets that a test can change.
+
+    Attributes:
+        wall_s: is added to the wall time.
+        ahead_s: is added to the monotonic time.
+        longest_sleep_s: cuts longer sleeps short.
+    """
+
+    base: Clock = field(default_factory=SystemClock)
+    wall_s: float = 0.0
+    ahead_s: float = 0.0
+    longest_sleep_s: float = math.inf
+
+    def boot_s(self) -> float:
+        return self.base.boot_s() + self.ahead_s
+
+    def wall(self) -> datetime:
+        return self.base.wall() + timedelta(seconds=self.wall_s)
+
+    async def sleep(self, seconds: float) -> None:
+        await self.base.sleep(min(seconds, self.longest_sleep_s))
