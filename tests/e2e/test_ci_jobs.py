@@ -1,17 +1,16 @@
 """The scripts of action.yml and of the GitLab job in docs/howto/ci.md, with the variables that each forge sets."""
 
-import os
 import re
-import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 import yaml
 
+from tests.support.cli.terminal import open_terminal
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
-from tests.support.runner.cli import run_cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
@@ -28,13 +27,13 @@ class Project:
         self.directory = directory
         self.repo = RepoBuilder(directory / "a checkout")
         self.key = SshKey.generate(directory)
+        self.terminal = open_terminal(directory, self.repo.path.name)
 
-    async def start(self):
+    def start(self):
         for name, value in (("gpg.format", "ssh"), ("user.signingkey", str(self.key.path))):
             self.repo.git("config", name, value)
         self.repo.git("config", "user.email", "network-author@example.net")
-        result = await run_cli("trust", "init", cwd=self.repo.path)
-        assert result.code == 0, result.err
+        self.terminal.run("trust", "init")
         self.fork_point = self.repo.commit(signer=self.key)
         self.main = self.repo.commit({"README.md": "text"}, signer=self.key)
         self.repo.point("refs/remotes/origin/main", self.main)
@@ -43,10 +42,9 @@ class Project:
         (self.directory / "gitops-ctl").symlink_to(sys.prefix)
 
     def run(self, script, cwd, **variables):
-        path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-        variables |= {"PATH": path, "HOME": str(self.directory), "RUNNER_TEMP": str(self.directory)}
-        argv = ["bash", "-eo", "pipefail", "-c", script]
-        return subprocess.run(argv, cwd=cwd, env=variables, capture_output=True, text=True, check=False)
+        terminal = replace(self.terminal, directory=cwd)
+        variables["RUNNER_TEMP"] = str(self.directory)
+        return terminal.execute("bash", "-eo", "pipefail", "-c", script, code=None, environment=variables)
 
     def run_step(self, name, **variables):
         defaults = dict.fromkeys(STEPS[name]["env"], "") | {"CHECKOUT": self.repo.path.name}
@@ -55,9 +53,9 @@ class Project:
 
 
 @pytest.fixture
-async def project(tmp_path):
+def project(tmp_path):
     result = Project(tmp_path)
-    await result.start()
+    result.start()
     return result
 
 
@@ -69,11 +67,11 @@ def test_the_action_installs_with_the_uv_of_the_lock_file_and_expands_no_input_i
 
 def test_the_action_annotates_an_invalid_document(project):
     project.repo.commit({"a.yaml": CONFIG_MAP}, signer=project.key)
-    assert project.run_step("Check", STRICT="false").returncode == 0
+    assert project.run_step("Check", STRICT="false").code == 0
     project.repo.commit({"a.yaml": CONFIG_MAP + "dta: {}\n"}, signer=project.key)
     result = project.run_step("Check", STRICT="true")
-    assert result.returncode == 1
-    assert re.search(r"^::error file=.*a\.yaml,line=4", result.stdout, re.MULTILINE)
+    assert result.code == 1
+    assert re.search(r"^::error file=.*a\.yaml,line=4", result.out, re.MULTILINE)
 
 
 @pytest.mark.parametrize("is_new_branch", [False, True])
@@ -83,9 +81,9 @@ def test_the_action_verifies_the_commits_of_the_branch(project, is_new_branch):
     unsigned = project.repo.commit(delete=["a.yaml"])
     accepted = project.run_step("Verify", TIP=signed, ROOT=project.fork_point, **variables)
     rejected = project.run_step("Verify", TIP=unsigned, **variables)
-    assert (accepted.returncode, rejected.returncode) == (0, 1), accepted.stderr
-    assert signed[:7] in accepted.stdout
-    assert unsigned[:7] in rejected.stdout
+    assert (accepted.code, rejected.code) == (0, 1), accepted.err
+    assert signed[:7] in accepted.out
+    assert unsigned[:7] in rejected.out
 
 
 def test_the_gitlab_job_fails_on_an_unsigned_commit(project):
@@ -93,8 +91,8 @@ def test_the_gitlab_job_fails_on_an_unsigned_commit(project):
     variables = {"CI_PROJECT_DIR": str(project.repo.path), "CI_MERGE_REQUEST_DIFF_BASE_SHA": project.fork_point}
     commits = [project.repo.commit({"a.yaml": CONFIG_MAP}, signer=project.key), project.repo.commit({"b.md": ""})]
     results = [project.run(script, project.repo.path, CI_COMMIT_SHA=commit, **variables) for commit in commits]
-    assert [result.returncode for result in results] == [0, 1], results[0].stderr
-    assert commits[1][:7] in results[1].stdout
+    assert [result.code for result in results] == [0, 1], results[0].err
+    assert commits[1][:7] in results[1].out
 
 
 @pytest.mark.parametrize("before", ["0" * 40, "1" * 40], ids=["first push", "force push"])
@@ -104,5 +102,5 @@ def test_the_action_verifies_the_whole_default_branch_if_its_earlier_tip_is_unkn
     for tip, code in ((signed, 0), (unsigned, 1)):
         project.repo.point("refs/remotes/origin/main", tip)
         result = project.run_step("Verify", BASE=before, TIP=tip, DEFAULT_BRANCH="main", REF="refs/heads/main")
-        assert result.returncode == code, result.stderr
-        assert tip[:7] in result.stdout
+        assert result.code == code, result.err
+        assert tip[:7] in result.out

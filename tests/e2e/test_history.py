@@ -1,8 +1,6 @@
 """The history of a new server, from an emergency change to a restore. Each hint is followed as it is printed."""
 
 import re
-import shlex
-import subprocess
 
 import pyrage
 import pytest
@@ -10,7 +8,8 @@ import pytest
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
 from tests.support.cluster.server import NAMESPACE, run_server
-from tests.support.runner.processes import until
+from tests.support.cluster.site import open_site
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -30,11 +29,8 @@ def list_vlan_names(switch):
 
 def follow_hint(server, hint):
     """Run each command of a hint. A test has no terminal and no push of its own, so `commit` gets those options."""
-    for program, *words in map(shlex.split, hint.split(" && ")):
-        if program == "git":
-            server.run_git(*words)
-        else:
-            server.run(*words, *(("--yes", "--push") if words == ["commit"] else ()))
+    for line in hint.split(" && "):
+        server.terminal.enter(f"{line} --yes --push" if line == "gitops-ctl commit" else line)
 
 
 def commit(server, name, *options):
@@ -44,21 +40,19 @@ def commit(server, name, *options):
 
 def read_changes(server, *options):
     """Return the changes once the worker knows that they are complete."""
-    results = []
-
-    def is_complete():
-        results.append(server.run("history", "-o", "json", *options, code=None))
-        return results[-1].code == 0
-
-    until(is_complete, timeout_s=240)
-    return results[-1].json["changes"]
+    done = block_until(
+        lambda: server.run("history", "-o", "json", *options, code=None),
+        holds=lambda result: result.code == 0,
+        timeout_s=240,
+    )
+    return done.json["changes"]
 
 
 def keep_emergency_change(server, switch):
     server.run("pause", switch.name, "--reason", "incident")
     for number, name in ((10, "emergency"), (40, "spare")):
         set_vlan(switch, number, name)
-        until(lambda name=name: name in str(read_changes(server, switch.name)[0]["lines"]), timeout_s=240)
+        block_until(lambda name=name: name in str(read_changes(server, switch.name)[0]["lines"]), timeout_s=240)
     for hint in re.findall(
         "`(gitops-ctl [^`]+)`", server.run("resume", switch.name, code=1).out.rpartition("To keep")[2]
     ):
@@ -66,7 +60,7 @@ def keep_emergency_change(server, switch):
     server.run("resume", switch.name)  # it asks nothing, since nothing is reverted
     server.run("follow")
     assert (list_vlan_names(switch), "edit-config" in switch.requests) == (["emergency", "spare"], False)
-    assert "spare" in subprocess.check_output(["git", "-C", server.checkout, "show", "HEAD", "--", "data"], text=True)
+    assert "spare" in server.terminal.enter("git show HEAD -- data")
 
 
 def revert_refused_change(server, switch):
@@ -103,9 +97,8 @@ def test_the_history_is_on_is_read_by_a_viewer_and_comes_back_with_a_restore(tmp
     identity, file = pyrage.x25519.Identity.generate(), str(tmp_path / "site.age")
     (tmp_path / "key").write_text(str(identity))
     with SwitchServer() as network:
-        with run_server(tmp_path / "old") as server:
-            devices = [f"{switch.name}=127.0.0.1:{network.add(switch).port}" for switch in switches]
-            server.onboard(devices, username=network.username, password=network.password)
+        with open_site(tmp_path / "old", switches, server={}, network=network) as site:
+            server = site.server
             commit(server, "guests", "--enforce")
             server.run("follow")
             keep_emergency_change(server, switches[0])

@@ -3,8 +3,6 @@
 import os
 import re
 import shlex
-import subprocess
-import sys
 from base64 import b64encode
 from datetime import UTC, datetime
 from pathlib import Path
@@ -18,11 +16,11 @@ from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.server.backup_schedule import BackupSchedule, read_last_backup
-from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.state import SystemDirectory
+from tests.support.cli.terminal import open_terminal
 from tests.support.cluster.server import NAMESPACE, Server
 from tests.support.core.repository.servers import Authority, HttpsGitServer
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -32,9 +30,8 @@ VLAN = '<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan"><id>
 
 
 @pytest.fixture
-def server(tmp_path, monkeypatch):
-    monkeypatch.setenv("XDG_CACHE_HOME", str(get_programs_cache().parents[1]))
-    server = Server(SystemDirectory(tmp_path / "system"), tmp_path)
+def server(tmp_path):
+    server = Server(SystemDirectory(tmp_path / "system"), open_terminal(tmp_path))
     try:
         run_on_system(server, "up", "--devices", NAMESPACE)
         yield server
@@ -74,9 +71,8 @@ def renew_token(server, git_server):
 
     (server.home / "token").write_text("second\n")
     block = MANUAL.read_text().partition("## Renew the Git token")[2].split("```")[1].removeprefix("console")
-    programs = (Path(sys.executable).parent, Path(server.wait_for_state().kubectl).parent, os.environ["PATH"])
-    variables = {**os.environ, "HOME": str(server.home), "PATH": ":".join(map(str, programs))}
-    subprocess.run(["bash", "-ec", block.replace("\n$ ", "\n")], env=variables, cwd=server.home, check=True)
+    path = f"{Path(server.wait_for_state().kubectl).parent}:{server.terminal.environment['PATH']}"
+    server.terminal.execute("bash", "-ec", "cd ~" + block.replace("\n$ ", "\n"), environment={"PATH": path})
 
 
 def follow_hint(server, text):
@@ -98,9 +94,9 @@ def test_a_restore_after_damage_keeps_the_entries_that_are_newer_than_the_schedu
         renew_token(server, git_server)
         BackupSchedule((str(identity.to_public()),), datetime(2020, 1, 1, tzinfo=UTC), str(server.home)).save(system)
         assert run_on_system(server, "server", "reset-database", "--yes", code=1).err.startswith("error GC9002")
-        until(lambda: read_last_backup(system), timeout_s=180)
+        block_until(lambda: read_last_backup(system), timeout_s=180)
         switches[0].edit(VLAN.format(20), user="night-shift")
-        until(lambda: len(history.list_entries(SW1)) == 2, timeout_s=60)
+        block_until(lambda: len(history.list_entries(SW1)) == 2, timeout_s=60)
         entries = history.list_entries(SW1)
 
         # The database is cut short.
@@ -110,7 +106,7 @@ def test_a_restore_after_damage_keeps_the_entries_that_are_newer_than_the_schedu
         assert "reset-database" in run_on_system(server, "doctor", code=1).out
         follow_hint(server, refusal)
         server.grant("lead", "admin").replace(server.home / "lead.kubeconfig")
-        until(lambda: server.run("search", "vlan", code=None).code == 0, timeout_s=120)
+        block_until(lambda: server.run("search", "vlan", code=None).code == 0, timeout_s=120)
         assert history.list_entries(SW1) == entries
 
         # The newest entry of one switch is emptied while the worker runs.

@@ -20,49 +20,40 @@ from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.processes import build_child_argv
 from gitops_ctl.server.state import SystemDirectory, SystemState
-from tests.support.runner.cli import CommandResult
-from tests.support.runner.processes import is_running, until
+from tests.support.cli.terminal import PROGRAM, CommandResult, Terminal, open_terminal
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until
 
 NAMESPACE = "network"
 _PROGRAM = (sys.executable, "-m", "gitops_ctl")
 
 
 class Server:
-    """`directory` is the state directory as this process reaches it."""
+    """`directory` is the state directory as this process reaches it. `terminal` is the administrator's."""
 
-    def __init__(self, directory: SystemDirectory, home: Path) -> None:
-        self.directory, self.home = directory, home
-        self.checkout, self.remote = home / "network", home / "network.git"
-        homes = dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(home))
-        git = {"GIT_CONFIG_GLOBAL": str(home / "gitconfig"), "GIT_CONFIG_NOSYSTEM": "1"}
-        self._environment = {**os.environ, **homes, **git, "KUBECONFIG": ""}
+    def __init__(self, directory: SystemDirectory, terminal: Terminal) -> None:
+        self.directory = directory
+        self.terminal = terminal
+        self.run = terminal.run
+        self.checkout = terminal.directory
+        self.home = Path(terminal.environment["HOME"])
+        self.remote = self.home / "network.git"
 
     def wait_for_state(self) -> SystemState:
         """Return the state once the supervisor that it names runs."""
-        found: list[SystemState] = []
-
-        def is_up() -> bool:
-            found[:] = [state] if (state := self.directory.state()) and is_running(state.supervisor) else []
-            return bool(found)
-
-        until(is_up, timeout_s=240, what="the server is up")
-        return found[0]
-
-    def run(self, *arguments: str, code: int | None = 0, environment: Mapping[str, str] = {}) -> CommandResult:
-        """Run gitops-ctl in the checkout, and require the exit code unless it is None."""
-        done = self._run((*_PROGRAM, *arguments), environment)
-        assert code in (None, done.code), f"{arguments}\n{done.out}\n{done.err}"
-        return done
+        return block_until(
+            self.directory.state,
+            holds=lambda state: state and is_running(state.supervisor),
+            timeout_s=240,
+            what="the server is up",
+        )
 
     def run_git(self, *arguments: str) -> None:
-        done = self._run(("git", *arguments), {})
-        assert done.code == 0, done.err
+        self.terminal.execute("git", *arguments)
 
     def run_kubectl(self, *arguments: str, code: int | None = 0) -> CommandResult:
         access = f"--kubeconfig={self.directory.admin_kubeconfig}"
-        done = self._run((self.wait_for_state().kubectl, access, "-n", NAMESPACE, *arguments), {})
-        assert code in (None, done.code), done.err
-        return done
+        return self.terminal.execute(self.wait_for_state().kubectl, access, "-n", NAMESPACE, *arguments, code=code)
 
     def list_objects(self, path: str) -> list[Any]:
         """Return no objects while the API server is down."""
@@ -87,27 +78,12 @@ class Server:
         self.run("server", "grant", name, "--role", role, "--file", str(file), "--directory", str(self.directory.path))
         return file
 
-    def onboard(self, devices: list[str], *, username: str, password: str, program: Sequence[str] = _PROGRAM) -> None:
+    def onboard(self, devices: list[str], *, username: str, password: str, program: Sequence[str] = (PROGRAM,)) -> None:
         """Do what docs/howto/server.md tells an administrator to do."""
         self.run_git("init", "--quiet", "--bare", "--initial-branch=main", str(self.remote))
         cluster = ("--kubeconfig", str(self.grant("lead", "admin")), "--url", self.remote.as_uri())
         options = ("--yes", f"--timeout={max(600, 2 * len(devices))}", "-u", username, *cluster)
-        done = self._run((*program, "onboard", *options, *devices), {PASSWORD_VARIABLE: password})
-        assert done.code == 0, f"{done.out}\n{done.err}"
-
-    def _run(self, argv: tuple[str, ...], environment: Mapping[str, str]) -> CommandResult:
-        self.checkout.mkdir(exist_ok=True)
-        variables = {**self._environment, **environment}
-        done = subprocess.run(
-            argv,
-            cwd=self.checkout,
-            env=variables,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        return CommandResult(done.returncode, done.stdout, done.stderr)
+        self.terminal.execute(*program, "onboard", *options, *devices, environment={PASSWORD_VARIABLE: password})
 
 
 @contextmanager
@@ -124,10 +100,12 @@ def run_server(home: Path, *, disk_mib: int = 0, options: Sequence[str] = ()) ->
     unshare = ("unshare", "--map-root-user", "--mount") if disk_mib else ()
     argv = (*unshare, *build_child_argv(("/bin/sh", "-c", mount + script)))
     with (home / "journal.log").open("wb") as log, subprocess.Popen(argv, stdout=log, stderr=log) as loop:
-        server = Server(SystemDirectory(Path(f"/proc/{loop.pid}/root{path}") if disk_mib else path), home)
+        server = Server(
+            SystemDirectory(Path(f"/proc/{loop.pid}/root{path}") if disk_mib else path), open_terminal(home)
+        )
         pids: list[int] = []
         try:
-            until(lambda: server.directory.options.exists() or loop.poll() is not None, timeout_s=120)
+            block_until(lambda: server.directory.options.exists() or loop.poll() is not None, timeout_s=120)
             assert loop.poll() is None, (home / "journal.log").read_text()
             server.wait_for_state()
             yield server
@@ -138,4 +116,4 @@ def run_server(home: Path, *, disk_mib: int = 0, options: Sequence[str] = ()) ->
                 if disk_mib:
                     subprocess.run(["cp", "-r", server.directory.logs, home], check=False)
             loop.send_signal(signal.SIGKILL)
-            until(lambda: not any(map(is_running, pids)))
+            block_until(lambda: not any(map(is_running, pids)))

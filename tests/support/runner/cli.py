@@ -1,37 +1,13 @@
-"""Run a command as a user would, in a separate process, and capture its output and exit code.
-
-The process is forked by forks.py. The demos and the test of `up --foreground` start a fresh interpreter instead.
-"""
+"""Run one gitops-ctl command from an asynchronous test, with the environment of the test."""
 
 import asyncio
-import json
 import os
-import pty
-import sys
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from collections.abc import Mapping
 from pathlib import Path
-from tempfile import TemporaryDirectory
-from typing import Any
 
-from gitops_ctl.cli.main import run
-from tests.support.runner.forks import run_forked
+from tests.support.cli.terminal import CommandResult, Terminal
 
 _TIMEOUT_S = 120
-
-
-@dataclass(frozen=True)
-class CommandResult:
-    """The exit code and output of a command."""
-
-    code: int
-    out: str
-    err: str
-
-    @property
-    def json(self) -> Any:
-        return json.loads(self.out)
 
 
 async def run_cli(
@@ -41,34 +17,8 @@ async def run_cli(
     typed: str | None = None,
     environment: Mapping[str, str] | None = None,
 ) -> CommandResult:
-    """Run one command line; its input is a terminal where `typed` says what a person types there, else nothing."""
+    """Return the result, whatever its exit code. With `typed`, the input is a terminal."""
     named = {"KUBECONFIG": str(kubeconfig)} if kubeconfig is not None else {}
-    with ExitStack() as stack:
-        stdin = os.devnull if typed is None else stack.enter_context(_terminal(typed))
-        directory = Path(stack.enter_context(TemporaryDirectory()))
-        out, err = directory / "out", directory / "err"
-        variables = {**os.environ, **named, **(environment or {})}
-        async with asyncio.timeout(_TIMEOUT_S):
-            code = await run_forked(_command, arguments, cwd or Path.cwd(), variables, (stdin, out, err))
-        return CommandResult(code, out.read_text(), err.read_text())
-
-
-@contextmanager
-def _terminal(typed: str) -> Iterator[str]:
-    keyboard, terminal = pty.openpty()
-    try:
-        os.write(keyboard, typed.encode())
-        yield os.ttyname(terminal)
-    finally:
-        os.close(keyboard)
-        os.close(terminal)
-
-
-def _command(arguments: Sequence[str], cwd: Path, variables: Mapping[str, str], streams: Sequence[Path | str]) -> None:
-    os.environ.clear()
-    os.environ.update(variables)
-    os.chdir(cwd)
-    for number, path in enumerate(streams):
-        os.dup2(os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOCTTY), number)
-    with open(0, closefd=False) as sys.stdin:
-        sys.exit(run(arguments))
+    variables = {**os.environ, **named, **(environment or {})}
+    terminal = Terminal(cwd or Path.cwd(), variables, typed=typed, timeout_s=_TIMEOUT_S)
+    return await asyncio.to_thread(terminal.run, *arguments, code=None)

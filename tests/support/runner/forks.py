@@ -2,6 +2,7 @@
 
 import asyncio
 import multiprocessing
+import multiprocessing.connection
 import os
 import signal
 import sys
@@ -14,33 +15,51 @@ from gitops_ctl.server.processes import signal_group
 
 FORKS = multiprocessing.get_context("forkserver")
 FORKS.set_forkserver_preload(["tests.support.runner.forks_preload"])
+# Each start also collects the exit codes of all other children, and a code can be read only once.
+_EXIT_CODES = threading.Lock()
+
+
+class ForkedCall:
+    """A function that runs in a forked process. Several threads may each have one."""
+
+    def __init__(self, target: Callable[..., object], *arguments: object) -> None:
+        self._process = FORKS.Process(target=target, args=arguments)
+        with _EXIT_CODES:
+            self._process.start()
+        self.sentinel = self._process.sentinel
+
+    def wait(self, timeout_s: float | None = None) -> int:
+        """Return the exit code."""
+        if not multiprocessing.connection.wait([self.sentinel], timeout_s):
+            raise TimeoutError(f"the process still runs after {timeout_s} s")
+        with _EXIT_CODES:
+            self._process.join()
+        assert self._process.exitcode is not None
+        return self._process.exitcode
+
+    def kill(self) -> None:
+        with _EXIT_CODES:
+            if self._process.is_alive():
+                self._process.kill()
 
 
 @cache
 def start_fork_server() -> None:
     """Wait for the server's imports. On a busy machine they would use up the deadline of the first wait in a test."""
-    process = FORKS.Process()
-    process.start()
-    process.join()
-    process.close()
+    ForkedCall(os.getpid).wait()
 
 
 async def run_forked(target: Callable[..., None], *arguments: object) -> int:
     """The exit code of such a process; it is killed when the caller gives up."""
-    process = FORKS.Process(target=target, args=arguments)
-    process.start()
+    process = ForkedCall(target, *arguments)
     loop, ended = asyncio.get_running_loop(), asyncio.Event()
     loop.add_reader(process.sentinel, ended.set)
     try:
         await ended.wait()
     finally:
         loop.remove_reader(process.sentinel)
-        if process.is_alive():
-            process.kill()
-        process.join()
-        code = process.exitcode
-        process.close()
-    assert code is not None
+        process.kill()
+        code = process.wait()
     return code
 
 
@@ -50,7 +69,8 @@ class Forked:
     def __init__(self, main: Callable[..., int], *arguments: object, log: Path) -> None:
         log.touch()
         self._process = FORKS.Process(target=_program, args=(main, arguments, dict(os.environ), log), daemon=True)
-        self._process.start()
+        with _EXIT_CODES:
+            self._process.start()
         assert self._process.pid is not None
         self.pid = self._process.pid
 
