@@ -3,18 +3,18 @@
 The command uses a private state directory and the shared program cache.
 """
 
-import os
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
 from gitops_ctl.lab.git.server import find_git
+from tests.support.cli.terminal import open_terminal
 from tests.support.clusters.operations.demo import assert_printed
-from tests.support.runner.processes import processes_of, until
+from tests.support.runner.processes import processes_of
+from tests.support.waiting import block_until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(600)]
 
 CAMPUS_STORY = (
     "control plane: Kubernetes v",
@@ -50,7 +50,7 @@ LAB_STORY = (
 
 @pytest.mark.parametrize(
     ("arguments", "scenario"),
-    [pytest.param((), CAMPUS_STORY, marks=pytest.mark.quick, id="campus"), pytest.param(("lab",), LAB_STORY, id="lab")],
+    [pytest.param((), CAMPUS_STORY, id="campus"), pytest.param(("lab",), LAB_STORY, marks=pytest.mark.slow, id="lab")],
 )
 def test_the_demo_needs_only_git_reports_its_scenario_and_leaves_nothing_behind(
     tmp_path: Path, arguments: tuple[str, ...], scenario: tuple[str, ...]
@@ -58,20 +58,11 @@ def test_the_demo_needs_only_git_reports_its_scenario_and_leaves_nothing_behind(
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "git").symlink_to(find_git())
-    done = subprocess.run(
-        [sys.executable, "-m", "gitops_ctl", "demo", *arguments],
-        cwd=tmp_path,
-        env={**os.environ, "XDG_STATE_HOME": str(tmp_path / "state"), "PATH": str(programs)},
-        capture_output=True,
-        text=True,
-        timeout=500,
-        check=False,
-    )
-    reported = done.stdout
-    assert done.returncode == 0, f"{reported[-4000:]}\n{done.stderr[-4000:]}"
-    assert_printed(reported, scenario)
-    assert "Traceback" not in done.stderr
-    until(lambda: not processes_of(str(tmp_path)), what="no process of the demo is left", timeout_s=15)
+    terminal = open_terminal(tmp_path)
+    done = terminal.execute(sys.executable, "-m", "gitops_ctl", "demo", *arguments, environment={"PATH": str(programs)})
+    assert_printed(done.out, scenario)
+    assert "Traceback" not in done.err
+    block_until(lambda: not processes_of(str(tmp_path)), what="no process of the demo is left", timeout_s=15)
 
 
 def test_the_readme_names_the_commands_that_are_tried_here() -> None:
