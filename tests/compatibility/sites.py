@@ -5,7 +5,6 @@ import os
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import is_true
@@ -76,16 +75,3 @@ async def assert_site_continues(client, release, checkout):
     await until(is_applied, timeout_s=120)
     (saved,) = backup.list_kind("Sync")
     assert (await read_status(SYNC))["lastAppliedRevision"] == saved["status"]["lastAppliedRevision"]
-
-
-async def compare_again(client, config):
-    """Have the worker read a device now, and return the reason of its Ready condition."""
-    path = get_path(config)
-    await client.patch_merge(path, {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "upgraded"}}})
-
-    async def is_compared():
-        return (await client.get(path))["status"].get("lastHandledReconcileAt") == "upgraded"
-
-    await until(is_compared, timeout_s=180)
-    conditions = (await client.get(path))["status"]["conditions"]
-    return next(item["reason"] for item in conditions if item["type"] == "Ready")

@@ -8,7 +8,7 @@ from functools import partial
 import msgspec
 import pytest
 
-from gitops_ctl.api.names import ANNOTATION_PAUSES
+from gitops_ctl.api.names import ANNOTATION_PAUSES, ANNOTATION_REQUESTED_AT
 from gitops_ctl.api.write_holds import SyncHolds, encode_pauses, parse_pauses
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import run_git
@@ -21,10 +21,12 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.lab.simulators.logins import DeviceLogins
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.backup.model import get_path
 from tests.compatibility.releases import FIXTURES, extract_archive, read_json
-from tests.compatibility.sites import NAMESPACE, OPTIONS, assert_site_continues, compare_again, read_backup, run_server
+from tests.compatibility.sites import NAMESPACE, OPTIONS, assert_site_continues, read_backup, run_server
 from tests.support.devices.replay import list_unread
 from tests.support.runner.cli import run_cli
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.ci
 
@@ -132,6 +134,19 @@ def build_devices():
     for name, device in devices.items():
         device.edit((STATE / "running" / f"{name}.xml").read_text())
     return devices
+
+
+async def compare_again(client, config):
+    """Have the worker read a device now, and return the reason of its Ready condition."""
+    path = get_path(config)
+    await client.patch_merge(path, {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "upgraded"}}})
+
+    async def is_compared():
+        return (await client.get(path))["status"].get("lastHandledReconcileAt") == "upgraded"
+
+    await until(is_compared, timeout_s=180)
+    conditions = (await client.get(path))["status"]["conditions"]
+    return next(item["reason"] for item in conditions if item["type"] == "Ready")
 
 
 @pytest.mark.cluster

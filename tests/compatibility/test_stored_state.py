@@ -30,9 +30,6 @@ from tests.support.trust.scenario import TrustScenario
 STATE = FIXTURES / "0f9a7593" / "state"
 LATER = FIXTURES / "1b339986"
 MODELS = {model.__name__: model for model in ALL_KINDS}
-with_local_state = pytest.mark.parametrize(
-    "release", [release for release in RELEASES if (release / "state" / "up").exists()], ids=lambda path: path.name
-)
 
 
 def drop_new_empty_fields(value: Any, stored: Any) -> Any:
@@ -110,7 +107,7 @@ def test_claim_journal_is_read_in_full_and_left_untouched(tmp_path: Path):
     assert (tmp_path / "replay" / "claims.log").read_bytes() == before["claims.log"][0]
 
 
-@with_local_state
+@pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 def test_local_state_is_read_in_full_and_left_untouched(release: Path, tmp_path: Path):
     directory = shutil.copytree(release / "state" / "up", tmp_path / "up")
     before = snapshot_files(directory)
@@ -126,7 +123,7 @@ def test_local_state_is_read_in_full_and_left_untouched(release: Path, tmp_path:
     assert read_json(directory / "system.json").items() >= read_json(release / "state" / "up" / "system.json").items()
 
 
-@with_local_state
+@pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 def test_purging_local_state_keeps_files_that_were_there_before(release: Path, tmp_path: Path):
     directory = shutil.copytree(release / "state" / "up", tmp_path / "up")
     SystemDirectory(directory).remove()

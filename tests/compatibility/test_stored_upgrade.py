@@ -61,7 +61,7 @@ def test_the_server_does_not_store_its_image_again(tmp_path):
     assert stored.stat().st_ino == inode
 
 
-@pytest.mark.parametrize("step", ["Granted", pytest.param("Copied", marks=pytest.mark.quick), "Refused", "Reloading"])
+@pytest.mark.parametrize("step", ["Granted", "Copied", "Refused", "Reloading"])
 async def test_the_switch_gets_the_image_and_each_request_once(upgrade):
     await upgrade.run()
 
