@@ -166,7 +166,6 @@ async def test_the_upgraded_server_logs_in_and_writes_to_no_device(server, backu
         assert {"get-config", "edit-config", "commit", "save-config"} & set(device.requests) == {"get-config"}
 
 
-@pytest.mark.slow
 @pytest.mark.cluster
 async def test_the_backup_is_restored_with_its_logins_pauses_and_history(server, backup, tmp_path):
     directory = SystemDirectory(tmp_path / "new")
