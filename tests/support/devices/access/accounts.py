@@ -18,13 +18,14 @@ from tests.doubles.apiserver.direct import direct_client
 
 RECORD = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": LOGIN_RECORD_SECRET}}
 ANSWER_S = 0.1
+REJECTION_S = 2
 
 
-async def send_password(endpoint, check, *, is_gnoi=False):
+async def send_password(endpoint, check, *, is_gnoi=False, rejection_s=REJECTION_S):
     """Log in as an SSH connection does. Like IOS, the device delays a rejection. `check` gives None for no answer."""
     async with take_turn(endpoint.login.turns, is_gnoi=is_gnoi) as turn:
         is_accepted = check(endpoint.login.preferred.username, endpoint.login.preferred.password)
-        await asyncio.sleep({True: ANSWER_S, False: 2, None: 20}[is_accepted])
+        await asyncio.sleep({True: ANSWER_S, False: rejection_s, None: 20}[is_accepted])
         if is_accepted is None:
             raise LoginUnanswered("no answer")
         turn.answer = LoginAnswer.ACCEPTED if is_accepted else LoginAnswer.REJECTED
@@ -42,6 +43,7 @@ class SharedAccount:
         self.client = direct_client(self.api, component="worker", clock=clock, point=self._reach)
         self.rejecting = set()
         self.silent = set()
+        self.rejection_s = REJECTION_S
         self.sent = []
         self.verbs = []
         self.is_api_down = False
@@ -85,7 +87,7 @@ class SharedAccount:
             self.sent.append(password)
             return self.aaa.check(username, "" if endpoint.name in self.rejecting else password)
 
-        yield await send_password(endpoint, check)
+        yield await send_password(endpoint, check, rejection_s=self.rejection_s)
 
     def _reach(self, call, side):
         if self.is_api_down:

@@ -56,6 +56,20 @@ def test_wrong_passwords_are_sent_twice_by_all_processes_and_restarts_together(p
     run(scenario)
 
 
+@pytest.mark.parametrize("rejection_s", [5, 12, 25])
+def test_a_wrong_password_is_sent_twice_also_if_its_rejection_is_slow(rejection_s):
+    async def scenario(site):
+        site.rejection_s = rejection_s
+        endpoints = site.start(password="old")
+
+        # The others come while the second try has no answer yet.
+        await site.log_in(endpoints[:1])
+        await site.log_in(endpoints[1:])
+        assert site.sent == ["old", "old"]
+
+    run(scenario)
+
+
 def test_a_change_on_the_server_holds_a_running_worker_until_the_new_password_is_stored():
     async def scenario(site):
         guard = site.start_guard()
