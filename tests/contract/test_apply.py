@@ -7,7 +7,7 @@ import pytest
 from tests.contract.client import APPLY, Api, config_map
 from tests.contract.widgets import Widgets
 
-pytestmark = pytest.mark.contract
+pytestmark = [pytest.mark.contract, pytest.mark.ci]
 
 
 def owned(*names: str) -> dict[str, Any]:

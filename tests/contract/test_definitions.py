@@ -9,7 +9,7 @@ import pytest
 from tests.contract.client import DEFINITIONS, WITH_NEWEST, Api
 from tests.contract.widgets import Widgets, definition
 
-pytestmark = pytest.mark.contract
+pytestmark = [pytest.mark.contract, pytest.mark.ci]
 
 UNCHECKED = (
     "FieldValueInvalid",

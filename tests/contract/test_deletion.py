@@ -5,7 +5,7 @@ import pytest
 from tests.contract.client import Api, config_map, random_name
 from tests.contract.widgets import Widgets
 
-pytestmark = pytest.mark.contract
+pytestmark = [pytest.mark.contract, pytest.mark.ci]
 
 ZERO = "00000000-0000-0000-0000-000000000000"
 

@@ -35,7 +35,7 @@ from tests.support.clusters.scheduling.kueue import (
 )
 from tests.support.waiting import block_until
 
-pytestmark = pytest.mark.contract
+pytestmark = [pytest.mark.contract, pytest.mark.ci]
 
 NAMESPACES = "/api/v1/namespaces"
 RULE = Path(__file__).resolve().parents[2] / "examples-repo/topology/machine-types.yaml"

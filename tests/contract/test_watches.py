@@ -7,7 +7,7 @@ import pytest
 from tests.contract.client import WITH_NEWEST, Api, config_map
 from tests.contract.widgets import Widgets
 
-pytestmark = pytest.mark.contract
+pytestmark = [pytest.mark.contract, pytest.mark.ci]
 
 MINE = {"labelSelector": "mine=yes"}
 

@@ -8,7 +8,7 @@ import pytest
 from tests.contract.client import Api, config_map
 from tests.contract.widgets import Widgets
 
-pytestmark = pytest.mark.contract
+pytestmark = [pytest.mark.contract, pytest.mark.ci]
 
 
 async def test_an_object_gets_identity_and_no_generation_without_a_spec(api: Api, config_maps_path: str) -> None:

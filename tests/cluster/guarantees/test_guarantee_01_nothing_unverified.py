@@ -19,7 +19,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     running_controllers,
 )
 
-pytestmark = [pytest.mark.cluster, pytest.mark.quick]
+pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 
 
 async def refused(harness: RunningControllers, reason: str, *, commit: str) -> Any:
@@ -34,6 +34,7 @@ async def refused(harness: RunningControllers, reason: str, *, commit: str) -> A
     return ready
 
 
+@pytest.mark.quick
 async def test_guarantee_01_an_unsigned_commit_is_not_applied(harness: RunningControllers) -> None:
     commit = harness.push({"site/base.yaml": config_map("base", "unsigned")}, signed=False)
     ready = await refused(harness, "Unsigned", commit=commit)

@@ -13,6 +13,8 @@ from gitops_ctl.core.errors import Refused
 from tests.support.api.rules import CASES, Case
 from tests.support.api.violations import full_objects, violations
 
+pytestmark = pytest.mark.ci
+
 MODELS = {get_custom_kind(model).kind: model for model in ALL_KINDS}
 SCHEMAS = {
     kind: jsonschema_rs.Draft202012Validator(

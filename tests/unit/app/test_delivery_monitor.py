@@ -28,6 +28,8 @@ from tests.support.devices.config.configs import MOMENT, a_config
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 from tests.support.git.source.checks_forge import KEY, ChecksForge, ChecksHarness
 
+pytestmark = pytest.mark.ci
+
 
 @dataclass
 class MergeForge(ChecksForge):
@@ -228,6 +230,7 @@ async def test_the_commit_that_cancels_an_upgrade_succeeds(network):
     assert await network.settle(request, cancel) == ["failure", "success"]
 
 
+@pytest.mark.quick
 async def test_an_upgrade_that_a_later_commit_removes_fails(network):
     request = await network.merge_rollout()
     await network.settle()
@@ -236,6 +239,7 @@ async def test_an_upgrade_that_a_later_commit_removes_fails(network):
     assert await network.settle(request, removal) == ["failure", "success"]
 
 
+@pytest.mark.quick
 def test_a_switch_that_only_has_the_image_waits_for_its_reload():
     reloaded = a_summary(1, "Succeeded", leafName=activation_child_name("leaf-1"))
     rollout = a_moving_rollout(targets=[reloaded, a_summary(2, "Succeeded")])
@@ -244,6 +248,7 @@ def test_a_switch_that_only_has_the_image_waits_for_its_reload():
     assert (stages["switch-1"], stages["switch-2"]) == ("Applied", "Waiting")
 
 
+@pytest.mark.quick
 async def test_a_short_block_does_not_fail_a_commit(network):
     commit = await network.merge(sw1=[1, 2])
     await network.settle()
@@ -252,6 +257,7 @@ async def test_a_short_block_does_not_fail_a_commit(network):
     assert await network.settle(commit, passes=1) == ["failure"]
 
 
+@pytest.mark.quick
 async def test_a_commit_with_stale_resolved_files_fails_and_stays_failed(network):
     commit = await network.merge()
     stale = {"type": "ResolvedFilesStale", "status": "True", "reason": "ResolvedFilesStale", "message": ""}
@@ -278,6 +284,7 @@ async def test_a_commit_that_was_overtaken_before_its_files_were_compared_is_com
     assert [call.args[0].commit for call in network.find_stale_files.await_args_list] == [first]
 
 
+@pytest.mark.quick
 async def test_the_result_of_the_last_commit_does_not_pass_for_a_new_one(network):
     stored = view_as(
         GitSourceStatus, {**network.harness.status, "conditions": [{"type": "Delivered", "status": "True"}]}

@@ -29,6 +29,8 @@ from tests.support.api.write_holds import a_paused_sync
 from tests.support.clocks import SteppedClock
 from tests.support.notify.endpoints import write_settings
 
+pytestmark = pytest.mark.ci
+
 
 class Harness:
     """Controllers that do not run, whose informers the test fills."""

@@ -27,6 +27,8 @@ from tests.support.api.model_deployments import build_deployment, build_role
 from tests.support.sync.harness import TIMING
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 IDLE_MANAGER = """
 import asyncio, sys, tempfile
 from pathlib import Path

@@ -49,6 +49,7 @@ assert count() == registered
 """)
 
 
+@pytest.mark.ci
 def test_importing_the_check_command_loads_no_domain() -> None:
     run("""
 import sys

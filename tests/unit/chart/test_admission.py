@@ -7,6 +7,8 @@ import pytest
 from tests.unit.chart.test_chart import VALUES, of_kind, the
 from tools.render_install import CHART, chart_objects
 
+pytestmark = pytest.mark.ci
+
 
 def test_the_lists_of_the_policies_come_from_the_tenants():
     data = the(chart_objects(VALUES["everything"]), "ConfigMap", "gitops-ctl-admission")["data"]

@@ -18,6 +18,8 @@ from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.cli.scheduling.options import topology_options
 from tools.render_install import CHART, chart_objects, install_objects, install_text
 
+pytestmark = pytest.mark.ci
+
 TENANTS = [
     {"namespace": "team-a", "serviceAccounts": ["applier", "reader"], "secrets": ["git"], "configMaps": ["ca"]},
     {"namespace": "team-b", "serviceAccounts": ["applier"]},

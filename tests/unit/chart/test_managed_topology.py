@@ -25,6 +25,8 @@ from tests.support.devices.nodes.harness import (
 from tests.support.devices.nodes.objects import NAMESPACE, POLICY, REGION, ZONE
 from tools.render_install import CHART, chart_objects
 
+pytestmark = pytest.mark.ci
+
 ON: dict[str, Any] = {
     "managedTopology": {
         "enabled": True,

@@ -5,6 +5,8 @@ import pytest
 
 from tools.render_install import chart_objects
 
+pytestmark = pytest.mark.ci
+
 
 def list_added(options):
     defaults = chart_objects()

@@ -10,6 +10,8 @@ import yaml
 from gitops_ctl.cli.run.manager import manager
 from tools.render_install import CHART, chart_objects
 
+pytestmark = pytest.mark.ci
+
 ENABLED = {"enabled": True}
 
 

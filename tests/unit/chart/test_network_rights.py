@@ -67,6 +67,7 @@ def test_the_manager_gets_the_namespaces_and_its_own_image(objects):
     assert (given["worker_pull_secret"], given["managed_topology"]) == (("pull",), False)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("values", [{}, {"networkControllers": None}], ids=["default", "values of an earlier release"])
 def test_nothing_is_installed_without_a_namespace(values):
     objects = chart_objects(values)

@@ -6,6 +6,8 @@ from gitops_ctl.workflows.doctor.check import CheckOutcome
 from gitops_ctl.workflows.doctor.product import check_quarantine
 from tools.render_install import chart_objects
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.mark.parametrize(("value", "is_on"), [("auto", False), (False, False), (True, True)])
 def test_without_a_cluster_to_ask_quarantine_is_opt_in(value: bool | str, is_on: bool) -> None:

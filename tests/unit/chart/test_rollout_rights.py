@@ -20,6 +20,8 @@ from gitops_ctl.devices.nodes.workers.rbac import WORKER_PERMISSIONS, check_role
 from gitops_ctl.trust.changes.kind_verbs import find_device_verbs
 from tools.render_install import CHART, chart_objects
 
+pytestmark = pytest.mark.ci
+
 ON: dict[str, Any] = {"managedTopology": {"enabled": True, "namespaces": ["team-a", "team-b"], "appHosting": True}}
 RW = {"get", "list", "watch", "update", "patch"}
 ROLLOUTS, DEVICES = ("ops.cisco.vk", "iosxesoftwarerollouts"), ("cisco.vk", "ciscodevices")

@@ -9,6 +9,8 @@ import pytest
 
 from gitops_ctl.cli.main import run
 
+pytestmark = pytest.mark.ci
+
 HOWTO = Path(__file__).parents[3] / "docs/howto/model-deployments.md"
 DOCUMENT = """\
 apiVersion: gitops-ctl.dev/v1alpha1

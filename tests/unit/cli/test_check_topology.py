@@ -9,6 +9,8 @@ from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.cli.main import run
 from tests.support.clusters.scheduling.objects import SOURCE_DOCUMENT
 
+pytestmark = pytest.mark.ci
+
 SNAPSHOT = """\
 apiVersion: v1
 kind: ConfigMap

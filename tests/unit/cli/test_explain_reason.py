@@ -54,6 +54,7 @@ def test_the_reason_of_a_code_keeps_its_keys_and_gains_its_other_meanings(capsys
     assert result == explain_as_json(result["code"], capsys)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("word", "meant"),
     [

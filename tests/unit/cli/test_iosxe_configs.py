@@ -27,6 +27,8 @@ from gitops_ctl.workflows.status.configs import explain_config, summarize_config
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_config, a_plan
 from tests.support.simulation.loop import LoopClock, run_virtually
 
+pytestmark = pytest.mark.ci
+
 
 def live(policy="revert", grant=None, ready=None, *, is_reconciling=False, **status):
     if grant:

@@ -13,6 +13,8 @@ from gitops_ctl.cli.complete import list_completions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
 
+pytestmark = pytest.mark.ci
+
 # `--help` may import no slow module and no command.
 HEAVY = ("aiohttp", "cryptography", "jsonschema_rs", "kubernetes", "pydantic", "pygit2", "rich", "yaml", "asyncio")
 

@@ -48,6 +48,7 @@ def test_the_bytes_mean_the_same_tree_and_encode_to_themselves(tree):
     assert b"\n" not in text
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(items=st.lists(st.integers(), min_size=2, unique=True))
 def test_the_order_of_a_list_counts(items):

@@ -16,6 +16,8 @@ from gitops_ctl.core.conditions import (
     truncate,
 )
 
+pytestmark = pytest.mark.ci
+
 NOW = datetime(2026, 11, 1, 8, 0, 0, tzinfo=UTC)
 LATER = NOW + timedelta(minutes=5)
 CONDITIONS = st.lists(

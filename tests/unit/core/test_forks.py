@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.system.forks import count_processes, map_slices
 
-pytestmark = pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")
+pytestmark = [pytest.mark.ci, pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")]
 
 
 def test_results_keep_their_order_and_no_child_is_left():

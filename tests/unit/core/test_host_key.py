@@ -151,6 +151,7 @@ def test_a_huge_text_is_rejected():
         pinned("#" * 300_000)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.text(max_size=300))
 def test_any_text_gives_keys_or_the_one_error(text):

@@ -14,6 +14,7 @@ GROUP = st.one_of(st.just(""), st.lists(LABEL, min_size=1, max_size=3).map(".".j
 NAME = st.lists(LABEL, min_size=1, max_size=3).map(".".join)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(group=GROUP, kind=KIND, namespace=st.one_of(st.just(""), LABEL), name=NAME)
 def test_an_object_id_is_read_back_from_its_text(group, kind, namespace, name):
@@ -22,6 +23,7 @@ def test_an_object_id_is_read_back_from_its_text(group, kind, namespace, name):
     assert GroupKind.parse(str(result.group_kind)) == result.group_kind
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(group=GROUP, version=LABEL, kind=KIND)
 def test_a_kind_is_read_back_from_its_api_version(group, version, kind):

@@ -21,6 +21,7 @@ async def test_a_child_responds_and_leaves_no_directory(tmp_path: Path) -> None:
     assert not child.home.exists()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("capture_stderr", [True, False])
 async def test_a_failing_child_reports_its_exit_code(tmp_path: Path, capture_stderr: bool) -> None:
     child = await start_child("json.tool", name="test", scratch=tmp_path, capture_stderr=capture_stderr)

@@ -29,6 +29,7 @@ def test_this_is_no_duration(text):
         to_seconds(text)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(seconds=st.integers(0, 10**7))
 def test_a_text_of_whole_seconds_is_read_back(seconds):
@@ -54,12 +55,14 @@ def test_texts_are_short(seconds, text):
     assert format_duration(seconds) == text
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(moment=MOMENTS)
 def test_a_moment_is_read_back(moment):
     assert from_rfc3339(to_rfc3339(moment)) == moment
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(moment=MOMENTS, minutes=st.integers(-14 * 60, 14 * 60))
 def test_the_offset_of_a_moment_does_not_count(moment, minutes):

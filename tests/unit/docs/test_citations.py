@@ -4,6 +4,10 @@ import re
 from functools import cache
 from pathlib import Path
 
+import pytest
+
+pytestmark = pytest.mark.ci
+
 ROOT = Path(__file__).parents[3]
 DIRECTORIES = ("gitops_ctl", "tests", "tools", "docs", "charts", "policies")
 MARKDOWN_NAME = re.compile(r"(?<![\w./-])((?:[\w-]+/)*[\w-]+\.md)\b")

@@ -10,6 +10,8 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 
+pytestmark = pytest.mark.ci
+
 ROOT = Path(__file__).parents[3]
 PAGES = ROOT / "docs" / "errors"
 REASON = re.compile(r"^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$")

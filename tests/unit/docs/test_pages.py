@@ -17,6 +17,8 @@ from tools.fault_tests import find_ids
 from tools.faults import list_ids
 from tools.generate_reference import MARK, find_stale
 
+pytestmark = pytest.mark.ci
+
 ROOT = Path(__file__).parents[3]
 DOCS = ROOT / "docs"
 PAGES = sorted(

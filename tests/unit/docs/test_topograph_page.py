@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+import pytest
 import yaml
 
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
@@ -12,6 +13,7 @@ PAGE = Path(__file__).parents[3] / "docs/howto/topograph.md"
 INSTALL, VALUES, SOURCE = re.findall(r"```yaml\n(.*?)```", PAGE.read_text(), re.DOTALL)
 
 
+@pytest.mark.ci
 def test_the_documents_are_whole_and_valid():
     documents = load_text(f"{INSTALL}---\n{SOURCE}").documents
     problems = {item.gvk.kind: list(SchemaCatalog().check(item)) for item in documents}

@@ -17,6 +17,8 @@ from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.support.documents.checks import check_set
 
+pytestmark = pytest.mark.ci
+
 PAGES = Path(__file__).parents[3] / "docs/errors"
 CODES = [code for code in ErrorCode if 1001 <= code.value.number < 1100]
 register_domains()

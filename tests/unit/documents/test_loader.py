@@ -10,6 +10,8 @@ from gitops_ctl.documents.loader import LoadLimits, load
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS, ParseLimits
 from tests.support.documents.builders import codes, config_map, document, load_text, yaml_text
 
+pytestmark = pytest.mark.ci
+
 
 def test_Y01_a_duplicate_key_is_refused_with_both_lines():
     (problem,) = load_text("""

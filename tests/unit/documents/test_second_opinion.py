@@ -49,6 +49,7 @@ def grow(inner):
 SCHEMAS = st.recursive(LEAVES, grow, max_leaves=6)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=examples(200), deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(SCHEMAS, VALUES)

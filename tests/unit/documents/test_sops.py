@@ -11,6 +11,8 @@ from gitops_ctl.documents.sops.encrypted_file import DecryptionError, parse_encr
 from gitops_ctl.documents.sops.secret import list_encrypted_values
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 
+pytestmark = pytest.mark.ci
+
 KEY, OTHER_KEY = AgeKey(), AgeKey()
 SECRETS = """\
 # radius

@@ -11,6 +11,8 @@ import pytest
 
 from tests.doubles.apiserver import FakeApiServer, Fault
 
+pytestmark = pytest.mark.ci
+
 MAPS = "/api/v1/namespaces/default/configmaps"
 
 

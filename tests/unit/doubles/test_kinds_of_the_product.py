@@ -15,6 +15,8 @@ from tests.support.api.case import Case, has_status_responses, strip_to_creation
 from tests.support.api.rules import CASES
 from tests.support.api.violations import LARGE, Violation, full_objects, violations
 
+pytestmark = pytest.mark.ci
+
 CRDS = {get_custom_kind(model).kind: build_crd(model) for model in ALL_KINDS}
 PLACES = {
     get_custom_kind(

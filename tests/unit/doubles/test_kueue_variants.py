@@ -21,6 +21,8 @@ from tests.support.clusters.scheduling.kueue import (
     workload,
 )
 
+pytestmark = pytest.mark.ci
+
 POOL = {"example.net/pool": "one"}
 WORKLOADS = f"{BASE}/namespaces/default/workloads"
 

@@ -16,6 +16,8 @@ from tests.support.api.rollout_transitions import ROLLOUT_STEPS
 from tests.support.api.transition import PLACES, Call, Stage, Transition
 from tests.support.api.upgrade_transitions import UPGRADE_STEPS
 
+pytestmark = pytest.mark.ci
+
 STEPS = (*DEVICE_STEPS, *ROLLOUT_STEPS, *UPGRADE_STEPS)
 CRDS = [build_crd(model) for model in ALL_KINDS if model.__name__ in PLACES]
 

@@ -20,6 +20,8 @@ from gitops_ctl.kube.kubeconfig import resolve_proxy
 from tests.support.clocks import JumpingClock
 from tests.support.kube.pki import a_certificate
 
+pytestmark = pytest.mark.ci
+
 API = "client.authentication.k8s.io/v1"
 
 

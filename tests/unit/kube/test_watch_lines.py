@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 from gitops_ctl.kube.watch_lines import LineSplitter, ProtocolFailed
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.binary(max_size=200), st.lists(st.integers(min_value=1, max_value=40)))
 def test_the_lines_do_not_depend_on_how_the_stream_is_cut(data: bytes, sizes: list[int]) -> None:

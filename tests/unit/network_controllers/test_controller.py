@@ -19,6 +19,8 @@ from tests.support.network_controllers.manager import OPTIONS, WRITER
 from tests.support.sync.harness import TIMING, install_crds
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 async def client():

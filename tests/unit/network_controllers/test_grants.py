@@ -93,6 +93,7 @@ async def test_a_config_that_git_does_not_declare_neither_writes_nor_takes_a_sec
     assert cached.find_other_owners(trial, [own, trial], declared) == {"sites": "sites"}
 
 
+@pytest.mark.ci
 async def test_a_held_source_leaves_the_text_before_it_in_force(sites):
     await decide(sites)
     assert sites.commit("ann", {"app/a/intent.yaml": build_intent("South")}) == {"intent": "AuthorityMissing"}

@@ -15,6 +15,8 @@ from gitops_ctl.notify.trouble.model import SERVER, Trouble, TroubleReason
 from tests.support.clocks import SteppedClock
 from tests.support.notify.endpoints import a_subject, write_settings
 
+pytestmark = pytest.mark.ci
+
 
 class Harness:
     """A notifier whose endpoints behave as their URL says."""

@@ -18,6 +18,8 @@ from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import start_supervisor
 from tests.support.runner.processes import processes_of
 
+pytestmark = pytest.mark.ci
+
 WAITS = "import time; time.sleep(600)"
 
 

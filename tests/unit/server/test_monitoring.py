@@ -53,6 +53,7 @@ def up(system, monkeypatch):
     return lambda *options: run(["up", "--directory", str(system.path), *options])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("removal", [("--no-notifications", "--no-metrics"), ("--reset",)])
 def test_the_options_are_remembered_until_they_are_removed(up, system, file, removal):
     address = f"127.0.0.1:{pick_ports(1)[0]}"
@@ -67,6 +68,7 @@ def test_the_options_are_remembered_until_they_are_removed(up, system, file, rem
     assert flag not in build_manager_spec(system, file).argv
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "options",
     [
@@ -86,6 +88,7 @@ def test_a_wrong_option_changes_nothing(up, system, file, options, capsys):
     assert TOKEN not in capsys.readouterr().err
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("url", [f"slak://{TOKEN}", f"https://chat.example.net/{TOKEN}", TOKEN])
 def test_a_chat_that_no_message_could_reach_is_refused_by_name(up, system, file, url, capsys):
     write_settings(file, {"name": "right", "chat": "json://chat.example.net"}, {"name": "misspelt", "chat": url})
@@ -108,6 +111,7 @@ def test_a_chat_that_could_not_be_checked_is_named_in_a_warning(up, file, monkey
     assert TOKEN not in caplog.text
 
 
+@pytest.mark.ci
 def test_a_running_system_takes_other_endpoints_but_cannot_drop_them(up, system, file):
     assert up(f"--notifications-file={file}") == 0
     write_settings(file, {"name": "other", "chat": "json://chat.example.net"})
@@ -118,6 +122,7 @@ def test_a_running_system_takes_other_endpoints_but_cannot_drop_them(up, system,
     assert system.endpoints.read_bytes() == file.read_bytes()
 
 
+@pytest.mark.ci
 def test_the_preview_of_an_install_shows_no_url(system, file, monkeypatch, capsys):
     monkeypatch.setattr("gitops_ctl.cli.commands.server.SERVER_DIRECTORY", system.path)
     assert run(["server", "install", "--dry-run", f"--notifications-file={file}"]) == 0
@@ -287,6 +292,7 @@ def test_a_disk_with_space_fills_up_with_its_last_inodes(host, monkeypatch, tota
     assert [trouble.is_error for trouble in find_disk_trouble(host.system)] == errors
 
 
+@pytest.mark.ci
 def test_a_bundle_has_no_token_of_an_endpoint_even_if_a_log_quotes_its_url(up, system, file, tmp_path):
     assert up(f"--notifications-file={file}") == 0
     system.logs.mkdir(exist_ok=True)

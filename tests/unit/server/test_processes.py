@@ -14,6 +14,8 @@ from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, get_timer_sla
 from tests.support.runner.processes import is_running
 from tests.support.waiting import block_until
 
+pytestmark = pytest.mark.ci
+
 WAIT = "import time; print('ready', flush=True); time.sleep(600)"
 
 

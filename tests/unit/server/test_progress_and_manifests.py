@@ -17,6 +17,8 @@ from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
 from tests.support.clocks import JumpingClock
 from tests.support.runner.fake_go import FakeGo
 
+pytestmark = pytest.mark.ci
+
 
 def test_lines_come_when_the_text_changes_and_otherwise_at_intervals() -> None:
     stream, clock = io.StringIO(), JumpingClock()

@@ -28,6 +28,8 @@ from gitops_ctl.server.system import (
 )
 from tests.support.cluster.listed_cluster import listed_cluster
 
+pytestmark = pytest.mark.ci
+
 # The streams and the form of an error are those of kind 0.31. `leaves` is a failure after which the container stays.
 _KIND = """#!/bin/sh
 echo "$@" >> "{folder}/calls"

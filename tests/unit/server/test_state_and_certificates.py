@@ -89,6 +89,7 @@ def test_a_client_certificate_names_user_and_groups_and_cannot_be_a_server(tmp_p
     assert stat.S_IMODE(key.stat().st_mode) == 0o600
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("made_so", [False, True])
 def test_an_ca_that_is_there_signs_whichever_sort_its_key_is(tmp_path: Path, made_so: bool) -> None:
     made = CertificateAuthority(tmp_path, "ca", clock=SystemClock(), fast_verify=made_so)

@@ -15,7 +15,7 @@ from tests.support.kube.verbs import WRITE_VERBS
 from tests.support.sync.harness import SyncHarness, fake_harness
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.slow]
 
 PRUNE = {"enabled": True, "maxPercent": 100}
 
@@ -55,6 +55,7 @@ EXPECTED = {
 WRITES = 15
 
 
+@pytest.mark.ci
 async def test_the_story_without_a_fault(tmp_path: Path) -> None:
     async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.manager.calls.clear()
@@ -95,7 +96,6 @@ class Killer:
         await self.site.start()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("after", [False, True], ids=["before the effect", "after the effect"])
 @pytest.mark.parametrize("at", range(1, WRITES))
 async def test_R05_a_crash_at_any_write_changes_nothing_in_the_end(tmp_path: Path, at: int, after: bool) -> None:
@@ -111,7 +111,6 @@ async def test_R05_a_crash_at_any_write_changes_nothing_in_the_end(tmp_path: Pat
         assert await harness(site) == EXPECTED
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "fault", [Fault.LOST_REPLY, Fault.CONFLICT, Fault.SERVER_ERROR], ids=lambda fault: fault.name.lower()
 )
@@ -128,7 +127,6 @@ async def test_S22_lost_replies_conflicts_and_failures_of_the_server_change_noth
         assert await harness(site) == EXPECTED
 
 
-@pytest.mark.slow
 async def test_H17_a_store_restored_from_a_backup_is_brought_up_to_date_and_nothing_is_pruned(tmp_path: Path) -> None:
     async with FakeApiServer() as server, fake_harness(server, tmp_path) as site:
         site.push(site.config_maps(30))

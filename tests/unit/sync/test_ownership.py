@@ -111,6 +111,7 @@ async def test_R05_what_a_killed_process_applied_stays_known_although_the_next_a
     assert await site.get("configmaps", "n0000") is None
 
 
+@pytest.mark.ci
 async def test_an_object_of_a_hidden_file_that_cannot_be_read_is_kept_also_after_a_move(site: SyncHarness) -> None:
     site.push({"old.yaml": site.config_map("moved"), "there.yaml": site.config_map("there"), **site.config_maps(1)})
     await site.sync(prune=PRUNE)
@@ -169,6 +170,7 @@ async def test_R07_R12_after_a_restart_a_sync_whose_source_is_not_known_yet_keep
     assert {entry["name"] for entry in await site.inventory("b")} == {"shared", "taken"}
 
 
+@pytest.mark.ci
 async def test_an_object_that_lost_our_label_goes_with_its_document_all_the_same(site: SyncHarness) -> None:
     site.push(site.config_maps(2))
     await site.sync(prune=PRUNE)

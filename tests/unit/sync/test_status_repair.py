@@ -4,6 +4,8 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+import pytest
+
 from gitops_ctl.api.names import API_VERSION, FIELD_MANAGER_STATUS
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.runtime.status import write_status
@@ -12,6 +14,8 @@ from gitops_ctl.sync.pipeline import run_pipeline
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.harness import fake_harness
 from tests.support.waiting import until
+
+pytestmark = pytest.mark.ci
 
 STALE = "0" * 40
 

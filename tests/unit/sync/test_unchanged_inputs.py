@@ -19,6 +19,8 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.harness import document, fake_harness
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 SOURCE = NamespacedName("team", "network")
 NOW = datetime(2026, 11, 30, tzinfo=UTC)
 FIELD = (DocumentKey("sites/north/a.yaml", ObjectId("", "ConfigMap", "", "a")), "/spec/approval")

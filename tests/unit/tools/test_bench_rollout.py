@@ -21,6 +21,8 @@ from tools.bench.memory_server import Writes, filled
 from tools.bench.real_fleet import count_observations, is_write, observed, renewals
 from tools.bench.rollout import medians
 
+pytestmark = pytest.mark.ci
+
 NOW = datetime(2026, 11, 30, tzinfo=UTC)
 STATUS = "/apis/cisco.vk/v1alpha1/namespaces/campus-00/ciscodevices/edge-00-0000/status"
 

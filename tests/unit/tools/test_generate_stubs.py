@@ -71,6 +71,7 @@ def test_every_stub_says_where_it_is_from_and_under_which_licence() -> None:
         assert second == f"# SPDX-License-Identifier: {expected}"
 
 
+@pytest.mark.ci
 def test_the_stubs_live_beside_another_copy_of_the_same_file_and_hide_no_module_of_python() -> None:
     program = (
         "from gitops_ctl.api.proto.talos.machine import machine_pb2_grpc\n"

@@ -13,6 +13,8 @@ from gitops_ctl.server.programs.renderers import PACKAGES, RECIPES, locate_rende
 from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
 from tools.image import check, shrink
 
+pytestmark = pytest.mark.ci
+
 ROOT = Path(__file__).parents[3]
 RECIPE = (ROOT / "Containerfile").read_text()
 

@@ -3,6 +3,10 @@
 import ast
 import gc
 
+import pytest
+
+pytestmark = pytest.mark.ci
+
 
 def test_a_finalizer_that_parses_source_runs_outside_another_parse():
     parsed = []

@@ -77,6 +77,7 @@ def test_the_access_switches_of_a_pair_share_a_frame_and_its_two_cables():
     assert sum(path.count("M") for path, _ in picture.cables) == len(CAMPUS) - 2 * 178 + 2 * 10
 
 
+@pytest.mark.ci
 def test_two_thousand_devices_fit_the_width_of_a_page_and_a_few_screens():
     links = build_links(list_campus_cables(30, 1938))
     width, height = draw(links, small=set(links)).size

@@ -11,6 +11,8 @@ from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.devices.config.configs import DIGEST, MOMENT
 from tests.support.trust.scenario import NOW, TrustScenario, config_map, usual_team
 
+pytestmark = pytest.mark.ci
+
 ABSENT = "f" * 40
 
 

@@ -25,6 +25,8 @@ from tests.support.devices.config.history import record_state
 from tests.support.trust.scenario import TrustScenario, usual_team
 from tests.support.ui.server import OPTIONS, TOKEN, open_view, read_cells, read_lines
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 async def view(monkeypatch, tmp_path):

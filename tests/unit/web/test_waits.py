@@ -180,6 +180,7 @@ def test_what_progresses_or_waits_for_another_object_needs_no_person(obj):
     assert [wait.steps for wait in find_waits(obj)] == [()]
 
 
+@pytest.mark.ci
 async def test_prepared_devices_wait_for_an_activation_and_after_a_cancel_for_their_release():
     harness = RolloutSimulation(1, strategy="PrepareOnly", decides=True)
     commands = []

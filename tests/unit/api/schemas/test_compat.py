@@ -19,6 +19,7 @@ def properties(crd, *path):
     return schema["properties"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", ALL_KINDS, ids=lambda kind: kind.__name__)
 def test_current_crds_are_compatible(kind):
     require_fields(build_crd(kind), needed=build_crd(kind))

@@ -20,6 +20,8 @@ from tests.support.api.documents import a_consent, a_policy, a_source, a_sync, a
 from tests.support.api.rollouts import a_device, a_full_rollout, a_rollout, an_upgrade
 from tests.support.api.talos import a_cluster, a_machine, a_patch, an_operation
 
+pytestmark = pytest.mark.ci
+
 GOOD = {
     "gitsource": a_source(),
     "sync": a_sync(),

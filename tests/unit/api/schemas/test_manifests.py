@@ -11,6 +11,7 @@ from gitops_ctl.api.schemas.manifests import find_manifest
 CARRIED = ("install.yaml", "crds", "json", "policies")
 
 
+@pytest.mark.ci
 def test_a_checkout_has_every_file():
     documents = yaml.load_all(find_manifest("install.yaml").read_text(), Loader=yaml.CSafeLoader)
     assert "Deployment" in [obj["kind"] for obj in documents]

@@ -17,6 +17,8 @@ from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import build_crd, build_structural_schema, get_custom_kind, inline_schema
 from gitops_ctl.api.schemas.structural import NotStructural, check_structural
 
+pytestmark = pytest.mark.ci
+
 TEXT = {"type": "string"}
 
 

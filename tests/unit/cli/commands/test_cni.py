@@ -8,6 +8,8 @@ import pytest
 
 from gitops_ctl.cli.main import run
 
+pytestmark = pytest.mark.ci
+
 CLUSTER = """\
 # the northern site
 apiVersion: ichor.maesh.dev/v1alpha1

@@ -9,6 +9,8 @@ import yaml
 from gitops_ctl.api.gitops.trust_policy import parse_consent
 from gitops_ctl.cli.main import run
 
+pytestmark = pytest.mark.ci
+
 UID = "11111111-2222-3333-4444-555555555555"
 DIGEST = "sha256:" + "0a" * 32
 CONFIRM = "ichor.maesh.dev/confirm-kube-proxy-switch"

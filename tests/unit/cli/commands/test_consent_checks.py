@@ -9,6 +9,8 @@ from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.configs import DIGEST, a_config, a_plan
 from tests.support.trust.scenario import DEFAULT_RULES, TrustScenario, usual_team
 
+pytestmark = pytest.mark.ci
+
 PATH = "/apis/config.cisco.vk/v1alpha1/namespaces/campus/iosxeconfigs/access-1"
 NEEDED = {"consentsNeeded": ["ManagementChange"]}
 OTHER_DIGEST = "sha256:" + "b" * 64

@@ -20,6 +20,8 @@ from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.replacements import ReplacementRecord
 from gitops_ctl.workflows.doctor.product import diagnose_pod
 
+pytestmark = pytest.mark.ci
+
 OOM = {"lastState": {"terminated": {"reason": "OOMKilled"}}}
 
 

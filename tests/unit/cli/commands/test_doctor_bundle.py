@@ -20,6 +20,8 @@ from gitops_ctl.workflows.doctor.bundle import MAX_LOG_LINES, MAX_OBJECTS_PER_KI
 from tests.support.clocks import JumpingClock
 from tests.support.devices.recording import IPV4, MARKS, NAME, SECRET, SENTENCE
 
+pytestmark = pytest.mark.ci
+
 READY = {"type": "Ready", "status": "True", "reason": "InSync", "lastTransitionTime": "2026-01-02T03:04:05Z"}
 FAILED = {
     "kind": "IOSXEConfig",

@@ -23,6 +23,8 @@ from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_wo
 from tests.support.devices.nodes.harness import DEVICES
 from tests.support.devices.nodes.objects import NAMESPACE
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture(autouse=True)
 def _person(monkeypatch):

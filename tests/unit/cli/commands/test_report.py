@@ -4,6 +4,8 @@ import json
 import re
 from html.parser import HTMLParser
 
+import pytest
+
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.workflows.status.migrations import summarize_proposal
@@ -75,6 +77,7 @@ class Page(HTMLParser):
             self.words.append(data)
 
 
+@pytest.mark.ci
 def test_the_page_loads_nothing_and_runs_nothing() -> None:
     page = Page(render_report(STATE))
     assert page.links == []

@@ -16,6 +16,8 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.documents import a_sync
 from tests.support.sync.harness import SyncHarness, document, fake_harness
 
+pytestmark = pytest.mark.ci
+
 
 def own(**spec: Any) -> dict[str, str]:
     return {"site/sync.yaml": document(a_sync(name="site", namespace="lab", **{"path": "site", **spec}))}

@@ -12,6 +12,8 @@ from gitops_ctl.trust.policy.parser import load_policy
 from tests.support.core.repository.keys import GpgHome, GpgKey
 from tests.support.trust.scenario import POLICY_PATH, TrustScenario, ssh_line, usual_team
 
+pytestmark = pytest.mark.ci
+
 POLICY = """\
 # Reviewed by the platform team.
 apiVersion: gitops-ctl.dev/v1alpha1

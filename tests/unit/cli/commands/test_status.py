@@ -33,6 +33,8 @@ from tests.support.cluster.controllers import config_map
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.builders import documents
 
+pytestmark = pytest.mark.ci
+
 READY: JsonObject = {
     "type": "Ready",
     "status": "False",

@@ -14,6 +14,8 @@ from tests.support.api.upgrades import a_claim, a_receipt, an_admission
 from tests.support.devices.upgrades.cluster import rollout_server, stored, talking_to
 from tests.support.devices.upgrades.progress import a_moving_rollout, build_upgrade, build_upgrades
 
+pytestmark = pytest.mark.ci
+
 DOCUMENT = """\
 # asked for by the network team
 apiVersion: ops.cisco.vk/v1alpha1

@@ -8,6 +8,8 @@ import pytest
 
 from gitops_ctl.cli.main import run
 
+pytestmark = pytest.mark.ci
+
 EXAMPLES = Path(__file__).resolve().parents[4] / "examples-repo"
 ROLLOUT = "clusters/campus/rollouts/to-17-18.yaml"
 

@@ -25,6 +25,8 @@ from tests.support.devices.upgrades.admission_harness import (
 from tests.support.devices.upgrades.planning import NAMESPACE, REVISION, ago, rollout
 from tests.support.devices.upgrades.workloads import drain_plan, drain_policy
 
+pytestmark = pytest.mark.ci
+
 SOAKS = {"maxObservationAgeSeconds": 300, "canarySoakSeconds": 60, "waveSoakSeconds": 30}
 
 

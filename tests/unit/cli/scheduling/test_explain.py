@@ -28,6 +28,8 @@ from tests.support.clusters.scheduling.objects import (
     workload,
 )
 
+pytestmark = pytest.mark.ci
+
 HALL = {"region": "north", "zone": "hall7"}
 PLAIN_QUEUE = {"metadata": {"name": "plain"}, "spec": {}}
 OBJECTS = {

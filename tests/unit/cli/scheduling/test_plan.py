@@ -30,6 +30,8 @@ from tests.support.clusters.scheduling.objects import (
     workload,
 )
 
+pytestmark = pytest.mark.ci
+
 HALL = {"region": "north", "zone": "hall7"}
 LIVE = {
     "nodes": tuple(nodes("a", "b").values()),

@@ -28,6 +28,8 @@ from tests.support.clusters.operations.simulation.environment import (
     first_store,
 )
 
+pytestmark = pytest.mark.ci
+
 KEY = NamespacedName(NAMESPACE, SOURCE)
 
 
@@ -98,11 +100,13 @@ async def test_another_directory_of_the_same_commit_is_read_again(harness: Autho
     assert "does not declare it" in result.unavailable_reason
 
 
+@pytest.mark.quick
 async def test_a_consent_by_a_user_without_the_verb_introduces_nothing(harness: AuthorizationHarness) -> None:
     harness.publish(provenance=Provenance())
     assert (await harness.reader.read(await harness.live())).introduced is None
 
 
+@pytest.mark.quick
 async def test_a_void_consent_introduces_nothing_and_says_why(harness: AuthorizationHarness) -> None:
     [document] = harness.git.documents().documents
     harness.publish(provenance=Provenance(void={(document.place, CONSENT): "the key of network-author is revoked"}))
@@ -111,6 +115,7 @@ async def test_a_void_consent_introduces_nothing_and_says_why(harness: Authoriza
     assert result.void_reason == "the key of network-author is revoked"
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("changes", "why"),
     [({"effects_allowed": False}, "the accepted commit itself is now rejected"), ({"trusted": False}, "has no trust")],
@@ -193,6 +198,7 @@ async def test_a_cluster_that_the_revision_does_not_declare_is_reported(harness:
     assert (await harness.reader.read(stored)).revision == ""
 
 
+@pytest.mark.quick
 async def test_a_control_counts_only_where_git_and_cluster_say_the_same_and_a_user_may(
     harness: AuthorizationHarness,
 ) -> None:
@@ -206,6 +212,7 @@ async def test_a_control_counts_only_where_git_and_cluster_say_the_same_and_a_us
     assert (await harness.reader.read(await harness.live())).controls == OperationControls()
 
 
+@pytest.mark.quick
 async def test_a_cancel_of_a_commit_that_is_held_counts_and_one_that_only_the_cluster_has_does_not(
     harness: AuthorizationHarness,
 ) -> None:
@@ -232,6 +239,7 @@ async def test_an_object_that_the_sync_holds_is_reported_with_its_reason(harness
     assert (await harness.reader.read(await harness.live())).held == "ConsentMissing: not yet"
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("reason", HOLDS)
 async def test_a_pause_or_a_suspended_sync_allows_no_effect(harness, reason):
     harness.publish()

@@ -6,6 +6,8 @@ from collections.abc import Callable, Coroutine
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, FIELD_MANAGER_CNI, ICHOR_API_VERSION
 from gitops_ctl.clusters.operations.authorization import CONSENT
 from gitops_ctl.clusters.operations.controller import TalosClusterController, TalosClusterOptions
@@ -28,6 +30,8 @@ from tests.support.clusters.operations.simulation.environment import (
 )
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.simulation.loop import BEGIN, LoopClock, run_virtually
+
+pytestmark = pytest.mark.ci
 
 CLUSTERS = ("north", "south")
 OURS = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}"
@@ -115,6 +119,7 @@ def played(scenario: Callable[[ControllerHarness], Coroutine[Any, Any, None]]) -
     run_virtually(play())
 
 
+@pytest.mark.quick
 def test_guarantee_10_a_cluster_without_a_worker_does_not_delay_another_one() -> None:
     async def scenario(harness: ControllerHarness) -> None:
         harness.publish()

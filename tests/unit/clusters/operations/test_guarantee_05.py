@@ -4,6 +4,8 @@ import inspect
 import subprocess
 import sys
 
+import pytest
+
 from gitops_ctl.clusters.operations import authorization, controller, reconciler
 from gitops_ctl.clusters.operations.kube_proxy import values_lookup
 from gitops_ctl.kube.resources import Resource
@@ -17,6 +19,7 @@ FORBIDDEN = (
 )
 
 
+@pytest.mark.ci
 def test_guarantee_05_the_manager_loads_nothing_that_could_talk_to_a_machine() -> None:
     code = (
         "import sys; import gitops_ctl.cli.run.manager; "

@@ -40,6 +40,7 @@ def test_nothing_desired_is_no_complete_roll_out() -> None:
     assert not RollOutCounts(3, 2, 5, 5, 5, 5, 5).is_complete
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("phase", ["AwaitingCNIChange", "Paused", "SwitchingMachines", "Succeeded", "Cancelled"])
 def test_a_status_is_read_as_it_was_written_and_the_schema_takes_it(phase: str) -> None:
     harness = make_harness("replaced")

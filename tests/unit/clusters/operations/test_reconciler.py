@@ -126,6 +126,7 @@ async def test_nothing_is_concluded_while_machines_or_operations_cannot_be_seen(
     assert versions(harness) == before
 
 
+@pytest.mark.ci
 async def test_a_reconcile_ends_at_the_question_to_the_worker_and_says_when_to_look_again(
     harness: ReconcilerHarness,
 ) -> None:
@@ -150,6 +151,7 @@ async def test_guarantee_08_a_second_reconcile_with_nothing_new_writes_nothing(h
     assert harness.told == reported
 
 
+@pytest.mark.ci
 async def test_no_pull_request_is_asked_for_while_no_revision_is_in_force(harness: ReconcilerHarness) -> None:
     await harness.ask()
     await harness.controller.reconcile(KEY)
@@ -204,6 +206,7 @@ async def test_a_cluster_that_is_gone_is_forgotten(harness: ReconcilerHarness) -
     assert await harness.controller.reconcile(NamespacedName(NAMESPACE, "gone")) is None
 
 
+@pytest.mark.ci
 async def test_a_machine_whose_base_is_ahead_reports_the_pending_migration_and_no_reboot(
     harness: ReconcilerHarness,
 ) -> None:

@@ -35,6 +35,7 @@ from tests.support.clusters.scheduling.harness import (
 )
 
 
+@pytest.mark.ci
 def test_labels_become_profiles_topologies_flavors_and_an_open_queue() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
@@ -64,6 +65,7 @@ def test_guarantee_08_a_controller_at_rest_writes_nothing() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_condition_that_a_stopped_manager_sends_late_is_put_right() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
@@ -93,6 +95,7 @@ def test_the_profile_is_one_label_by_server_side_apply() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_node_that_is_new_joins_and_one_that_is_removed_leaves_in_place() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
@@ -109,6 +112,7 @@ def test_a_node_that_is_new_joins_and_one_that_is_removed_leaves_in_place() -> N
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_missing_finer_level_is_a_shorter_profile_and_a_flavor_of_its_own() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await harness.node("n0", region="north", zone="a", rack="r1")
@@ -132,6 +136,7 @@ def test_a_source_that_is_not_ready_leaves_the_host_name() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_two_ready_sources_are_one_too_many() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
@@ -151,6 +156,7 @@ def test_two_ready_sources_are_one_too_many() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_source_that_is_stale_keeps_the_profile_and_its_status_enqueues_no_node() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await harness.put(snapshot({"n1": {REGION: "north", ZONE: "a"}}))
@@ -376,6 +382,7 @@ def test_a_topology_that_was_made_for_a_node_stays_while_the_node_waits_for_its_
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_accelerators_have_a_flavor_and_a_queue_of_their_own() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await harness.node("g1", region="north", zone="a")
@@ -390,6 +397,7 @@ def test_accelerators_have_a_flavor_and_a_queue_of_their_own() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_drift_of_a_flavor_is_repaired_where_it_may_change_and_reported_where_it_may_not() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)
@@ -413,6 +421,7 @@ def test_a_drift_of_a_flavor_is_repaired_where_it_may_change_and_reported_where_
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_hardware_labels_that_cannot_be_used_are_reported_once() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await harness.node("n9", region="north", zone="a")
@@ -427,6 +436,7 @@ def test_hardware_labels_that_cannot_be_used_are_reported_once() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_an_unmarked_queue_and_one_that_matches_everything_are_left_alone() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await harness.queue(

@@ -24,6 +24,8 @@ from tests.support.clusters.scheduling.harness import (
     with_harness,
 )
 
+pytestmark = pytest.mark.ci
+
 KUEUE_KINDS = {"topologies", "resourceflavors", "clusterqueues", "admissionchecks"}
 
 

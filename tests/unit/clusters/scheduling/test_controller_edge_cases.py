@@ -23,6 +23,8 @@ from tests.support.clusters.scheduling.harness import (
 )
 from tests.support.clusters.scheduling.invariants import QueueInvariants
 
+pytestmark = pytest.mark.ci
+
 OLD = flavor_name(ZONED)
 ROW = "topology.gpustack.ai/row"
 

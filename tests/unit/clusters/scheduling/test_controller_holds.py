@@ -1,5 +1,7 @@
 """All kinds of holds, and plans that are rejected or change during a migration."""
 
+import pytest
+
 from gitops_ctl.kube.request import ApiRequest
 from tests.doubles.apiserver.direct import Side
 from tests.support.clusters.scheduling.harness import (
@@ -19,6 +21,8 @@ from tests.support.clusters.scheduling.harness import (
     with_harness,
 )
 from tests.support.clusters.scheduling.invariants import QueueInvariants
+
+pytestmark = pytest.mark.ci
 
 OLD, NEW = flavor_name(ZONED), flavor_name(RACKED)
 

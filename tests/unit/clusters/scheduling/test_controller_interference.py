@@ -29,6 +29,8 @@ from tests.support.clusters.scheduling.harness import (
 )
 from tests.support.clusters.scheduling.source_harness import HALL, NAMESPACE, config_map_arm, snapshot
 
+pytestmark = pytest.mark.ci
+
 SERVED = {flavor_name(ZONED): "16"}
 NAMES = [f"n{number}" for number in range(20)]
 

@@ -13,6 +13,8 @@ from tests.support.clusters.scheduling.simulation.scenarios import CREDENTIALS, 
 from tests.support.simulation.faults import FaultPlan
 from tests.support.simulation.loop import run_virtually
 
+pytestmark = pytest.mark.ci
+
 Levels = tuple[str, ...]
 ALL, NO_MIDDLE, NO_TOP = (REGION, ZONE, RACK), (REGION, RACK), (ZONE, RACK)
 

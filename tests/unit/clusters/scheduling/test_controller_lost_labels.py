@@ -18,6 +18,8 @@ from tests.support.clusters.scheduling.harness import (
     with_harness,
 )
 
+pytestmark = pytest.mark.ci
+
 CPUS = {flavor_name(ZONED): "4"}
 GPUS = {f"gpustack--amd-25--nvidia-a10g-linux-amd64-8d-{ZONED}": "12800000"}
 ACCELERATED = {GPU: "true", f"{GPU}.count": "8", "feature.gpustack.ai/acceleratable": "true"}

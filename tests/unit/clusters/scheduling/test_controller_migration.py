@@ -27,6 +27,8 @@ from tests.support.clusters.scheduling.harness import (
     with_harness,
 )
 
+pytestmark = pytest.mark.ci
+
 OLD, NEW = flavor_name(ZONED), flavor_name(RACKED)
 MOVED = {NEW: "16"}
 

@@ -24,6 +24,8 @@ from tests.support.clusters.scheduling.harness import (
 )
 from tests.support.clusters.scheduling.invariants import QueueInvariants
 
+pytestmark = pytest.mark.ci
+
 OLD, NEW = flavor_name(ZONED), flavor_name(RACKED)
 MOST_WRITES = 60
 

@@ -3,6 +3,8 @@
 from base64 import b64encode
 from dataclasses import replace
 
+import pytest
+
 from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
 from gitops_ctl.clusters.scheduling.sources.webhook import WebhookRequest
 from tests.support.clusters.scheduling.harness import REGION, ZONE, ZONED, SchedulingHarness, with_harness
@@ -47,6 +49,7 @@ async def asking(harness: SchedulingHarness) -> list[str]:
     return tokens
 
 
+@pytest.mark.ci
 def test_a_rotated_secret_enqueues_its_webhook_source_long_before_the_next_poll() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         tokens = await asking(harness)

@@ -25,6 +25,8 @@ from tests.support.clusters.scheduling.harness import (
 )
 from tests.support.clusters.scheduling.invariants import QueueInvariants
 
+pytestmark = pytest.mark.ci
+
 DEFAULTS = SchedulingOptions()
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 NAMES = ("n1", "n2", "n3", "n4")
@@ -119,6 +121,7 @@ def test_a_flavor_in_use_outlives_the_hardware_labels_of_all_its_nodes():
     with_harness(scenario)
 
 
+@pytest.mark.quick
 def test_the_preview_the_explanation_and_the_queue_name_the_same_consent():
     async def scenario(harness):
         hall = await run_training(harness)

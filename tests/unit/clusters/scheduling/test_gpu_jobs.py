@@ -19,6 +19,8 @@ from tests.support.clusters.scheduling.gpu_hall import (
 )
 from tests.support.clusters.scheduling.harness import NODES, RACK, REGION, WORKLOADS, ZONE, ZONED, with_harness
 
+pytestmark = pytest.mark.ci
+
 TWO_NODES = {"cpu": "127", "memory": str(2**40), "nvidia.com/gpu": "16", "rdma/hca": "8"}
 
 
@@ -100,6 +102,7 @@ def test_only_declared_taints_are_tolerated():
     with_harness(scenario)
 
 
+@pytest.mark.quick
 def test_a_node_with_unusable_hardware_labels_is_left_out_and_named():
     async def scenario(harness):
         hall = await open_hall(harness, GPUSTACK)
@@ -179,6 +182,7 @@ def test_the_upgrade_evicts_nothing_and_keeps_credits_and_tolerations_until_tain
     with_harness(scenario)
 
 
+@pytest.mark.quick
 def test_a_new_level_after_the_upgrade_keeps_the_old_tolerations():
     async def scenario(harness):
         hall = GpuHall(harness.admin)
@@ -210,6 +214,7 @@ def test_an_idle_queue_keeps_the_old_tolerations_when_its_nodes_are_replaced_aft
     with_harness(scenario)
 
 
+@pytest.mark.quick
 def test_a_queue_is_not_ready_without_an_allocatable_gpu():
     async def scenario(harness):
         hall = await open_hall(harness, NVIDIA)

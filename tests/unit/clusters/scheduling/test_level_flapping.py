@@ -1,5 +1,7 @@
 """A level is added and removed again before the queue has caught up."""
 
+import pytest
+
 from tests.support.clusters.scheduling.harness import (
     FLAVORS,
     RACK,
@@ -12,6 +14,8 @@ from tests.support.clusters.scheduling.harness import (
     hall,
     with_harness,
 )
+
+pytestmark = pytest.mark.ci
 
 
 def test_a_flavor_that_is_needed_again_while_it_is_terminating_comes_back_by_a_drain() -> None:

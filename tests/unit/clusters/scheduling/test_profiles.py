@@ -25,6 +25,8 @@ from gitops_ctl.clusters.scheduling.topologies.plan import (
     topology_name,
 )
 
+pytestmark = pytest.mark.ci
+
 VECTORS = json.loads((Path(__file__).parents[3] / "vectors/topology/profiles.json").read_text())
 HOSTNAME = "kubernetes.io/hostname"
 REGION, ZONE, RACK = "topology.kubernetes.io/region", "topology.kubernetes.io/zone", "topology.gpustack.ai/rack"

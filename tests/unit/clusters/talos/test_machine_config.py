@@ -18,6 +18,8 @@ from gitops_ctl.clusters.talos.machine_config import (
 )
 from tests.support.clusters.talos.configs import KEY, SECRET, machine_config
 
+pytestmark = pytest.mark.ci
+
 IMAGE = "registry.k8s.io/kube-proxy:v1.36.3"
 OTHER_IMAGE = "registry.example.net/kube-proxy:v1.36.1"
 LEGACY = "version: v1alpha1\nmachine:\n  type: controlplane\n"

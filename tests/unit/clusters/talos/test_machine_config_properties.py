@@ -8,7 +8,7 @@ from gitops_ctl.clusters.talos.config_diff import diff_paths, is_kube_proxy_path
 from gitops_ctl.clusters.talos.config_documents import split_documents
 from gitops_ctl.clusters.talos.machine_config import parse_kube_proxy_settings, set_kube_proxy_mode
 
-pytestmark = pytest.mark.property
+pytestmark = [pytest.mark.property, pytest.mark.ci]
 
 IMAGE = "registry.k8s.io/kube-proxy:v1.36.3"
 LEGACY = st.sampled_from(

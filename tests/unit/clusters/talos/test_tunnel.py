@@ -16,6 +16,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
 from tests.support.clusters.talos.pki import TalosPki
 
+pytestmark = pytest.mark.ci
+
 
 class Server:
     """A TLS server that, like Go servers, rejects a certificate with an alert."""

@@ -29,6 +29,8 @@ from gitops_ctl.git.proposal.branch import ProposalBranch
 from tests.support.core.repository.clones import measure_size
 from tests.support.git.proposal.harness import LocalGit
 
+pytestmark = pytest.mark.ci
+
 
 class InProcess:
     """Collects garbage without a child process."""

@@ -19,6 +19,8 @@ from gitops_ctl.core.repository.history import (
 from gitops_ctl.core.repository.store import ObjectStore
 from tests.support.core.repository.repositories import RepoBuilder
 
+pytestmark = pytest.mark.ci
+
 
 class Graph:
     """Builds commits as raw objects, which is cheap, and refers to them by name."""

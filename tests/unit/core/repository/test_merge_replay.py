@@ -15,6 +15,8 @@ from gitops_ctl.core.repository.merge import replay_merge
 from gitops_ctl.core.repository.store import ObjectStore
 from tests.support.core.repository.repositories import RepoBuilder, tree_bytes
 
+pytestmark = pytest.mark.ci
+
 LINES = "".join(f"line {number}\n" for number in range(20))
 NO_RENAMES = ("--strategy=recursive", "-Xno-renames")
 """The `ort` strategy of Git 2.39 ignores `no-renames`."""

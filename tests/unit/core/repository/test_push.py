@@ -17,6 +17,8 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.url import parse_url
 from tests.support.core.repository.bare_remote import BareRemote
 
+pytestmark = pytest.mark.ci
+
 AT = datetime(2026, 11, 30, 8, tzinfo=UTC)
 ROBOT = GitIdentity("gitops-ctl", "gitops-ctl@example.net")
 OURS = "gitops-ctl/taloscluster-site-1-0123456789abcdef"

@@ -8,6 +8,8 @@ from gitops_ctl.core.repository.tree import DirectoryCache, TreeLimits, diff_tre
 from gitops_ctl.core.repository.tree_entries import DIRECTORY, EXECUTABLE, FILE, GITLINK, SYMLINK
 from tests.support.core.repository.repositories import tree_bytes
 
+pytestmark = pytest.mark.ci
+
 
 def shown(changes):
     """Return (letter, path) for each change, as `git diff --name-status` prints it."""

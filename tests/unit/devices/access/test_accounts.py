@@ -98,6 +98,7 @@ def test_a_healthy_account_costs_no_login_no_write_and_one_answer_of_time():
     run(scenario)
 
 
+@pytest.mark.ci
 def test_switches_that_reject_a_good_password_stop_no_other_also_after_a_restart():
     async def scenario(site):
         for name in ("sw-0", "sw-1", "sw-2"):

@@ -48,6 +48,7 @@ def test_a_private_key_of_each_type_and_form_can_sign(name, form):
     assert load_private_key(result.login, name="switch-17").sign_ssh_data(b"data") is not None
 
 
+@pytest.mark.ci
 def test_a_private_key_with_its_passphrase():
     key = private("ed25519", "openssh", passphrase="words")
     assert endpoint(user="netops", privateKey=key, passphrase=b"words\n").login.private_key

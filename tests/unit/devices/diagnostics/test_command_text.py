@@ -15,6 +15,8 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from tests.support.api.device_operations import an_operation
 from tests.support.runner.cli import run_cli
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.mark.parametrize(
     ("typed", "sent"),

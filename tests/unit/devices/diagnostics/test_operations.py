@@ -10,6 +10,8 @@ from tests.support.devices.config.worker import DEVICE, EVENTS, build_vlans, fin
 from tests.support.devices.nodes.harness import DEVICES
 from tests.support.devices.nodes.objects import NAMESPACE
 
+pytestmark = pytest.mark.ci
+
 OPERATIONS = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/deviceoperations"
 
 

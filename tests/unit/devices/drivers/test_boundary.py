@@ -17,6 +17,8 @@ from gitops_ctl.devices.yang.plan.diff import PlanningRules
 from gitops_ctl.devices.yang.schema import NodeRules
 from tests.support.devices.config.worker import build_vlans, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 PACKAGE = Path(gitops_ctl.__file__).parent
 EXEMPT = ("devices/drivers/iosxe/", "devices/drivers/iosxr/", "api/", "lab/", "app/wiring/", "manifests/")
 MODULE = re.compile(r"Cisco-IOS-X[ER]-|cisco-ia|cisco-xe-|cisco\.com/(?:ns/)?yang")

@@ -128,6 +128,7 @@ def test_the_driver_and_its_session_have_all_of_their_protocols(tested_driver):
             assert inspect.iscoroutinefunction(member) == inspect.iscoroutinefunction(declared), name
 
 
+@pytest.mark.ci
 def test_a_masked_configuration_has_no_secret_and_reads_back(tested_driver):
     async def scenario(rig):
         await enforce(rig, tested_driver.sample.old)
@@ -151,6 +152,7 @@ def test_a_masked_configuration_has_no_secret_and_reads_back(tested_driver):
     tested_driver.run(scenario)
 
 
+@pytest.mark.ci
 def test_a_change_is_applied_and_its_removal_leaves_what_is_foreign(tested_driver):
     async def scenario(rig):
         first = await tested_driver.take_snapshot(rig)
@@ -166,6 +168,7 @@ def test_a_change_is_applied_and_its_removal_leaves_what_is_foreign(tested_drive
     tested_driver.run(scenario)
 
 
+@pytest.mark.ci
 def test_an_import_renders_as_what_was_read(tested_driver):
     async def scenario(rig):
         await enforce(rig, tested_driver.sample.new)
@@ -177,6 +180,7 @@ def test_an_import_renders_as_what_was_read(tested_driver):
     tested_driver.run(scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("capabilities", [CONFIRMED_COMMIT, WRITABLE_RUNNING], ids=["timer", "reverse edit"])
 def test_a_change_after_which_no_login_works_is_taken_back(tested_driver, capabilities):
     async def scenario(rig):
@@ -201,6 +205,7 @@ def test_a_change_after_which_no_login_works_is_taken_back(tested_driver, capabi
     tested_driver.run(scenario, capabilities=capabilities)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("point", ["after edit-config", "after commit"])
 def test_a_killed_worker_finishes_the_change_from_its_record(tested_driver, point):
     async def scenario(rig):

@@ -19,6 +19,8 @@ from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from tests.support.devices.config.random_specs import KEYS, PORTS, add_rows, build_spec, edit, move_to_secret
 from tests.support.devices.config.worker import build_vlans, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 SWITCH = build_profile("XE", "17.18")
 VALUES = [field.name for field in fields(ConfigNode) if field.name not in ("children", "stored")]
 

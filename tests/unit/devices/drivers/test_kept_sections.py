@@ -134,6 +134,7 @@ def test_each_input_of_a_section_is_in_its_key():
     assert build_key() == keys[0]
 
 
+@pytest.mark.ci
 def test_a_worker_plans_only_the_changed_section_and_still_repairs_a_settled_one(tmp_path):
     async def scenario(rig):
         await rig.declare({"banner": {"motd": "one"}, **build_vlans(10)})

@@ -58,6 +58,7 @@ def test_a_built_in_driver_takes_only_its_own_kind():
     assert [item.pointer for item in check_config(document)] == ["/spec/driver"]
 
 
+@pytest.mark.ci
 def test_a_worker_without_the_driver_says_so_and_sends_nothing(monkeypatch, tmp_path):
     async def scenario(rig):
         monkeypatch.delenv(ENV_DRIVERS)

@@ -402,6 +402,7 @@ READERS = {
 }
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @pytest.mark.parametrize("kind", READERS)
 @settings(max_examples=30)

@@ -109,6 +109,7 @@ def test_members_are_put_into_the_order_of_their_names_and_missing_ones_left_out
     assert list(order_fields({"a": 1, "b": 2, "c": 3}, ("c", "x", "a"))) == ["c", "a"]
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=40)
 @given(st.dictionaries(st.text(max_size=4), st.integers() | st.text(max_size=4) | st.booleans(), max_size=8))
@@ -119,6 +120,7 @@ def test_the_hash_of_a_sorted_map_does_not_depend_on_its_order(tree):
     assert sha256_json(sorted_map(tree)) == sha256_json(sorted_map(backwards))
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=40)
 @given(st.recursive(st.none() | st.booleans() | st.integers() | st.text(), lambda inner: st.lists(inner, max_size=4)))

@@ -81,6 +81,7 @@ def test_a_generation_of_0_is_left_out_and_an_empty_message_is_not():
     assert conditions_hash("", [obj]) == conditions_hash("", [absent])
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=50)
 @given(st.integers(0, 2**32))
@@ -239,6 +240,7 @@ def test_a_transition_at_the_observed_heartbeat_is_no_change_after_it():
 AGES = st.integers(-1000, 5000)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=50)
 @given(AGES, AGES, st.tuples(AGES, AGES, AGES), st.integers(0, 5000))
@@ -252,6 +254,7 @@ def test_the_time_is_never_younger_than_any_evidence_and_never_after_now(observa
     assert result == min(NOW, ago(max(observation, heartbeat, *seen)))
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=50)
 @given(st.tuples(AGES, AGES, AGES, AGES, AGES), st.integers(0, 4), st.integers(0, 5000))

@@ -122,6 +122,7 @@ def test_an_activation_upgrade_is_named_after_the_upgrade_that_prepared():
 NAMES = st.from_regex(r"[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?", fullmatch=True).filter(is_subdomain)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=40)
 @given(NAMES, NAMES, st.uuids(), st.uuids())

@@ -445,6 +445,7 @@ RECORDS = st.lists(st.integers(0, 400), unique=True, max_size=6).map(
 )
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=40)
 @given(RECORDS, st.integers(0, 2**63 - 1))
@@ -457,6 +458,7 @@ def test_what_is_written_reads_back_and_its_order_in_the_text_does_not_matter(re
     assert encode_ledger(decode_ledger(json.dumps(backwards), UID)) == text
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=40)
 @given(

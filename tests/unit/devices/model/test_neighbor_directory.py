@@ -4,6 +4,8 @@ import pytest
 
 from gitops_ctl.devices.model.neighbors import Announcement, DeviceAliases, DeviceDirectory, NeighborRole
 
+pytestmark = pytest.mark.ci
+
 DIRECTORY = DeviceDirectory(
     {
         "core-10": DeviceAliases(("ams-c1",), "foc0001", ("192.0.2.1", "2001:db8::1")),

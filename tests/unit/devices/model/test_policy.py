@@ -188,6 +188,7 @@ RICH = build_policy(
 SETS = ("requiredTopologyKeys", "projectedTopologyKeys", "disruptionProtections", "riskGroups")
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.integers(0, 2**32))
 def test_no_hash_depends_on_the_order_of_members_or_sets(seed):

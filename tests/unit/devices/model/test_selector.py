@@ -113,6 +113,7 @@ TERMS = st.builds(
 )
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=40)
 @given(st.dictionaries(KEYS, st.sampled_from("uvw")), st.lists(TERMS, max_size=4), st.integers(0, 2**32))

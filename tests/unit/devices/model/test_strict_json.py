@@ -58,6 +58,7 @@ def test_members_keep_their_order_and_a_full_pair_of_surrogates_is_a_character()
     assert list(obj.items()) == [("b", 1), ("a", "😀"), ("c", -(2**63) + 1)]
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.text(max_size=60))
 def test_any_text_is_an_object_or_malformed(text):

@@ -29,6 +29,8 @@ from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE, NETWORK_
 from tests.unit.devices.nodes.test_admission_check import Installed
 from tests.unit.devices.nodes.test_controller_workers import ACCOUNTS, BINDINGS, NEWER, claimed_leaf, image
 
+pytestmark = pytest.mark.slow
+
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
 ROLE = f"{RBAC}/namespaces/{NAMESPACE}/roles/{NETWORK_ACCOUNT}-secrets"
@@ -76,7 +78,6 @@ def list_notes(harness: DeviceHarness, code: ErrorCode) -> str:
     return "\n".join(note for _, reason, _, note in harness.told if reason == code.reason)
 
 
-@pytest.mark.slow
 async def test_the_epoch_follows_the_account_policies_and_nothing_else(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("gitops_ctl.devices.nodes.admission_check.build_probes", lambda _namespace: ())
 
@@ -92,7 +93,6 @@ async def test_the_epoch_follows_the_account_policies_and_nothing_else(monkeypat
     assert len({first, *changed, await compute("policybindings", generation=2)}) == 4
 
 
-@pytest.mark.slow
 def test_accounts_without_an_epoch_are_replaced_once_in_order() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness)
@@ -123,7 +123,6 @@ def test_accounts_without_an_epoch_are_replaced_once_in_order() -> None:
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 def test_the_network_account_waits_for_an_upgrade_but_the_node_account_does_not() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness)
@@ -140,7 +139,6 @@ def test_the_network_account_waits_for_an_upgrade_but_the_node_account_does_not(
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("holder", "at_once", "after_expiry"),
     [
@@ -161,7 +159,6 @@ def test_a_held_lease_delays_a_rotation(holder: str, at_once: set[str], after_ex
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 def test_a_pod_that_does_not_stop_keeps_the_new_account_away() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before, pod = await begin(harness), f"{PODS}/{NETWORK_ACCOUNT}-x"
@@ -211,7 +208,6 @@ async def share_binding(harness: DeviceHarness) -> None:
 _AS_USER = {"kind": "User", "name": f"system:serviceaccount:{NAMESPACE}:{NETWORK_ACCOUNT}"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("expose", "within_s"),
     [
@@ -235,7 +231,6 @@ def test_an_exposed_account_is_replaced_without_waiting_for_a_claim(expose: Chan
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "expose",
     [
@@ -259,7 +254,6 @@ def test_what_the_manager_may_not_delete_keeps_the_account_in_quarantine(expose:
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 def test_nothing_else_causes_a_quarantine() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness, AUDITED)
@@ -294,7 +288,6 @@ async def read_grants(harness: DeviceHarness) -> tuple[Any, set[bool]]:
     return (await harness.get(ROLE))["rules"][0]["verbs"], {name.endswith("-v2") for name in names}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("first", "is_rotated"), [(AUDITED, False), (OPTIONS, False), (AUDITED, True)], ids=["record", "none", "rotation"]
 )
@@ -315,7 +308,6 @@ def test_a_release_with_other_roles_and_its_rollback_cause_no_quarantine(first: 
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("first", "field_manager"), [(AUDITED, FIELD_MANAGER_TOPOLOGY), (OPTIONS, "kubectl-edit")])
 def test_a_widening_during_an_upgrade_causes_a_quarantine(first: Any, field_manager: str) -> None:
     async def scenario(harness: DeviceHarness) -> None:
@@ -331,7 +323,6 @@ def test_a_widening_during_an_upgrade_causes_a_quarantine(first: Any, field_mana
     with_device_harness(scenario)
 
 
-@pytest.mark.slow
 def test_the_rules_of_an_earlier_release_cannot_be_brought_back() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         with mock.patch.object(plan, "_build_object", build_wider_object):
@@ -346,6 +337,7 @@ def test_the_rules_of_an_earlier_release_cannot_be_brought_back() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_foreign_binding_is_left_alone_unless_quarantine_is_on() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness)

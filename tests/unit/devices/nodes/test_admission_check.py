@@ -25,6 +25,8 @@ from tests.support.devices.nodes.admission_check import proven
 from tests.support.devices.nodes.harness import NODES, DeviceHarness, with_device_harness
 from tools.render_install import chart_objects
 
+pytestmark = pytest.mark.ci
+
 ON = {"managedTopology": {"enabled": True, "namespaces": ["campus"]}}
 NAME = "gitops-ctl-device-nodes"
 WANTED: Any = load_shipped_policies()[NAME]

@@ -21,6 +21,8 @@ from tests.support.devices.nodes.harness import (
 )
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE, NETWORK_ACCOUNT
 
+pytestmark = pytest.mark.ci
+
 
 def test_a_device_becomes_a_ready_node_with_leases_and_workers() -> None:
     async def scenario(harness: DeviceHarness) -> None:
@@ -52,6 +54,7 @@ def test_a_device_becomes_a_ready_node_with_leases_and_workers() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_guarantee_08_an_idle_fleet_writes_its_due_evidence_and_nothing_else() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()
@@ -120,6 +123,7 @@ def test_a_policy_that_breaks_a_rule_stops_everything_and_is_told() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_nothing_is_written_beside_the_leader_of_the_reference() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()
@@ -168,6 +172,7 @@ def test_a_second_device_with_the_same_chassis_gets_no_node_and_comes_up_when_th
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_a_deleted_device_takes_its_node_and_leases_along_and_the_last_one_the_workers() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()
@@ -273,6 +278,7 @@ def test_a_sampled_device_costs_one_write_per_sample_and_is_still_renewed_withou
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_an_account_of_someone_else_is_never_taken_over() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         path = f"/api/v1/namespaces/{NAMESPACE}/serviceaccounts"
@@ -377,6 +383,7 @@ def test_a_policy_that_cannot_be_read_for_a_while_stays_in_force() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_app_hosting_that_the_chart_does_not_allow_is_reported_and_stops_no_worker() -> None:
     def forbid(call: Any, _side: Any) -> None:
         if call.path.endswith(f"{APP_ACCOUNT}-pods"):
@@ -393,6 +400,7 @@ def test_app_hosting_that_the_chart_does_not_allow_is_reported_and_stops_no_work
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_another_manager_that_starts_later_stops_the_writes_until_it_is_gone() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()

@@ -12,6 +12,8 @@ from tests.support.api.upgrades import a_claim, an_admission
 from tests.support.devices.nodes.harness import DEPLOYMENTS, OPTIONS, UPGRADES, DeviceHarness, with_device_harness
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE, NETWORK_ACCOUNT
 
+pytestmark = pytest.mark.ci
+
 BINDINGS = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{NAMESPACE}/rolebindings"
 ACCOUNTS = f"/api/v1/namespaces/{NAMESPACE}/serviceaccounts"
 NEWER = replace(OPTIONS, worker_image="gitops-ctl:newer")

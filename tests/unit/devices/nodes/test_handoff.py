@@ -26,6 +26,8 @@ from tests.unit.devices.nodes.test_controller_workers import claimed_leaf
 from tests.unit.devices.upgrades.plan.test_selection import planned, selected
 from tests.unit.devices.upgrades.validation.test_rules import said
 
+pytestmark = pytest.mark.ci
+
 NODE = f"{NODES}/access-1"
 BLOCKED = f"False/{ErrorCode.HANDOFF_BLOCKED.reason}"
 HOWTO = Path(__file__).parents[4] / "docs/howto/managed-topology.md"

@@ -3,6 +3,8 @@
 import asyncio
 from pathlib import Path
 
+import pytest
+
 from gitops_ctl.app.controllers import Controllers, build_controllers
 from gitops_ctl.devices.model.identity import mutation_lease_name
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
@@ -20,6 +22,8 @@ from tests.support.devices.nodes.harness import (
     with_device_harness,
 )
 from tests.support.devices.nodes.objects import NAMESPACE
+
+pytestmark = pytest.mark.ci
 
 
 def rooms_of(client: KubeClient, directory: Path, devices: ManagedTopologyOptions | None) -> Controllers:

@@ -165,6 +165,7 @@ def list_pasted(old):
     return [line for line in lines if not line.startswith("!")]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("old", "by_hand", "dependent"),
     [

@@ -13,6 +13,8 @@ from gitops_ctl.devices.recording.file import parse_lines
 from gitops_ctl.devices.recording.text import TextKind
 from gitops_ctl.devices.selftest.loopback import CHANGED_MARKER, MARKER
 
+pytestmark = pytest.mark.ci
+
 NETCONF = "urn:ietf:params:xml:ns:netconf:base:1.0"
 XE = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
 

@@ -15,6 +15,8 @@ from gitops_ctl.lab.simulators.recorded import build_recorded_device
 from tests.support.devices.config.router import build_routed_state
 from tests.support.devices.recording import ENDPOINT, DirectClient, assert_private_and_faithful, record_device
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def path(tmp_path):

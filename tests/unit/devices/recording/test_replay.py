@@ -15,6 +15,8 @@ from tests.support.devices.replay import list_simulator_differences, list_unread
 from tests.support.devices.selftest import ENDPOINT, SelftestHarness
 from tests.support.simulation.loop import run_virtually
 
+pytestmark = pytest.mark.ci
+
 ROOT = Path(__file__).parents[4]
 RECORDINGS = ROOT / "tests" / "recordings"
 FILES = sorted(RECORDINGS.rglob("*.json"))

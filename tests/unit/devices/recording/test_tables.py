@@ -12,6 +12,8 @@ from gitops_ctl.devices.yang.encoding.tree import build_xml
 from tests.support.devices.recording import assert_private_and_faithful
 from tools.conformance.row_checks import build_batches
 
+pytestmark = pytest.mark.ci
+
 PROFILES = {"XE": Profile("17.18"), "XR": XrProfile()}
 SAMPLE = {("XE", "aaa"), ("XE", "snmp_server"), ("XE", "vrfs"), ("XR", "snmp_server")}
 MEMBER = {("bridge_domains", "member_interfaces", "name"): "GigabitEthernet1"}

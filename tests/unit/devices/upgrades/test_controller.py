@@ -15,6 +15,8 @@ from tests.support.devices.nodes.harness import CONFIG_MAPS, DEVICES, POLICY_NAM
 from tests.support.devices.nodes.objects import NAMESPACE
 from tests.support.devices.upgrades.harness import COHORT, ROLLOUT, RolloutHarness, document, with_rollout_harness
 
+pytestmark = pytest.mark.ci
+
 SLOW = RolloutIntervals(resync_s=86400.0, planning_retry_s=86400.0)
 """Nothing is looked at again by the clock: what happens was woken."""
 
@@ -91,7 +93,6 @@ def test_a_locked_device_gets_no_grant_while_a_neighbor_is_being_configured() ->
     with_rollout_harness(scenario)
 
 
-@pytest.mark.ci
 def test_a_lock_that_a_former_manager_takes_after_the_end_is_released() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -110,6 +111,7 @@ def test_a_lock_that_a_former_manager_takes_after_the_end_is_released() -> None:
     with_rollout_harness(scenario)
 
 
+@pytest.mark.quick
 def test_an_approval_in_the_cluster_alone_has_no_effect() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -128,7 +130,6 @@ def test_an_approval_in_the_cluster_alone_has_no_effect() -> None:
     with_rollout_harness(scenario)
 
 
-@pytest.mark.ci
 def test_every_wait_ends_by_a_watch() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         harness.intervals = SLOW
@@ -165,6 +166,7 @@ def test_planning_that_failed_is_tried_again_when_a_device_changes() -> None:
     with_rollout_harness(scenario)
 
 
+@pytest.mark.quick
 def test_without_a_policy_it_is_said_that_nothing_can_be_planned() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -182,6 +184,7 @@ def test_without_a_policy_it_is_said_that_nothing_can_be_planned() -> None:
     with_rollout_harness(scenario)
 
 
+@pytest.mark.quick
 def test_guarantee_08_while_there_is_no_rollout_one_kind_is_watched_and_nothing_is_asked_or_written() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -197,6 +200,7 @@ def test_guarantee_08_while_there_is_no_rollout_one_kind_is_watched_and_nothing_
     with_rollout_harness(scenario)
 
 
+@pytest.mark.quick
 def test_guarantee_08_a_rollout_that_waits_writes_nothing() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -215,6 +219,7 @@ def test_guarantee_08_a_rollout_that_waits_writes_nothing() -> None:
 PLANTED = {"username": "image-reader", "password": "T0p-Secret/Pass", "sshPrivateKey": "-----BEGIN KEY-----planted"}
 
 
+@pytest.mark.quick
 def test_guarantee_09_of_a_source_secret_only_what_it_allows_is_taken() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         secret: Any = {
@@ -278,7 +283,6 @@ def test_guarantee_09_of_a_source_secret_only_what_it_allows_is_taken() -> None:
     with_rollout_harness(scenario)
 
 
-@pytest.mark.ci
 def test_a_source_secret_that_was_made_again_ends_a_rollout_that_runs() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -335,6 +339,7 @@ def test_what_a_device_counts_as_is_kept_and_not_the_device() -> None:
     with_rollout_harness(scenario)
 
 
+@pytest.mark.quick
 def test_attack_the_approval_of_one_rollout_is_none_for_another_with_the_same_plan() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

@@ -56,6 +56,7 @@ async def test_a_halt_keeps_a_granted_device_from_its_next_claim_until_it_is_ove
     assert (gate(rollout), rollout.status["phase"]) == (FREE, "Executing")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("was_halted", [False, True])
 async def test_before_the_source_is_checked_everything_stays_as_it_is(
     rollout: PipelineHarness, was_halted: bool
@@ -100,6 +101,7 @@ async def test_claimed_work_behind_the_fence_of_a_policy_is_halted_and_let_go_li
     assert gate(rollout) == FREE
 
 
+@pytest.mark.ci
 async def test_a_revocation_behind_the_fence_of_a_policy_is_recorded_and_permanently(rollout: PipelineHarness) -> None:
     rollout.harness.claim()
     another_policy(rollout)
@@ -112,6 +114,7 @@ async def test_a_revocation_behind_the_fence_of_a_policy_is_recorded_and_permane
     assert not gate(rollout).may_claim
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("stop", [halted, revoked_approver])
 async def test_a_resume_that_comes_with_a_halt_frees_no_device_in_between(
     rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
@@ -126,6 +129,7 @@ async def test_a_resume_that_comes_with_a_halt_frees_no_device_in_between(
     assert set(after_each_write) == {False}
 
 
+@pytest.mark.ci
 async def test_a_device_that_fails_during_a_halt_fails_the_rollout(rollout: PipelineHarness) -> None:
     rollout.harness.claim()
     halted(rollout)
@@ -159,6 +163,7 @@ async def test_a_recovery_during_a_halt_waits_for_a_revision_and_not_for_people(
     assert [(item["state"], item["reason"]) for item in rollout.status["recoveries"]] == [("Held", "RevisionRefused")]
 
 
+@pytest.mark.ci
 async def test_an_activation_is_fenced_when_its_revocation_refuses_the_revision(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -194,6 +199,7 @@ async def gates(harness: RolloutHarness) -> list[ClaimGate]:
     ]
 
 
+@pytest.mark.ci
 def test_a_rollout_halts_whatever_takes_its_revision_away_and_continues_when_one_is_back() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         async def halts(why: str) -> None:

@@ -30,6 +30,7 @@ async def test_one_target_is_admitted_in_a_reconcile_and_canaries_go_first(rollo
     assert rollout.status["counts"] == {"total": 3, "planned": 2, "admitted": 1}
 
 
+@pytest.mark.ci
 async def test_a_rollout_ends_after_canary_pause_resume_and_waves(rollout: PipelineHarness) -> None:
     await rollout.once()
     await rollout.upgrade("edge-1")
@@ -420,6 +421,7 @@ async def test_an_outage_that_no_reconcile_saw_starts_the_soak_again(rollout: Pi
         assert rollout.phases()["edge-1"] == phase
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("jump_s", [-3600, 3600])
 async def test_a_jump_of_the_managers_clock_ends_no_soak(rollout: PipelineHarness, jump_s: int) -> None:
     await rollout.once()
@@ -430,6 +432,7 @@ async def test_a_jump_of_the_managers_clock_ends_no_soak(rollout: PipelineHarnes
     assert (rollout.reason("edge-1"), rollout.reserved) == ("PostMutationHealthGate", ["edge-1"])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("check", "reason"),
     [

@@ -53,6 +53,7 @@ async def prepared() -> RolloutSimulation:
     return harness
 
 
+@pytest.mark.ci
 async def test_D04_when_the_third_of_five_fails_each_has_its_state_and_the_rest_is_free() -> None:
     rollout = PipelineHarness(
         count=5, pauseAfterCanary=False, budgets={"maxConcurrentTransfers": 1, "maxUnavailable": 1}
@@ -117,6 +118,7 @@ async def test_a_preparation_is_cancelled_by_the_command() -> None:
     assert build_cancel(LiveRollout(harness.rollout, build_upgrades(harness)), {}, reason="")["cancel"] is True
 
 
+@pytest.mark.ci
 async def test_a_preparation_that_is_cancelled_during_a_pause_can_be_given_up() -> None:
     harness = await prepared()
     await harness.persons.ask(pause=True, cancel=True)

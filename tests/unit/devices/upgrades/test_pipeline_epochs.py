@@ -1,5 +1,7 @@
 """Editing the fleet policy never relaxes a running rollout's limits."""
 
+import pytest
+
 from gitops_ctl.devices.model.names import NETWORK_MANAGEMENT_ACCOUNT
 from tests.support.devices.upgrades.admission_harness import CONFIG_MAPS, SYSTEM, granted
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
@@ -22,6 +24,7 @@ async def test_a_new_epoch_lets_nobody_pass_the_canaries_or_their_pause() -> Non
     assert (rollout.reserved, rollout.reason("edge-2")) == (["edge-2"], "PolicyEpochRearmed")
 
 
+@pytest.mark.ci
 async def test_a_new_epoch_admits_nobody_beside_a_soak() -> None:
     rollout = PipelineHarness(first=ALL)
     await granted(rollout.harness)
@@ -34,6 +37,7 @@ async def test_a_new_epoch_admits_nobody_beside_a_soak() -> None:
     assert rollout.status["targets"][1]["message"] == "waiting for edge-1: HealthyPostMutationSoak"
 
 
+@pytest.mark.ci
 async def test_an_upgrade_that_cannot_come_back_keeps_no_other_one_from_it() -> None:
     rollout = PipelineHarness(first=ALL)
     rollout.harness.pod("app", "edge-1")

@@ -137,6 +137,7 @@ async def test_in_a_namespace_that_goes_a_cancel_needs_no_tombstones(rollout: Pi
     assert rollout.harness.ledger.reservations == ()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("fault", ["lost before", "conflict"])
 async def test_one_unlucky_write_leaves_nobody_unfenced(rollout: PipelineHarness, fault: str) -> None:
     await rollout.once()
@@ -188,6 +189,7 @@ def no_policy(rollout: PipelineHarness) -> None:
 POLICIES = [another_policy, unreadable_policy, no_policy]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("stop", POLICIES, ids=lambda stop: stop.__name__)
 async def test_without_its_policy_a_rollout_revokes_what_is_not_claimed(
     rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
@@ -203,6 +205,7 @@ async def test_without_its_policy_a_rollout_revokes_what_is_not_claimed(
     assert rollout.condition("PolicyChanged") == ("True", "ReplanRequired")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("stop", POLICIES, ids=lambda stop: stop.__name__)
 async def test_a_fence_stays_up_when_the_policy_is_put_back(
     rollout: PipelineHarness, stop: Callable[[PipelineHarness], None]
@@ -239,6 +242,7 @@ async def test_a_fence_stays_up_when_the_source_is_put_back(rollout: PipelineHar
     assert rollout.condition("Ready") == ("False", "SourceIdentityChanged")
 
 
+@pytest.mark.ci
 async def test_what_a_fence_says_does_not_grow_while_a_target_cannot_be_fenced(rollout: PipelineHarness) -> None:
     await rollout.once()
 

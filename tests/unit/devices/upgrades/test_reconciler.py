@@ -280,6 +280,7 @@ async def test_two_writers_of_a_status_never_both_win(site: Site) -> None:
     assert "frozenPlan" in site.status
 
 
+@pytest.mark.ci
 async def test_a_deletion_cancels_settles_and_then_lets_the_object_go(site: Site) -> None:
     await site.admit_the_canary()
     site.harness.change(ROLLOUTS, "spring", "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
@@ -323,6 +324,7 @@ async def test_an_upgrade_that_is_deleted_goes_once_it_is_settled(site: Site) ->
     assert left is None or UPGRADE_FINALIZER not in left["metadata"].get("finalizers", [])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("phase", ["Prepared", "Succeeded", "RolledBack"])
 async def test_an_upgrade_that_is_deleted_stays_while_its_rollout_is_there(site: Site, phase: str) -> None:
     await site.admit_the_canary()
@@ -373,6 +375,7 @@ async def test_while_nobody_can_ask_git_nothing_continues_but_an_emergency_stop(
     assert site.harness.upgrade()["status"]["managerControl"]["pause"] is True
 
 
+@pytest.mark.ci
 async def test_a_deletion_that_orphans_the_upgrades_cancels_them_all_the_same(site: Site) -> None:
     await site.admit_the_canary()
     site.harness.change(UPGRADES, site.harness.target().child_name, "metadata", "ownerReferences", to=None)

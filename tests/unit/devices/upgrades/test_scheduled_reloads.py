@@ -1,5 +1,7 @@
 """With an `activationWindow`, one approval sends the images at once and reloads the devices in that window."""
 
+import pytest
+
 from tests.support.devices.upgrades.admission_harness import ROLLOUTS
 from tests.support.devices.upgrades.planning import ago
 from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
@@ -33,6 +35,7 @@ def list_reasons(harness):
     return {target["reason"] for target in harness.status["targets"] if "reason" in target}
 
 
+@pytest.mark.ci
 async def test_the_reloads_and_the_pause_after_the_canary_wait_for_the_window():
     harness = await prepare()
     assert harness.status["control"]["requestedRevision"] == 0

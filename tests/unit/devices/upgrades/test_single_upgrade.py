@@ -177,6 +177,7 @@ def test_only_the_named_device_is_frozen_and_its_name_is_hashed():
     assert order_plan(plan_for("edge-2")["spec"]["plan"])["targets"]["device"] == "edge-2"
 
 
+@pytest.mark.ci
 def test_the_manager_and_the_worker_upgrade_that_device_and_no_other():
     plan = plan_for("edge-2")["spec"]["plan"]
     simulation = RolloutSimulation(2, **{name: plan[name] for name in ("targets", "canaries", "pauseAfterCanary")})

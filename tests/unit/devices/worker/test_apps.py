@@ -18,6 +18,8 @@ from tests.support.devices.access.apps import REMOVED, STARTED, list_steps
 from tests.support.devices.nodes.harness import DEVICES, LEASES
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE
 
+pytestmark = pytest.mark.slow
+
 PODS_BINDING = f"/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/{NAMESPACE}-{APP_ACCOUNT}-pods"
 FOREIGN = [
     {"name": "guestshell", "configured": True, "state": "RUNNING", "reserved": {"cpu": 800, "memory": 256, "disk": 1}},
@@ -25,6 +27,7 @@ FOREIGN = [
 ]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("candidate", [False, True], ids=["running", "candidate"])
 def test_a_pod_runs_and_is_removed_beside_foreign_applications(hosting, candidate):
     async def scenario(host):
@@ -48,7 +51,6 @@ def test_a_pod_runs_and_is_removed_beside_foreign_applications(hosting, candidat
     hosting(scenario, candidate=candidate, apps=FOREIGN)
 
 
-@pytest.mark.slow
 def test_a_lost_reply_repeats_no_step(hosting):
     async def scenario(host):
         for point in ("install", "activate", "start", "stop", "deactivate", "uninstall"):
@@ -62,7 +64,6 @@ def test_a_lost_reply_repeats_no_step(hosting):
     hosting(scenario, iox={"installSeconds": 100})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("side", [pytest.param("before", marks=pytest.mark.soak), "after"])
 def test_a_worker_that_is_killed_at_any_write_repeats_no_step(hosting, side):
     async def scenario(host):
@@ -91,7 +92,6 @@ def test_a_worker_that_is_killed_at_any_write_repeats_no_step(hosting, side):
     hosting(scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("iox", "fault", "steps"),
     [
@@ -116,7 +116,6 @@ def test_a_step_without_effect_fails_the_pod_and_leaves_nothing(hosting, iox, fa
     hosting(scenario, iox=iox)
 
 
-@pytest.mark.slow
 def test_a_removal_without_effect_frees_the_lease_and_is_tried_again(hosting):
     async def scenario(host):
         await host.start()
@@ -130,6 +129,7 @@ def test_a_removal_without_effect_frees_the_lease_and_is_tried_again(hosting):
     hosting(scenario)
 
 
+@pytest.mark.quick
 def test_a_maintenance_session_stops_steps_even_if_the_lease_is_free(hosting):
     async def scenario(host):
         session = {"maintenanceSession": a_session()}
@@ -143,6 +143,7 @@ def test_a_maintenance_session_stops_steps_even_if_the_lease_is_free(hosting):
     hosting(scenario)
 
 
+@pytest.mark.quick
 def test_a_locked_datastore_only_delays_the_pod(hosting):
     async def scenario(host):
         host.switch.fault("error", on="lock", errors=[{"tag": "lock-denied"}], times=2)
@@ -152,7 +153,6 @@ def test_a_locked_datastore_only_delays_the_pod(hosting):
     hosting(scenario, candidate=True)
 
 
-@pytest.mark.slow
 def test_a_pod_that_is_deleted_during_its_install_is_not_clean_before_the_install_ends(hosting):
     async def scenario(host):
         await host.create()
@@ -163,7 +163,6 @@ def test_a_pod_that_is_deleted_during_its_install_is_not_clean_before_the_instal
     hosting(scenario, iox={"installSeconds": 100})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("holder", ["software-upgrade/1", "device-write/1", ""])
 def test_nothing_is_sent_against_the_lease_or_during_an_upgrade(hosting, holder):
     async def scenario(host):
@@ -183,6 +182,7 @@ def test_nothing_is_sent_against_the_lease_or_during_an_upgrade(hosting, holder)
     hosting(scenario)
 
 
+@pytest.mark.ci
 def test_the_network_plane_waits_for_a_step_until_its_hold_expires(hosting):
     async def scenario(host):
         worker = await host.planes.network()
@@ -200,7 +200,6 @@ def test_the_network_plane_waits_for_a_step_until_its_hold_expires(hosting):
     hosting(scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("doubt", ["chassis", "inventory"])
 def test_a_device_in_doubt_is_neither_changed_nor_called_clean(hosting, doubt):
     async def scenario(host):
@@ -217,6 +216,7 @@ def test_a_device_in_doubt_is_neither_changed_nor_called_clean(hosting, doubt):
     hosting(scenario)
 
 
+@pytest.mark.quick
 def test_unsaved_changes_of_someone_else_are_not_saved(hosting):
     async def scenario(host):
         await host.start()
@@ -226,7 +226,6 @@ def test_unsaved_changes_of_someone_else_are_not_saved(hosting):
     hosting(scenario, startupConfig="<saved/>")
 
 
-@pytest.mark.slow
 def test_an_application_that_stops_is_started_again(hosting):
     async def scenario(host):
         await host.start()
@@ -239,7 +238,6 @@ def test_an_application_that_stops_is_started_again(hosting):
     hosting(scenario)
 
 
-@pytest.mark.slow
 def test_the_application_of_a_pod_that_was_deleted_by_force_is_removed(hosting):
     async def scenario(host):
         await host.create(metadata={"finalizers": []})
@@ -251,7 +249,6 @@ def test_the_application_of_a_pod_that_was_deleted_by_force_is_removed(hosting):
     hosting(scenario, apps=FOREIGN)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_deleted", [False, True], ids=["Pod failed", "Pod gone"])
 def test_an_install_that_ends_after_its_pod_is_removed(hosting, is_deleted):
     foreign = [
@@ -276,7 +273,6 @@ def test_an_install_that_ends_after_its_pod_is_removed(hosting, is_deleted):
     hosting(scenario, apps=foreign)
 
 
-@pytest.mark.slow
 def test_a_removal_without_a_pod_and_without_effect_leaves_the_lease_to_others(hosting):
     async def scenario(host):
         await host.create(metadata={"finalizers": []})
@@ -291,6 +287,7 @@ def test_a_removal_without_a_pod_and_without_effect_leaves_the_lease_to_others(h
     hosting(scenario)
 
 
+@pytest.mark.ci
 def test_a_refused_pod_says_why_and_reaches_no_device(hosting):
     async def scenario(host):
         await host.create({"command": ["sh"]})
@@ -305,7 +302,6 @@ def test_a_refused_pod_says_why_and_reaches_no_device(hosting):
     hosting(scenario)
 
 
-@pytest.mark.slow
 def test_opting_out_removes_the_applications_and_then_the_permissions(hosting):
     async def scenario(host):
         await host.start()
@@ -321,6 +317,7 @@ def test_opting_out_removes_the_applications_and_then_the_permissions(hosting):
     hosting(scenario)
 
 
+@pytest.mark.ci
 def test_a_device_without_iox_offers_no_pods(hosting):
     async def scenario(host):
         assert (await host.planes.condition(APP_HOSTING))["reason"] == "IOxUnavailable"
@@ -329,6 +326,7 @@ def test_a_device_without_iox_offers_no_pods(hosting):
     hosting(scenario, iox={"enabled": False})
 
 
+@pytest.mark.quick
 def test_a_pod_is_not_installed_on_a_paused_switch(hosting):
     async def scenario(host):
         sync = MemorySync(host.harness.api, NAMESPACE)

@@ -24,6 +24,8 @@ from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.simulation.loop import LoopClock, run_virtually
 
+pytestmark = pytest.mark.ci
+
 DIGEST = "sha256:" + "0a" * 32
 LEAST = ["--namespace=campus", f"--template-digest={DIGEST}"]
 

@@ -3,6 +3,8 @@
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests.support.devices.access.workers import HOST_KEY, WorkerHarness, in_planes
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE, NETWORK_ACCOUNT
 
@@ -17,6 +19,7 @@ async def wait_for_report(planes: WorkerHarness, text: str) -> None:
     await planes.harness.until(is_reported, what=text)
 
 
+@pytest.mark.ci
 def test_both_workers_use_the_jump_host_and_prove_its_rotated_secret(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         used, open_session = set(), planes.netconf.session

@@ -13,6 +13,8 @@ import pytest
 from tests.support.devices.access.workers import WorkerHarness, in_planes
 from tools.bench.process import rss_mib
 
+pytestmark = pytest.mark.ci
+
 MOST_MIB = 300
 PROGRAM = "from tests.unit.devices.worker.test_large_fleet import report; report(count={count}, stretch_s={stretch_s})"
 

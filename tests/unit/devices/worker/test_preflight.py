@@ -37,6 +37,7 @@ def checks(entry: Any) -> dict[str, str]:
     return {check["name"]: check["status"] for check in entry["checks"]}
 
 
+@pytest.mark.ci
 def test_a_target_of_a_frozen_plan_is_checked_before_anybody_approves(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
@@ -53,6 +54,7 @@ def test_a_target_of_a_frozen_plan_is_checked_before_anybody_approves(tmp_path: 
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_targets_share_one_download_of_the_image(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
@@ -95,6 +97,7 @@ def test_the_source_of_an_image_that_is_in_the_spool_is_asked_once_for_all_targe
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_check_that_fails_names_its_reason_and_is_made_again_soon(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         switch = await planes.switch()

@@ -8,6 +8,8 @@ import pytest
 from tests.support.devices.access.workers import PASSWORD, WorkerHarness, in_planes
 from tests.support.devices.nodes.harness import DEVICES, SECRETS
 
+pytestmark = pytest.mark.ci
+
 
 def test_a_rotated_secret_is_loaded_immediately_and_proved_by_both_workers(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:

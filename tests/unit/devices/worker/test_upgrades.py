@@ -22,6 +22,8 @@ from tests.support.api.upgrades import an_admission
 from tests.support.devices.access.workers import JOURNAL_ID, WorkerHarness, in_planes
 from tests.support.devices.nodes.harness import DEVICES, LEASES, UPGRADES
 
+pytestmark = pytest.mark.ci
+
 OTHER_JOURNAL = "6b1ee4b2-0a1d-4a2f-9a71-1e4be1a4b7d2"
 LEASE = f"{LEASES}/{mutation_lease_name('campus', 'access-1')}"
 

@@ -14,7 +14,10 @@ from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.worker.device_context import DeviceWorkerIntervals
 from tests.support.devices.access.workers import PASSWORD, WorkerHarness, in_planes
 
+pytestmark = pytest.mark.slow
 
+
+@pytest.mark.ci
 def test_both_workers_together_make_a_new_device_ready(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
@@ -46,7 +49,6 @@ def test_both_workers_together_make_a_new_device_ready(tmp_path: Path) -> None:
     in_planes(tmp_path, scenario)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("answer", ["", "a webhook denied the request"], ids=["let in", "refused by another"])
 def test_no_node_is_written_until_the_policy_keeps_the_worker_from_its_labels(tmp_path: Path, answer: str) -> None:
     async def scenario(planes: WorkerHarness) -> None:
@@ -62,7 +64,6 @@ def test_no_node_is_written_until_the_policy_keeps_the_worker_from_its_labels(tm
     in_planes(tmp_path, scenario)
 
 
-@pytest.mark.slow
 def test_idle_only_evidence_that_is_due_is_written(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
@@ -84,7 +85,6 @@ def test_idle_only_evidence_that_is_due_is_written(tmp_path: Path) -> None:
     in_planes(tmp_path, scenario)
 
 
-@pytest.mark.slow
 def test_under_a_strict_policy_a_device_stays_fresh_all_the_time(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.harness.policy(healthFreshnessSeconds=60)
@@ -107,7 +107,6 @@ def test_under_a_strict_policy_a_device_stays_fresh_all_the_time(tmp_path: Path)
     in_planes(tmp_path, scenario)
 
 
-@pytest.mark.slow
 def test_no_object_of_the_cluster_shows_a_password(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()

@@ -64,6 +64,7 @@ def test_the_first_question_has_no_more_time_than_any_other() -> None:
     assert confined.call(5) is None
 
 
+@pytest.mark.ci
 def test_nothing_is_imported_from_the_current_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "multiprocessing.py").write_text("raise SystemExit")
     monkeypatch.chdir(tmp_path)

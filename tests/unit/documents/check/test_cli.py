@@ -12,6 +12,8 @@ import pytest
 from gitops_ctl.cli.main import run
 from tests.support.documents.builders import config_map, denial
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def checkout(tmp_path, monkeypatch):

@@ -17,6 +17,8 @@ from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.support.documents.builders import codes, config_map, denial, document, syncs
 from tests.support.documents.checks import check_set
 
+pytestmark = pytest.mark.ci
+
 
 class Checkout:
     def __init__(self, directory: Path) -> None:

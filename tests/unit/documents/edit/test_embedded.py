@@ -23,6 +23,7 @@ AT = "/spec/source/helm/values"
 KPR = (EmbeddedLocation(0, "/kubeProxyReplacement"),)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("header", ["|", "|-", "|+", "|2", "|2-", "|+2", "| # comment"])
 @pytest.mark.parametrize("tail", ["", "\n", "    # behind"])
 def test_the_line_inside_the_block_changes(header, tail):

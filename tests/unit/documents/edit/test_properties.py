@@ -18,7 +18,7 @@ from gitops_ctl.documents.pointer import format_pointer
 from tests.support.documents.edit_samples import KEYS, yaml_texts
 from tests.support.runner.hypothesis_profiles import examples
 
-pytestmark = pytest.mark.property
+pytestmark = [pytest.mark.property, pytest.mark.ci]
 
 RUNS = settings(max_examples=examples(40), deadline=None, suppress_health_check=list(HealthCheck))
 MAY_REFUSE = {

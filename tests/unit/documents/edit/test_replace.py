@@ -7,6 +7,8 @@ from gitops_ctl.documents.edit import nodes, values
 from gitops_ctl.documents.edit.editor import ABSENT, read_documents, read_value, splice
 from tests.support.documents.edits import changed_lines, edited, new, put, refusal, text
 
+pytestmark = pytest.mark.ci
+
 KEY = "/kubeProxyReplacement"
 
 

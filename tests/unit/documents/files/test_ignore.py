@@ -21,6 +21,7 @@ PATTERNS = (
 )  # fmt: skip
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("pattern", PATTERNS)
 def test_a_pattern_hides_what_git_would_ignore(pattern, tmp_path):
     subprocess.run(["git", "init", "-q", str(tmp_path)], check=True)

@@ -11,6 +11,8 @@ from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.support.documents.builders import codes, config_map, document, load_text
 from tests.unit.documents.test_index import Repo, load_tree, names
 
+pytestmark = pytest.mark.ci
+
 PATCHING = "resources: [a.yaml]\nnamePrefix: prod-\n"
 LISTING = "resources: [a.yaml]\n"
 IGNORE = ".gitops-ctlignore"

@@ -21,6 +21,8 @@ from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.workflows.projects.resolve import resolve_files
 
+pytestmark = pytest.mark.ci
+
 DATA = """\
 iosxe:
   global:

@@ -22,6 +22,8 @@ from gitops_ctl.network_controllers.adapters.model import EntryKind, Intent, Int
 from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry, Descriptor, Registration
 from gitops_ctl.workflows.projects.check import check_all_projects
 
+pytestmark = pytest.mark.ci
+
 SITES = """\
 catalyst_center:
   sites:

@@ -76,6 +76,7 @@ def test_items_that_merge_by_accident_get_a_warning():
     assert [(problem.severity, problem.file) for problem in problems] == [("warning", "1.yaml")]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "build",
     [

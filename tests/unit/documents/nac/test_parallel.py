@@ -14,7 +14,7 @@ from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests
 from gitops_ctl.workflows.projects.resolve import resolve_files
 from tests.support.devices.config.nac import build_files
 
-pytestmark = pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")
+pytestmark = [pytest.mark.ci, pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")]
 
 
 def build_project(**changes):

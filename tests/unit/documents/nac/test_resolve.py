@@ -9,6 +9,8 @@ from gitops_ctl.documents.nac.device import ProductModel
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER, Origin
 from tests.support.devices.config.nac import build_data, find_error, resolve, resolve_device
 
+pytestmark = pytest.mark.ci
+
 VAULT = "$ANSIBLE_VAULT;1.1;AES256"
 
 

@@ -19,6 +19,8 @@ from gitops_ctl.documents.nac.export import plan_export
 from gitops_ctl.documents.nac.files import ListedFiles
 from gitops_ctl.workflows.projects.resolve import resolve_files
 
+pytestmark = pytest.mark.ci
+
 DATA = "data/a.nac.yaml"
 PORT = "interfaces:\n  ethernets:\n    - type: GigabitEthernet\n      id: 1/0/1\n      "
 CISCO = "Cisco's Terraform module"

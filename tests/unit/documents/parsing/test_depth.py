@@ -13,6 +13,8 @@ from gitops_ctl.documents.parsing import yaml_parser
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from tests.support.runner.hypothesis_profiles import examples
 
+pytestmark = pytest.mark.ci
+
 LIMITS: Final = ParseLimits()
 
 

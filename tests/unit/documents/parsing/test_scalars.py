@@ -19,6 +19,8 @@ from gitops_ctl.server.programs.binaries import find_binaries
 from tests.support.documents.builders import document
 from tests.support.runner.hypothesis_profiles import examples
 
+pytestmark = pytest.mark.ci
+
 GOLDEN = json.loads((Path(__file__).parent / "kubectl_scalars.json").read_text())
 
 

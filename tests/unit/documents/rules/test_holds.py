@@ -12,6 +12,8 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold, may_hold, register_hold
 from tests.support.api.talos import a_cluster
 
+pytestmark = pytest.mark.ci
+
 CONFIRM = "ichor.maesh.dev/confirm-kube-proxy-switch"
 AUTHOR = {"GIT_AUTHOR_NAME": "a", "GIT_AUTHOR_EMAIL": "a@example.net", "GIT_COMMITTER_NAME": "a"}
 

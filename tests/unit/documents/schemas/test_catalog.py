@@ -9,6 +9,8 @@ from gitops_ctl.documents.schemas.builtin import load_builtin_kinds
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.support.documents.builders import codes, document
 
+pytestmark = pytest.mark.ci
+
 DEPLOYMENT = """
 apiVersion: apps/v1
 kind: Deployment

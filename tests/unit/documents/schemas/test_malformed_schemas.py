@@ -7,6 +7,8 @@ import pytest
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 
+pytestmark = pytest.mark.ci
+
 WORDS = (
     "type",
     "required",

@@ -10,6 +10,8 @@ from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.support.api.documents import a_consent
 from tests.support.documents.builders import codes, config_map, document
 
+pytestmark = pytest.mark.ci
+
 TEXT, NUMBER = {"type": "string"}, {"type": "integer"}
 TEMPLATE = "/spec/template"
 

@@ -304,6 +304,7 @@ async def test_a_status_that_meets_another_writer_is_retried(gitlab, adapter):
         await adapter.set_status(TIP, context="gitops-ctl/check", state="success", text="good")
 
 
+@pytest.mark.ci
 async def test_another_reader_sees_the_double_as_we_do(gitlab, adapter):
     made = await adapter.create(HEAD, base="main", title="Cilium takes over", body="why", labels=("network",))
     await adapter.put_comment(made, marker=MARK, text="hello")

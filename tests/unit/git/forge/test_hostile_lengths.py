@@ -12,6 +12,7 @@ LINE = format_marker(MARKER)
 FIRST, SECOND = "https://git.example.net/l?page=2,3", "https://git.example.net/l?page=9"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "body",
     [

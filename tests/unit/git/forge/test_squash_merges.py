@@ -54,7 +54,6 @@ class TestGithub(SquashContract):
         await team.require_accepted(tips[-1])
 
 
-@pytest.mark.quick
 class TestGitlab(SquashContract):
     @pytest.fixture
     def forge(self) -> GitlabPulls:

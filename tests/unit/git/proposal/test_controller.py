@@ -22,6 +22,8 @@ from tests.support.git.proposal.controller import TOKEN, Tenant, tenant
 from tests.support.git.proposal.harness import ADD, REPLACE, TEXT, VALUES
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 
 async def _running(tmp_path: Path, key: SshKey, *, plain: bool) -> AsyncIterator[Tenant]:
     async with AsyncExitStack() as stack:

@@ -11,6 +11,8 @@ from gitops_ctl.git.forge.marker import Marker, read_marker
 from gitops_ctl.git.proposal.model import ProposalRecord
 from tests.support.git.proposal.harness import ADD, REPLACE, TEXT, VALUES, Crash, ProposalHarness, no_point
 
+pytestmark = pytest.mark.ci
+
 ON_TOP: FileEdit = (VALUES, YamlEdit(0, "/kubeProxyReplacement", "replace", True, "strict"))
 
 

@@ -10,6 +10,8 @@ from gitops_ctl.git.proposal.model import ProposalRecord
 from gitops_ctl.kube.runtime.leader_election import LeadershipLost
 from tests.support.git.proposal.harness import ADD, REPLACE, Crash, ProposalHarness, no_point
 
+pytestmark = pytest.mark.ci
+
 
 def restored(harness: ProposalHarness) -> None:
     """Simulate a restore from backup: the repository keeps its ID and content but loses the proposal."""

@@ -15,6 +15,8 @@ from gitops_ctl.git.proposal.model import ProposalAction, ProposalRecord, Refres
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.proposal.harness import ADD, REPLACE, TEXT, VALUES, ProposalHarness
 
+pytestmark = pytest.mark.ci
+
 
 async def test_one_reconcile_makes_one_branch_with_one_signed_commit_and_one_pull_request(
     harness: ProposalHarness, key: SshKey, tmp_path: Path

@@ -12,6 +12,8 @@ from tests.support.git.proposal.harness import TEXT, VALUES
 from tests.support.waiting import until
 from tests.unit.git.proposal.test_controller import lab
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["lab"]
 
 
@@ -27,6 +29,7 @@ async def second_repository(lab: Tenant) -> FakeForge:
     return forge
 
 
+@pytest.mark.ci
 async def test_another_source_closes_the_old_pull_request_first_also_over_an_outage_and_a_kill(lab: Tenant) -> None:
     second = await second_repository(lab)
     sound = lab.forge.point
@@ -46,7 +49,6 @@ async def test_another_source_closes_the_old_pull_request_first_also_over_an_out
     assert (lab.forge.open(), list(lab.forge.pulls), list(second.pulls)) == ([], [1], [1])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["the old source is deleted", "the source gets another address"])
 async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops_nothing(
     lab: Tenant, how: str, monkeypatch: pytest.MonkeyPatch
@@ -63,7 +65,6 @@ async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops
     assert lab.forge.pulls[1].url in reported["LeftBehind"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("error", [Unavailable, Conflict])
 async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
     lab: Tenant, error: type[GitopsError], monkeypatch: pytest.MonkeyPatch
@@ -84,7 +85,6 @@ async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
     assert f"{lab.forge.pulls[1].url} is no longer watched (the forge is away)" in reported["LeftBehind"]
 
 
-@pytest.mark.slow
 async def test_what_was_merged_stays_merged_when_the_source_gets_another_address(lab: Tenant) -> None:
     second = await second_repository(lab)
     lab.forge.merged_by_person(1)
@@ -96,6 +96,7 @@ async def test_what_was_merged_stays_merged_when_the_source_gets_another_address
     assert ((await lab.get())["status"]["phase"], second.pulls) == ("Merged", {})
 
 
+@pytest.mark.ci
 async def test_one_proposal_adds_replaces_and_removes_in_one_file_and_two_levels_deep(lab: Tenant) -> None:
     lab.remote.commit({VALUES: "spent: x\nouter: |\n  port: 1  # why\n  inner: |\n    mode: old\nlast: 1\n"})
     edits = (

@@ -39,6 +39,8 @@ from gitops_ctl.git.proposal.branch_name import PREFIX, add_suffix, build_branch
 from tests.support.api.proposals import a_proposal
 from tests.support.git.proposal.harness import ADD, PURPOSE, REPLACE, SUBJECT, TEXT, VALUES
 
+pytestmark = pytest.mark.ci
+
 HEX, COMMIT = "sha256:" + "0a" * 32, "5f2b" * 10
 MARKER = Marker(PURPOSE, "7f1c", HEX, COMMIT, COMMIT, (HEX,))
 HOSTILE = [

@@ -21,6 +21,8 @@ from tests.support.git.proposal.harness import (
 )
 from tests.unit.git.proposal.test_crashes import crash_at, points_of
 
+pytestmark = pytest.mark.slow
+
 
 def openpgp() -> PayloadSigner:
     return load_signer({"openpgp": bytes(pysequoia.Tsk.generate("gitops-ctl <gitops-ctl@example.net>"))})
@@ -45,6 +47,7 @@ def stop_before_create(call: str, when: str) -> None:
         raise Crash("before create")
 
 
+@pytest.mark.ci
 def test_the_same_payload_gives_two_signatures_that_are_both_known_as_ours(signer: PayloadSigner) -> None:
     first, second = signer.sign(b"payload"), signer.sign(b"payload")
     assert first != second
@@ -55,7 +58,6 @@ def test_the_same_payload_gives_two_signatures_that_are_both_known_as_ours(signe
     assert not openpgp().has_signed(b"payload", first)
 
 
-@pytest.mark.slow
 async def test_one_signed_commit_in_one_pull_request_and_then_silence(
     tmp_path: Path, key: SshKey, signer: PayloadSigner
 ) -> None:
@@ -74,7 +76,6 @@ async def test_one_signed_commit_in_one_pull_request_and_then_silence(
     assert harness.commits_of(harness.branch) == 1
 
 
-@pytest.mark.slow
 async def test_a_crash_at_every_step_ends_with_one_pull_request_one_commit_and_one_push(
     tmp_path: Path, key: SshKey
 ) -> None:
@@ -89,6 +90,7 @@ async def test_a_crash_at_every_step_ends_with_one_pull_request_one_commit_and_o
         assert harness.status.number == 1, where
 
 
+@pytest.mark.quick
 async def test_without_any_memory_our_commit_is_known_by_what_it_holds_and_by_whose_signature_it_has(
     tmp_path: Path, key: SshKey, signer: PayloadSigner
 ) -> None:
@@ -105,7 +107,6 @@ async def test_without_any_memory_our_commit_is_known_by_what_it_holds_and_by_wh
     assert [pull.head.branch for pull in harness.forge.open()] == [harness.branch]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("what", ["signature", "tree", "none"])
 async def test_the_same_commit_with_anothers_signature_or_another_tree_is_not_ours(
     tmp_path: Path, key: SshKey, what: str

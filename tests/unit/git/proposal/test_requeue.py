@@ -9,9 +9,12 @@ from tests.support.git.proposal.harness import ADD, no_point
 from tests.support.waiting import until
 from tests.unit.git.proposal.test_controller import lab
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["lab"]
 
 
+@pytest.mark.ci
 async def test_an_unreadable_answer_is_asked_for_again_also_before_a_deletion(lab: Tenant):
     def cut(_call: str, _when: str) -> None:
         lab.forge.point = no_point
@@ -37,7 +40,6 @@ async def look_at(lab: Tenant, name: str = "site-1-cni") -> float | None:
     return await controller.reconciler.reconcile(NamespacedName(lab.namespace, name))
 
 
-@pytest.mark.slow
 async def test_a_superseded_one_stays_so_when_the_younger_one_is_withdrawn(lab: Tenant):
     await lab.ask("a")
     await lab.until_reason("Open", name="a")
@@ -53,7 +55,6 @@ async def test_a_superseded_one_stays_so_when_the_younger_one_is_withdrawn(lab: 
     await lab.until_reason("Open", name="a")
 
 
-@pytest.mark.slow
 async def test_a_merged_one_is_watched_only_while_it_has_changes(lab: Tenant):
     async def withdrawn() -> bool:
         return bool((await lab.get())["status"]["observedGeneration"] == 2)

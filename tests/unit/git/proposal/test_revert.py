@@ -16,6 +16,7 @@ def commit_harm(harness):
     return commit
 
 
+@pytest.mark.ci
 async def test_changed_added_and_removed_files_go_back_and_later_commits_stay(harness):
     commit = commit_harm(harness)
     harness.remote.commit({VALUES: HARMFUL + "later: ü\n", "other.yaml": "b: 2\n"})

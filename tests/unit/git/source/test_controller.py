@@ -209,6 +209,7 @@ async def test_X01_no_force_push_takes_a_revocation_back_after_a_new_root(lab: L
     )
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("is_suspended", [True, False], ids=["suspended", "away"])
 async def test_G01_a_pin_for_a_rewind_waits_for_the_server_and_is_used_once(lab: Lab, is_suspended: bool) -> None:
     older, newer = lab.commit(), lab.commit()
@@ -235,6 +236,7 @@ async def test_X11_taking_trust_away_and_putting_it_back_is_no_new_pin(lab: Lab)
     assert (await lab.look(suspend=False))["Ready"]["reason"] == "HistoryRewritten"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("is_suspended", [True, False], ids=["suspended", "away"])
 async def test_a_rejected_tip_stays_rejected_over_a_restart_without_a_poll(lab: Lab, is_suspended: bool) -> None:
     lab.commit(is_signed=False)
@@ -403,6 +405,7 @@ async def test_the_check_of_resolved_files_waits_for_its_turn_and_then_takes_the
     assert await asyncio.wait_for(checked.get(), 30) == second
 
 
+@pytest.mark.ci
 async def test_an_expiring_key_is_named_until_the_policy_changes_even_without_a_clone(lab: Lab) -> None:
     end = to_rfc3339(lab.client.clock.wall() + timedelta(days=10))
     merges = {"forgeKeys": [{"ssh": ssh_line(lab.team["forge"]), "validUntil": end}]}

@@ -21,6 +21,7 @@ NOW = datetime(2026, 11, 30, 12, 0, tzinfo=UTC)
 DRAWS = st.floats(0, 1, exclude_max=True)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.floats(5, 86_400), DRAWS)
 def test_G20_polls_are_spread_over_a_tenth_of_the_interval(interval_s: float, draw: float) -> None:

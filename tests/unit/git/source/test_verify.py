@@ -15,6 +15,8 @@ from tests.support.trust.scenario import POLICY_PATH, URL, Team, TrustScenario
 from tests.unit.trust.attribution.test_void_consents import CLUSTER, FILE, ROLES, cluster
 from tests.unit.trust.verify.test_forge_reviews import ForgeMerge, forged
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture(scope="session")
 def team(tmp_path_factory: pytest.TempPathFactory) -> Team:

@@ -17,6 +17,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.source.webhook import BODY_LIMIT_BYTES, SECRET_TTL_S, build_webhook_app, is_signed
 from tests.support.clocks import JumpingClock
 
+pytestmark = pytest.mark.ci
+
 SECRET = b"hook-secret-for-tests"
 SOURCE = NamespacedName("tenant", "network")
 PUSH = b'{"ref": "refs/heads/main"}'

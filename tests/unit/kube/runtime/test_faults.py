@@ -20,6 +20,8 @@ from tests.doubles.apiserver import FakeApiServer, Fault
 from tests.support.clocks import TickingClock
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 PATH = "/api/v1/namespaces/default/configmaps"
 TIMING = InformerTiming(idle_s=0.3, confirm_s=0.1)
 

@@ -13,6 +13,8 @@ from tests.support.kube.informer import PATH, a_list, an_object, bookmark, event
 from tests.support.kube.server import KubeServer, reply, status_object, stream
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 WATCH = "WATCH GET"
 
 

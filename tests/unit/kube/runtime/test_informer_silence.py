@@ -13,6 +13,8 @@ from tests.support.kube.informer import FAST, PATH, a_list, an_object, bookmark,
 from tests.support.kube.server import KubeServer, line, reply, stream
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 WATCH = "WATCH GET"
 
 

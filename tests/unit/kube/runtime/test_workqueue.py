@@ -209,6 +209,7 @@ class QueueMachine(RuleBasedStateMachine):
 QueueMachine.TestCase.settings = settings(max_examples=examples(150), stateful_step_count=40, deadline=None)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 class TestQueueInvariants(QueueMachine.TestCase):  # type: ignore[misc, name-defined]
     """No lost key, no key twice at once, no tenant over its share, whatever the order of events."""

@@ -5,10 +5,13 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 
 import aiohttp
+import pytest
 from aiohttp import web
 
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, parse_address
 from gitops_ctl.kube.telemetry.server import ConnectionLimits
+
+pytestmark = pytest.mark.ci
 
 PATIENCE_S = 30.0
 Connect = Callable[..., Awaitable[asyncio.StreamReader]]

@@ -13,6 +13,8 @@ from gitops_ctl.lab.demo.environment import create_environment
 from gitops_ctl.server.state import get_state_home
 from tests.support.runner.cli import run_cli
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture(autouse=True)
 def own_state(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

@@ -10,6 +10,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.lab.git.server import GitLogin, GitServer, build_git_environment
 from gitops_ctl.server.certificates import CertificateAuthority
 
+pytestmark = pytest.mark.ci
+
 LOGIN = GitLogin("controller", "demo-password")
 
 

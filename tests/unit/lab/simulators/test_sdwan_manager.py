@@ -114,6 +114,7 @@ async def test_an_edit_locks_until_one_push_uses_it_up(manager):
     assert manager.simulator.state.list_pushes()[-2:] == [("attach", ["north"]), ("attach", ["south"])]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("cause", ["not edited", "rejected", "incomplete"])
 async def test_an_edit_is_lost_without_a_good_push(manager, cause):
     await manager.call("PUT", f"feature/{manager.interface}", build_interface(1400))

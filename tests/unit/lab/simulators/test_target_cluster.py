@@ -24,6 +24,7 @@ def agents(values: CiliumValues) -> Any:
     return next(obj for obj in build_cilium_objects(values) if obj["kind"] == "DaemonSet")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("values", [CiliumValues(), CiliumValues(True, True, host="localhost", port=7445)])
 def test_the_objects_are_valid_and_the_configuration_comes_first(values: CiliumValues) -> None:
     objects: Any = build_cilium_objects(values)

@@ -18,6 +18,8 @@ from gitops_ctl.network_controllers.adapters.nexus_dashboard.overlay.model impor
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.overlay.observe import split_ports
 from tests.support.network_controllers.nexus_dashboard import build_sections
 
+pytestmark = pytest.mark.ci
+
 
 def parse(sections: Any) -> Intent:
     return parse_intent(NexusDashboardAdapter(), "vxlan", {"vxlan": sections}, list(sections), {})

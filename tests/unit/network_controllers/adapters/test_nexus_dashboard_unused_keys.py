@@ -10,6 +10,8 @@ from gitops_ctl.cli.main import run
 from tests.support.network_controllers.nexus_dashboard import build_sections
 from tests.support.network_controllers.unused_keys import list_newly_unused, parse
 
+pytestmark = pytest.mark.ci
+
 SWITCH, VRF = "/topology/switches/0/management", "/overlay/vrfs/0"
 
 

@@ -22,6 +22,8 @@ from gitops_ctl.network_controllers.redaction import redact_sources
 from gitops_ctl.network_controllers.worker.plan.diff import find_write_only
 from tests.support.network_controllers.sdwan import TEMPLATES
 
+pytestmark = pytest.mark.ci
+
 OLDEST, NEWER = (20, 15, 1), (20, 18, 1)
 WAN = "transport_wan_ethernet"
 INTERFACE = "/feature_profiles/transport_profiles/0/wan_vpn/ethernet_interfaces/0"

@@ -14,6 +14,8 @@ from gitops_ctl.network_controllers.worker.material import MaterialPaths
 from gitops_ctl.server.workers.volumes import write_volume
 from tests.support.clocks import JumpingClock
 
+pytestmark = pytest.mark.ci
+
 OPERATION = EntryOperation("Add", Key("area", "Global/North"), {})
 
 

@@ -21,6 +21,8 @@ from tests.support.api.documents import a_condition
 from tests.support.api.network_controllers import ALIAS, CA, SECRET_REF
 from tests.support.network_controllers.manager import DESCRIPTORS, OPTIONS, WRITER, a_stored_controller
 
+pytestmark = pytest.mark.ci
+
 NOW = datetime(2026, 11, 30, tzinfo=UTC)
 TARGETS = BOOTSTRAP, ACCOUNT, BINDING, MUTATION, DEPLOYMENT = list_worker_objects("campus")
 IDENTITY = ControllerIdentity.from_object(a_stored_controller())

@@ -17,6 +17,8 @@ from tests.support.network_controllers.example import ExampleAdapter
 from tests.support.network_controllers.manager import READER
 from tests.support.runner.cli import run_cli
 
+pytestmark = pytest.mark.ci
+
 DEMO = Descriptor(
     type="demo",
     display_name="Demo",

@@ -202,6 +202,7 @@ def test_a_journal_of_release_1b339986_opens_whole() -> None:
     assert decode_journal(packed) == Journal({"node:a": OwnedEntry("id", True, "f")}, {"node:a": failed})
 
 
+@pytest.mark.ci
 def test_the_journal_of_the_largest_config_fits_and_holds_no_names() -> None:
     journal = Journal(
         {

@@ -22,6 +22,8 @@ from tests.support.runner.fake_go import FakeGo
 from tests.support.runner.processes import processes_of
 from tests.support.waiting import block_until
 
+pytestmark = pytest.mark.ci
+
 ALL = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl"]
 
 

@@ -22,6 +22,8 @@ from gitops_ctl.server.programs.conda import MIRROR_VARIABLE, CondaPackage, find
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.runner.fake_go import FakeGo
 
+pytestmark = pytest.mark.slow
+
 QUIET = LineProgress(io.StringIO())
 
 
@@ -89,7 +91,6 @@ def list_files(directory):
     return sorted(str(path.relative_to(directory)) for path in directory.rglob("*") if not path.is_dir())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("filename", ["tool-1-0.conda", "tool-1-0.tar.bz2"])
 async def test_concurrent_installs_download_once_and_take_only_the_desired_files(channel, filename):
     package = channel.publish(filename, ["bin/tool", "bin/tool-extra"])
@@ -100,6 +101,7 @@ async def test_concurrent_installs_download_once_and_take_only_the_desired_files
     assert [request.path for request in channel.requests] == [f"/linux-64/{filename}"]
 
 
+@pytest.mark.ci
 async def test_an_archive_cannot_write_outside_its_directory(channel, tmp_path):
     files = ["go/bin/go", "go/../../../escaped", str(tmp_path / "absolute"), "go/link/through"]
     package = channel.publish("go-1-0.conda", files, members=("go",), links=[("go/link", str(tmp_path))])
@@ -108,7 +110,6 @@ async def test_an_archive_cannot_write_outside_its_directory(channel, tmp_path):
     assert list_files(tmp_path) == [f"{prefix}/bin/go", f"{prefix}/link/through"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("is_intact", "honours_ranges", "ranges"),
     [(True, True, ["bytes=40-"]), (True, False, ["bytes=40-"]), (False, True, ["bytes=40-", None])],
@@ -122,6 +123,7 @@ async def test_a_partial_download_is_resumed(channel, is_intact, honours_ranges,
     assert [request.headers.get("Range") for request in channel.requests] == ranges
 
 
+@pytest.mark.ci
 async def test_an_archive_with_another_hash_is_removed_and_never_leads_to_a_build(channel, monkeypatch):
     monkeypatch.setattr(binaries, "is_supported_platform", lambda: True)
     package = replace(channel.publish("tool-1-0.conda", ["bin/tool"]), sha256="0" * 64)
@@ -130,7 +132,6 @@ async def test_an_archive_with_another_hash_is_removed_and_never_leads_to_a_buil
     assert list_files(get_programs_cache()) == []
 
 
-@pytest.mark.slow
 async def test_the_login_of_a_mirror_is_sent_and_not_shown(channel, monkeypatch):
     monkeypatch.setenv(MIRROR_VARIABLE, channel.url.replace("//", "//reader:s3cret@") + "/t/s3cret")
     with pytest.raises(Unavailable, match="404") as caught:
@@ -139,6 +140,7 @@ async def test_the_login_of_a_mirror_is_sent_and_not_shown(channel, monkeypatch)
     assert "s3cret" not in f"{caught.value.message} {caught.value.subject} {caught.value.hint}"
 
 
+@pytest.mark.ci
 async def test_the_proxy_of_the_environment_is_used(channel, monkeypatch):
     proxy = Channel()
     package = proxy.publish("tool-1-0.conda", ["bin/tool"])
@@ -148,7 +150,6 @@ async def test_the_proxy_of_the_environment_is_used(channel, monkeypatch):
     assert (len(proxy.requests), channel.requests) == (1, [])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("variable", ["SSL_CERT_FILE", "REQUESTS_CA_BUNDLE"])
 async def test_a_private_ca_is_trusted_only_when_it_is_named(tmp_path, monkeypatch, variable):
     authority, mirror = CertificateAuthority(tmp_path / "certs", "mirror-ca", clock=SystemClock()), Channel()
@@ -165,6 +166,7 @@ async def test_a_private_ca_is_trusted_only_when_it_is_named(tmp_path, monkeypat
         assert await install_package(package, progress=QUIET) == package.directory
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "condarc",
     [
@@ -188,13 +190,11 @@ def go(tmp_path, monkeypatch):
     return fake
 
 
-@pytest.mark.slow
 async def test_a_failed_download_falls_back_to_an_installed_go(channel, go):
     assert not (await binaries.find_binaries(progress=QUIET)).has_old_etcd
     assert go.built == list(binaries.PROGRAMS)
 
 
-@pytest.mark.slow
 async def test_existing_data_keeps_the_etcd_that_wrote_it(channel, go, tmp_path):
     directory = SystemDirectory(tmp_path / "system")
     (directory.etcd / "member").mkdir(parents=True)
@@ -205,7 +205,6 @@ async def test_existing_data_keeps_the_etcd_that_wrote_it(channel, go, tmp_path)
         await binaries.find_binaries(progress=QUIET, directory=directory)
 
 
-@pytest.mark.slow
 async def test_go_is_downloaded_when_the_installed_one_is_too_old(channel, go, monkeypatch):
     package = channel.publish("go-1-0.conda", ["go/bin/go"], members=("go",))
     monkeypatch.setattr(golang, "GO_PACKAGE", package)
@@ -214,6 +213,7 @@ async def test_go_is_downloaded_when_the_installed_one_is_too_old(channel, go, m
     assert await golang.ensure_go(progress=QUIET) == package.directory / "go/bin/go"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("etcd", "server", "expected"), [("3.4.16", "1.34.3", (True, True)), ("3.6.5", "1.30.0", (False, False))]
 )
@@ -227,6 +227,7 @@ async def test_assets_are_asked_for_their_versions(tmp_path, monkeypatch, etcd, 
     assert (found.has_old_etcd, found.scans_caches) == expected
 
 
+@pytest.mark.ci
 async def test_arm64_without_go_builds_the_renderers_with_the_pinned_toolchain(channel, tmp_path, monkeypatch):
     fake, archive = FakeGo(tmp_path / "go"), io.BytesIO()
     with zipfile.ZipFile(archive, "w") as content:

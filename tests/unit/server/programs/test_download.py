@@ -8,6 +8,8 @@ from aiohttp.test_utils import RawTestServer
 
 from gitops_ctl.server.programs.download import PinnedFile, download_file
 
+pytestmark = pytest.mark.ci
+
 CONTENT = b"a program"
 
 

@@ -11,6 +11,8 @@ from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.recipes import ETCD, GITEA, KWOK
 from tests.support.runner.fake_go import FakeGo
 
+pytestmark = pytest.mark.ci
+
 
 class SilentProgress:
     def update(self, text: str, *, done: int = 0, total: int = 0) -> None:

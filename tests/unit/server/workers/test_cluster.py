@@ -81,6 +81,7 @@ async def test_a_new_cluster_replaces_the_worker_and_a_renewed_secret_does_not(h
     assert not harness.mounted.parent.exists()
 
 
+@pytest.mark.ci
 async def test_a_failed_read_keeps_the_worker_and_is_logged_once(harness):
     await harness.store(north=b"first")
     for _ in range(2):

@@ -68,6 +68,7 @@ async def test_the_process_starts_with_its_pod_is_replaced_with_it_and_ends_with
     assert last_values["--journal-dir"] == str(tmp_path / "devices/lab/worker-network/journal")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("cores", ["", "all"])
 async def test_the_network_worker_runs_on_one_core_unless_the_operator_opts_out(host, runner, cores, monkeypatch):
     monkeypatch.setenv("GITOPS_CTL_WORKER_CORES", cores)
@@ -82,6 +83,7 @@ async def test_the_network_worker_runs_on_one_core_unless_the_operator_opts_out(
     assert list(map(int, printed.split())) == (inherited if cores else [1, os.SCHED_BATCH])
 
 
+@pytest.mark.ci
 async def test_a_git_child_of_the_network_worker_may_use_all_cores(host, runner):
     await runner.reconcile(POD)
     script = """

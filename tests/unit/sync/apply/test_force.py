@@ -16,7 +16,7 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.builders import config_map, desired
 from tests.support.sync.harness import SyncHarness, fake_harness
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 EDITOR = "kubectl-edit"
 

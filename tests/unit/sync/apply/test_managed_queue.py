@@ -14,7 +14,7 @@ from tests.doubles.peer_crds import install, kueue_crds
 from tests.support.sync.harness import SyncHarness, document, fake_harness
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 KUEUE = "kueue.x-k8s.io/v1beta2"
 WORKER = "worker.gpustack.ai/v1alpha1"

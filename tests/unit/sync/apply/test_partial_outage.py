@@ -11,7 +11,7 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.harness import SyncHarness, document, fake_harness
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 PRUNE = {"enabled": True, "maxPercent": 100, "allowEmpty": True}
 

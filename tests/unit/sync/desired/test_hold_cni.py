@@ -13,7 +13,7 @@ from tests.support.api.talos import a_cluster
 from tests.support.sync.harness import SyncHarness, document, fake_harness
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 ICHOR = "ichor.maesh.dev/v1alpha1"
 MISSING = (
@@ -64,6 +64,7 @@ async def until_mode(site: SyncHarness, desired: str) -> None:
     await until(has, what=f"the cluster is {desired}")
 
 
+@pytest.mark.quick
 async def test_a_change_without_consent_is_held_with_the_line_that_is_missing_and_the_rest_is_applied(
     site: SyncHarness,
 ):
@@ -116,6 +117,7 @@ async def test_a_consent_counts_before_with_and_after_the_field(site: SyncHarnes
     assert obj["metadata"]["annotations"]["gitops-ctl.dev/introduced-by"] == "consent=change-approver"
 
 
+@pytest.mark.quick
 async def test_a_consent_that_nobody_introduced_authorises_nothing(site: SyncHarness):
     site.push({"north.yaml": cluster(site, "replaced", consent="replaced")})
     (held,) = await site.until_held("ConsentMissing")
@@ -123,6 +125,7 @@ async def test_a_consent_that_nobody_introduced_authorises_nothing(site: SyncHar
     assert await mode(site) == "enabled"
 
 
+@pytest.mark.quick
 async def test_a_consent_by_the_author_of_the_field_is_held_where_the_policy_wants_another_and_both_are_named(
     site: SyncHarness,
 ):
@@ -223,6 +226,7 @@ async def test_a_lock_of_other_work_holds_no_change(switching_site: SyncHarness)
     assert await mode(site) == "enabled"
 
 
+@pytest.mark.quick
 async def test_one_consent_for_the_clusters_of_two_syncs_holds_both(site: SyncHarness):
     await site.sync(targetNamespace=site.namespace)
     await site.sync("south", targetNamespace="elsewhere")

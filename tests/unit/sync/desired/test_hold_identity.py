@@ -27,6 +27,7 @@ async def site(tmp_path: Path) -> AsyncIterator[SyncHarness]:
         yield made
 
 
+@pytest.mark.ci
 async def test_the_name_and_the_time_of_the_introducer_are_sent(site: SyncHarness):
     site.push({"spring.yaml": rollout(site)})
     await site.until_ready()
@@ -56,6 +57,7 @@ async def test_an_approval_in_the_document_of_an_absent_object_is_history(site: 
     assert await live(site) is None
 
 
+@pytest.mark.ci
 async def test_what_the_cluster_has_stored_stays_and_nothing_is_written_twice(site: SyncHarness):
     site.push({"spring.yaml": rollout(site)})
     await site.until_ready()

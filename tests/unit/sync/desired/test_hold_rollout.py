@@ -75,6 +75,7 @@ async def _has_revision(site: SyncHarness, revision: int) -> bool:
     return bool((await control(site))["revision"] == revision)
 
 
+@pytest.mark.ci
 async def test_a_commit_that_does_not_know_of_the_stop_is_held_with_the_next_free_revision(site: SyncHarness):
     introduced(site, "/spec/control", APPROVER, verb="control", commit="d" * 40)
     await begun(site, control={"revision": 1, "pause": False})

@@ -14,7 +14,7 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.harness import RIGHTS, SOURCE, SyncHarness, document, fake_harness
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 PRUNE = {"enabled": True}
 
@@ -54,7 +54,6 @@ async def uid(site: SyncHarness, name: str) -> str:
     return str(result["metadata"]["uid"]) if result else ""
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("through", ["", "between"])
 async def test_R03_what_moves_to_a_sync_that_the_same_commit_makes_is_adopted(site: SyncHarness, through: str) -> None:
     await both_from_git(site)
@@ -86,7 +85,6 @@ async def test_R03_what_moves_to_a_source_of_the_same_branch_waits_for_its_poll(
     assert await uid(site, "a1") == before
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("name", ["a", "b"])
 async def test_the_commit_that_switches_prune_off_prunes_nothing(site: SyncHarness, name: str) -> None:
     await both_from_git(site)
@@ -95,7 +93,6 @@ async def test_the_commit_that_switches_prune_off_prunes_nothing(site: SyncHarne
     assert await uid(site, f"{name}1")
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("name", ["a", "b"])
 async def test_the_commit_that_suspends_applies_nothing_else(site: SyncHarness, name: str) -> None:
     await both_from_git(site)
@@ -105,6 +102,7 @@ async def test_the_commit_that_suspends_applies_nothing_else(site: SyncHarness, 
     assert (await site.get("configmaps", f"{name}1"))["data"] == {"key": "1"}
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("name", "spec"),
     [
@@ -129,7 +127,6 @@ async def test_guarantee_02_an_edit_of_a_sync_with_kubectl_deletes_nothing(
     assert "document" in (await site.condition(name))["message"]
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("slip", ["  intervall: 5m\n", "  x: [\n"])
 async def test_a_sync_whose_document_cannot_be_read_prunes_nothing(site: SyncHarness, slip: str) -> None:
     await both_from_git(site)
@@ -147,6 +144,7 @@ async def test_a_sync_whose_document_moves_out_of_its_folder_does_not_prune_itse
     assert "missing, moved or unreadable" in (await site.condition("a"))["message"]
 
 
+@pytest.mark.quick
 async def test_guarantee_02_a_deletion_policy_set_with_kubectl_deletes_nothing(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push(sync("b", prune={"allowEmpty": True}))
@@ -179,6 +177,7 @@ async def test_a_document_that_goes_first_takes_along_what_it_waits_for(site: Sy
     assert (await site.until_ready("a"))["counts"]["applied"] == 5
 
 
+@pytest.mark.quick
 async def test_no_sync_waits_for_one_that_depends_on_it(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push(sync("a", dependsOn=["b"]))
@@ -189,7 +188,6 @@ async def test_no_sync_waits_for_one_that_depends_on_it(site: SyncHarness) -> No
     assert stored["spec"]["targetNamespace"] == "lab"
 
 
-@pytest.mark.ci
 async def test_no_sync_waits_for_one_that_only_reports_drift(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push({**sync("a", drift="Report"), **sync("b", targetNamespace="lab")})
@@ -200,6 +198,7 @@ async def test_no_sync_waits_for_one_that_only_reports_drift(site: SyncHarness) 
     assert (await site.get("configmaps", "b1"))["data"] == {"key": "2"}
 
 
+@pytest.mark.quick
 async def test_a_sync_whose_document_cannot_be_applied_says_why_it_waits(site: SyncHarness) -> None:
     site.push({**sync("a", targetNamespace="lab"), **maps(site, "a/a1")})
     await site.sync("a", path="a", prune=PRUNE, targetNamespace="kube-system")
@@ -225,7 +224,6 @@ async def test_a_folder_without_documents_is_named_as_such(site: SyncHarness) ->
     assert "there are no documents under spec.path" in (await site.condition("a"))["message"]
 
 
-@pytest.mark.ci
 async def test_a_sync_waits_neither_for_itself_nor_for_a_sync_that_depends_on_it(site: SyncHarness) -> None:
     site.push({**sync("a", wait=True), **sync("b", dependsOn=["a"]), **maps(site, "a/a1", "b/b1")})
     await site.sync("a", path="a", prune=PRUNE, wait=True)

@@ -56,6 +56,7 @@ def test_namesakes_and_the_order_of_a_list_count(live: Any, desired: Any, pointe
 LISTS = st.lists(st.fixed_dictionaries({}, optional={"name": st.sampled_from(["a", 1, "1", True])}), max_size=3)
 
 
+@pytest.mark.ci
 @given(LISTS, LISTS)
 def test_lists_differ_exactly_when_their_json_does(live: Any, desired: Any) -> None:
     assert bool(diff_objects(an(spec=live), an(spec=desired))) == (json.dumps(live) != json.dumps(desired))

@@ -12,7 +12,7 @@ from tests.support.sync.builders import config_map, desired, entry
 from tests.support.sync.harness import SyncHarness, fake_harness
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.simulation
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 PRUNE = {"enabled": True, "maxPercent": 100, "allowEmpty": True}
 INVENTORIES = "gitops-ctl.dev/v1alpha1"

@@ -5,6 +5,8 @@ from collections.abc import Iterable
 from types import SimpleNamespace
 from typing import Any
 
+import pytest
+
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.sync.inventory.store import (
     InventoryRecord,
@@ -85,6 +87,7 @@ def test_a_shard_whose_entries_grew_too_large_hands_some_on() -> None:
     assert all(sum(map(measure_entry, shard.entries.values())) <= 4 * size for shard in after.shards)
 
 
+@pytest.mark.ci
 async def test_shards_are_written_at_once_only_after_each_that_gains_an_entry() -> None:
     events: list[str] = []
 

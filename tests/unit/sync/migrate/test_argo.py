@@ -21,6 +21,8 @@ from tests.support.sync.migrate.checkouts import (
 from tests.support.sync.render.inputs import chart, write_files
 from tools.migration.__main__ import Verdict, compare_checkout
 
+pytestmark = pytest.mark.ci
+
 API = "argoproj.io/v1alpha1"
 CHART = {"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "chart/templates/map.yaml": TEMPLATE}
 

@@ -17,6 +17,8 @@ from tests.support.sync.migrate.checkouts import (
     pack_chart,
 )
 
+pytestmark = pytest.mark.ci
+
 ENTRY = "clusters/lab/all.yaml"
 
 

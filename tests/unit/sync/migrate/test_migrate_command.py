@@ -11,6 +11,8 @@ from tests.support.sync.migrate.checkouts import (
     build_release,
 )
 
+pytestmark = pytest.mark.ci
+
 SYNC = "gitops-ctl/lab/apps.yaml"
 
 

@@ -11,6 +11,8 @@ from tests.support.sync.migrate.checkouts import MigrateHarness, build_applicati
 from tests.support.sync.render.inputs import install_plugin
 from tools.migration.__main__ import Verdict, compare_checkout
 
+pytestmark = pytest.mark.ci
+
 SCRIPT = 'sed "s/value/$ARGOCD_ENV_TEXT-$PARAM_SIZE/" $(cat layers)'
 PLUGIN = {
     "name": "tool",

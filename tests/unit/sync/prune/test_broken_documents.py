@@ -10,6 +10,8 @@ from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.harness import SOURCE, SyncHarness, fake_harness
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.slow
+
 BROKEN = "  bad: [\n"
 
 
@@ -33,7 +35,6 @@ async def left_after_the_end(site: SyncHarness) -> list[str]:
     return [name for name in "ax" if await site.get("configmaps", name)]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "right", "wrong"),
     [
@@ -60,12 +61,14 @@ async def test_R03_a_slip_that_changes_the_identity_of_a_document_prunes_nothing
     assert await site.get("configmaps", "x") is None
 
 
+@pytest.mark.quick
 async def test_a_broken_namesake_elsewhere_does_not_keep_what_an_ending_sync_still_declares(site: SyncHarness) -> None:
     site.push({"b/config.yaml": site.config_map("b") + BROKEN})
     await site.admin.delete(site.sync_path("a"))
     assert await left_after_the_end(site) == []
 
 
+@pytest.mark.ci
 async def test_what_an_ending_sync_leaves_for_a_doubt_is_reported(site: SyncHarness) -> None:
     site.push({"b/x.yaml": site.config_map("x") + BROKEN}, delete=["a/x.yaml"])
     await site.admin.delete(site.sync_path("a"))
@@ -73,7 +76,6 @@ async def test_what_an_ending_sync_leaves_for_a_doubt_is_reported(site: SyncHarn
     assert [note for _, reason, note in site.events if reason == "ObjectsLeft" and "/x" in note]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("word", [{"apply": "Ignore"}, {"prune": "disabled"}])
 async def test_what_git_said_while_no_manager_ran_holds_for_the_end_of_a_sync(
     site: SyncHarness, word: dict[str, str]

@@ -44,6 +44,8 @@ from tests.support.trust.recovery import ratify
 from tests.support.trust.scenario import URL, TrustScenario, usual_team
 from tests.support.trust.sites import a_source
 
+pytestmark = pytest.mark.ci
+
 KUSTOMIZE: Any = {"kustomize": {}}
 DENIED = ErrorCode.RENDER_NOT_AUTHORIZED
 ROLES = {"author": ["ann", "adm", "bob"], "admin": ["adm", "bob"]}

@@ -32,6 +32,8 @@ from tests.support.sync.render.inputs import (
     write_files,
 )
 
+pytestmark = pytest.mark.slow
+
 FILES = {
     "syncs/app.yaml": sync_document({"kustomize": {}}, targetNamespace="team"),
     "syncs/web.yaml": sync_document(
@@ -62,7 +64,6 @@ def check(capsys: pytest.CaptureFixture[str], *arguments: str) -> list[tuple[str
     return errors
 
 
-@pytest.mark.slow
 def test_render_prints_the_objects_of_the_work_tree_or_a_commit(
     repo: RepoBuilder, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -83,7 +84,6 @@ def test_render_prints_the_objects_of_the_work_tree_or_a_commit(
     assert 'value: "y"' in capsys.readouterr().out
 
 
-@pytest.mark.slow
 def test_check_validates_the_output_in_place_of_the_input(
     repo: RepoBuilder, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -94,6 +94,7 @@ def test_check_validates_the_output_in_place_of_the_input(
     assert check(capsys, "base/kustomization.yaml") == [("GC1050", "syncs/app.yaml")]
 
 
+@pytest.mark.ci
 def test_check_reports_only_the_mistake_in_an_invalid_sync(
     repo: RepoBuilder, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -105,11 +106,13 @@ def test_check_reports_only_the_mistake_in_an_invalid_sync(
     assert check(capsys) == [("GC1015", "syncs/own.yaml")]
 
 
+@pytest.mark.ci
 def test_check_reports_input_that_a_plain_sync_reads_too(repo: RepoBuilder, capsys: pytest.CaptureFixture[str]) -> None:
     repo.write("syncs/plain.yaml", sync_document(None, name="plain", path="base", targetNamespace="team"))
     assert check(capsys) == [("GC1010", "base/kustomization.yaml"), ("GC1010", "base/map.yaml")]
 
 
+@pytest.mark.ci
 def test_check_rejects_a_null_in_inline_values_and_skips_another_repositorys_sync(
     repo: RepoBuilder, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -133,7 +136,6 @@ def list_programs() -> dict[str, str]:
     return {name: str(locate_renderer(name)) for name in ("kustomize", "helm")}
 
 
-@pytest.mark.slow
 async def test_a_pull_request_renders_within_the_budget_and_lists_what_it_changes(pulls: CheckHarness) -> None:
     files = {"values/web.yaml": "text: b\n", "base/kustomization.yaml": kustomization("map.yaml", namePrefix="new-")}
     head = pulls.head(files, signer=pulls.team["ann"])
@@ -148,7 +150,6 @@ async def test_a_pull_request_renders_within_the_budget_and_lists_what_it_change
     assert "new-map" in format_comment(report, head=head, base_branch="main")
 
 
-@pytest.mark.slow
 def test_a_pull_request_gets_the_programs_message_and_fetches_nothing(pulls: CheckHarness, tmp_path: Path) -> None:
     def list_findings(files: dict[str, str], **members: Any) -> list[tuple[str, str]]:
         head = pulls.head(files, signer=pulls.team["ann"])
@@ -173,6 +174,7 @@ def test_a_pull_request_gets_the_programs_message_and_fetches_nothing(pulls: Che
     assert list_findings(added, is_fork=True) == [("warning", "GC3013")]
 
 
+@pytest.mark.ci
 def test_a_pull_request_runs_no_plugin_and_says_so(
     pulls: CheckHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -186,7 +188,6 @@ def test_a_pull_request_runs_no_plugin_and_says_so(
     )
 
 
-@pytest.mark.slow
 def test_a_pull_request_lists_the_unchanged_hooks_that_its_merge_runs(pulls: CheckHarness) -> None:
     events = ("pre-install", "pre-upgrade", "pre-delete")
     files = {f"web/templates/{name}.yaml": config_map(name, annotations={"helm.sh/hook": name}) for name in events}

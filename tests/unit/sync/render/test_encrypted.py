@@ -11,6 +11,8 @@ from gitops_ctl.sync.render.objects import mark_encrypted
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 from tests.support.sync.render.inputs import config_map, manifest
 
+pytestmark = pytest.mark.ci
+
 KEY = AgeKey()
 SECRET = manifest("Secret", "radius", metadata={"labels": {"team": "a"}}, stringData={"password": "tulip"})
 

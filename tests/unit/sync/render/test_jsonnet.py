@@ -15,6 +15,8 @@ from gitops_ctl.sync.render.renderer import Rendered, SyncRenderer
 from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.sync.render.inputs import config_map, get_values, make_sync, write_files
 
+pytestmark = pytest.mark.ci
+
 MAP = "function(name, value) {apiVersion: 'v1', kind: 'ConfigMap', metadata: {name: name}, data: {value: value}}"
 
 

@@ -21,6 +21,8 @@ from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.renderer import SyncRenderer
 from tests.support.trust.sites import RULES, SOURCE, Sites, a_device, a_secret, a_switch_config, a_sync
 
+pytestmark = pytest.mark.ci
+
 SYNC = a_sync("main", "app", decryption={"secretRef": {"name": "age"}})
 GUARDED = ({"kinds": ["Secret"], "verbs": ["edit", "delete"], "roles": ["admin"]}, *RULES)
 METADATA = {"sops": {"mac": "ENC[AES256_GCM,data:bWFj,iv:aXY=,tag:dGFn,type:str]"}}

@@ -40,6 +40,8 @@ from tests.support.sync.render.inputs import (
 )
 from tests.support.sync.render.server import HOST, Server, serve
 
+pytestmark = pytest.mark.ci
+
 ARCHIVE = pack(chart("web", {"map.yaml": template("web", ".Values.text")}, values="text: default\n"))
 PASSWORD = "correct-horse"
 

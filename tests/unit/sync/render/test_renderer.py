@@ -140,6 +140,7 @@ def test_an_empty_directory_renders_no_objects_but_an_empty_kustomization_is_an_
     assert "app/kustomization.yaml" in checkout.fail({"app/kustomization.yaml": ""}, {"kustomize": {"namespace": "a"}})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("start", ["\ufeff", "---\r\n", "# note\r\n"])
 def test_a_kustomization_may_have_a_bom_and_crlf(checkout: Checkout, start: str) -> None:
     files = {"app/kustomization.yaml": f"{start}Resources:\r\n- a.yaml\r\n", "app/a.yaml": config_map("a")}
@@ -183,6 +184,7 @@ def test_helm_gets_values_in_order_and_kustomize_patches_its_output(checkout: Ch
     assert "in-crds" not in get_values(checkout.render({}, {"helm": {"skipCrds": True}}))
 
 
+@pytest.mark.ci
 def test_hooks_are_held_or_left_out_and_excluded_objects_are_hidden(checkout: Checkout) -> None:
     hooks = {"install": "pre-install,pre-delete", "probe": "test", "cleanup": "post-delete"}
     templates = {f"{name}.yaml": config_map(name, annotations={"helm.sh/hook": hook}) for name, hook in hooks.items()}
@@ -212,6 +214,7 @@ def test_a_misspelt_hook_is_located_in_its_template(checkout: Checkout) -> None:
     assert places == [["app/templates/held.yaml:8"], ["app/templates/run.yaml:8"]]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("programs", [HELM, KUSTOMIZE, HELM | KUSTOMIZE], ids=["helm", "kustomize", "both"])
 def test_hooks_with_generate_name_get_names_that_survive_a_change(checkout: Checkout, programs: Any) -> None:
     def list_names(value: str) -> list[str]:
@@ -260,6 +263,7 @@ def test_only_a_change_of_an_input_renders_again(checkout: Checkout) -> None:
     assert counts == [1, 1, 2]
 
 
+@pytest.mark.ci
 def test_a_failure_has_the_programs_message_and_is_cached_for_a_while(checkout: Checkout) -> None:
     clock = ShiftedClock()
     checkout.renderer = SyncRenderer(Programs(locate_renderer), clock=clock)

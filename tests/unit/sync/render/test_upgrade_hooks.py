@@ -20,6 +20,8 @@ from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.sync.builders import NOBODY, OWNER, is_namespaced
 from tests.support.sync.render.inputs import chart, config_map, get_values, make_sync, manifest, write_files
 
+pytestmark = pytest.mark.ci
+
 ACTION = "{{ .Release.IsInstall | ternary `create` `migrate` }}"
 BOTH = {"helm.sh/hook": "post-install,post-upgrade"}
 INSTALL_FORM = "gitops-ctl.dev/hook-install"

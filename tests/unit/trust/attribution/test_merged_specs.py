@@ -43,6 +43,7 @@ def diverge(scenario, *, side, main):
     return commit
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("updater", "merger", "person"),
     [("", "forge", "ann"), ("forge", "forge", "ann"), ("", "adm", "adm"), ("adm", "forge", "adm")],

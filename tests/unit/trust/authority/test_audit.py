@@ -49,6 +49,7 @@ def sites(tmp_path):
     return made
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "document",
     [
@@ -154,6 +155,7 @@ def test_granting_the_verb_releases_a_document(sites):
     assert sites.commit("adm", {POLICY_PATH: usual_team().policy(ROLES | {"bob": ["bob", "ann"]}, rules=RULES)}) == {}
 
 
+@pytest.mark.ci
 def test_enforcing_accepts_the_inputs_of_a_controller_config_and_then_guards_them(sites):
     def build_inputs(text, **spec):
         controller = a_controller(namespace=NAMESPACE, tls={"caConfigMapRef": {"name": "ca", "key": "text"}}, **spec)

@@ -117,6 +117,7 @@ def observe(sites):
     return inputs, sites.list_objects("Sync"), sites.list_objects("GitSource")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("seed", [*range(4), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(4, 40))])
 async def test_guarantee_10_an_editor_of_one_site_neither_alters_nor_blocks_another(tmp_path, seed):
     rng, sites = random.Random(seed), Sites(tmp_path / "repo", targetNamespace=NAMESPACE)

@@ -117,6 +117,7 @@ def test_a_policy_that_does_not_name_a_verb_gives_it_to_nobody(tmp_path, team, c
     assert scenario.verify().refused.verb == verb
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("tree", "target", "refused"),
     [

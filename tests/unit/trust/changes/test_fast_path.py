@@ -188,6 +188,7 @@ def test_every_kind_with_verbs_of_its_own_has_a_case_here() -> None:
     assert {str(kind) for kind in list_registered_kinds()} <= set(OWN_VERBS)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", OWN_VERBS)
 def test_a_change_with_a_verb_of_its_own_is_never_ordinary(scenario: TrustScenario, team: Team, kind: str) -> None:
     verb, members = OWN_VERBS[kind]

@@ -235,6 +235,7 @@ def documents(draw: st.DrawFn, kind: GroupKind) -> JsonObject:
     )
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=examples(300), deadline=None)
 @given(st.data())
@@ -253,6 +254,7 @@ def test_every_change_has_a_verb_and_no_authorising_field_hides_in_an_edit(data:
             assert any(pointer == each or pointer.startswith(f"{each}/") for each in covered), (verb, pointer, verbs)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=examples(200), deadline=None)
 @given(st.data())

@@ -41,6 +41,7 @@ APART = rollout(note="b", **FAR, plan={"a": 1}, approval={"x": 1})
 NEAR = rollout(note="a", **FAR, plan={"a": 1}, approval={"x": 1}, last="b")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("edited", [APART, NEAR], ids=["merged by content", "in conflict"])
 @pytest.mark.parametrize("more", ["", "# touched\n"], ids=["as on main", "changed besides"])
 def test_a_merge_that_brings_a_withdrawn_approval_back_needs_the_verb_of_the_approval(

@@ -140,6 +140,7 @@ CASES: dict[str, tuple[Mapping[str, str], Mapping[str, str], list[tuple[str, str
 }
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", CASES)
 def test_the_verbs_of_a_change(repo: RepoBuilder, name: str) -> None:
     old, new, expected = CASES[name]
@@ -173,6 +174,7 @@ TAUGHT: dict[str, tuple[str, str, list[str]]] = {
 }
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", TAUGHT)
 def test_a_kind_teaches_its_own_verbs(repo: RepoBuilder, name: str) -> None:
     old, new, expected = TAUGHT[name]

@@ -259,6 +259,7 @@ def test_a_pattern_matches_whole_paths(pattern: str, matching: list[str], other:
     assert [path for path in (*matching, *other) if glob.matches(path)] == matching
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.lists(st.sampled_from(["a", "b", "ab"]), min_size=1, max_size=6))
 def test_any_path_matches_itself_and_any_depth_below_its_directories(segments: list[str]) -> None:

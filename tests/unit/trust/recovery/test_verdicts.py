@@ -88,6 +88,7 @@ def test_the_second_of_two_recoveries_for_the_same_commits_is_rejected_and_can_b
     assert verify_everywhere(scenario).accepted == third
 
 
+@pytest.mark.ci
 def test_several_recoveries_survive_a_small_budget_and_re_verification(scenario, team) -> None:
     base = scenario.root.commit
     for number in "123":
@@ -124,6 +125,7 @@ def test_a_deleted_policy_is_recovered(scenario, team) -> None:
     assert verify_everywhere(scenario).accepted == commit
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("merger", ["forge", "ann"])
 def test_a_recovery_arrives_by_a_merge(scenario, team, merger) -> None:
     scenario.repo.commit({A: config_map("a")})

@@ -177,6 +177,7 @@ def test_H16_five_minutes_ahead_is_tolerated_fifteen_are_pending_and_clear_by_th
     assert scenario.verify().verdict == "Accepted"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(deadline=None)
 @given(data=st.data())

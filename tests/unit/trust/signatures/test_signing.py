@@ -32,6 +32,7 @@ def signed_commit(signer: CommitSigner, directory: Path) -> tuple[RepoBuilder, s
         return repo, repo.write_object("commit", store.read(commit).data)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("kind", "bits"), KINDS)
 def test_git_verifies_what_each_kind_of_ssh_key_signs(tmp_path: Path, kind: str, bits: int | None):
     key = SshKey.generate(tmp_path, type=kind, bits=bits)
@@ -53,6 +54,7 @@ def test_ed25519_gives_the_same_commit_for_the_same_input(tmp_path: Path):
     assert len(made) == 1
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("form", [("-m", "PKCS8"), ()], ids=["PKCS#8", "OpenSSH"])
 def test_a_key_under_a_passphrase_is_opened_with_the_password(tmp_path: Path, form: tuple[str, ...]):
     key = SshKey.generate(tmp_path, type="ecdsa", bits=256)

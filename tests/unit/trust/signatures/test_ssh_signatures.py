@@ -145,6 +145,7 @@ def test_x509_is_unsupported_with_a_clear_message(ring: KeyRing) -> None:
     assert caught.value.reason == "UnsupportedFormat"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture], deadline=None)
 @given(data=st.data())

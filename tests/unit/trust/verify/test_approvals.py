@@ -331,6 +331,7 @@ def test_enforcing_and_a_consent_are_attributed_to_their_authors_and_not_to_the_
     }
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("author", "approver", "is_held"), [("ann", "adm", 0), ("ann", "bob", 1), ("bob", "ann", 1)])
 def test_the_author_and_the_approver_each_need_the_authority_over_a_device(tmp_path, team, author, approver, is_held):
     sites = ReviewedSites(tmp_path / "repo")

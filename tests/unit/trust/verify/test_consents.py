@@ -258,6 +258,7 @@ def test_a_merge_that_leaves_a_consent_alone_in_its_file_does_not_make_the_merge
     assert scenario.verify().accepted == merge
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", ["c", ""])
 @pytest.mark.parametrize(("signer", "verdict"), [("bob", "PathNotAuthorised"), ("ann", "Accepted")])
 def test_a_moved_consent_is_still_that_of_its_introducer(

@@ -242,6 +242,7 @@ def test_a_commit_that_passed_below_a_rejected_merge_is_verified_again_when_the_
     assert forge_merge.refused(forge_merge.by("bob", approves=False), forge_merge.by("ann")).verb == "approve"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("renamed_on", "changed", "old", "new"),
     [

@@ -82,6 +82,7 @@ def begin(tmp_path):
     return lambda **fields: Project(TrustScenario.begin(tmp_path / "repo", build_policy(**fields)))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("updater", "is_allowed", "verdict"),
     [
@@ -245,6 +246,7 @@ def test_a_revocation_keeps_accepted_merges_without_their_reviews(begin, team):
     assert (verdict.verdict, verdict.effects_allowed) == ("Accepted", True)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("is_dropped", [True, False])
 def test_a_review_approves_only_a_recovery_that_drops_the_rejected_change(begin, team, is_dropped):
     project = begin()

@@ -10,6 +10,8 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.kube.errors import ServerRefused
 from gitops_ctl.workflows.backup.restore import _retry_denied
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.mark.parametrize(
     "error", [Forbidden("denied"), ServerRefused("denied", status=403), ServerRefused("denied", status=422)]

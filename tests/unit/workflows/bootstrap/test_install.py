@@ -22,6 +22,8 @@ from gitops_ctl.workflows.bootstrap.install import (
 )
 from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
 
+pytestmark = pytest.mark.ci
+
 TENANT = Tenant(
     namespace="team-network",
     source="lab",

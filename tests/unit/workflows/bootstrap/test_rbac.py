@@ -6,6 +6,8 @@ from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.workflows.bootstrap.rbac import RbacOptions, ServiceAccountRef, build_rbac
 
+pytestmark = pytest.mark.ci
+
 ACCOUNT = ServiceAccountRef("team", "applier")
 APPLY = ["get", "create", "patch", "delete"]
 SYNCS = ("team", "syncs", None, APPLY)

@@ -25,6 +25,8 @@ from tests.doubles.apiserver import ApiServer, Request
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.sync.harness import definitions
 
+pytestmark = pytest.mark.ci
+
 ADMISSION = "/api/v1/namespaces/gitops-ctl-system/configmaps/gitops-ctl-admission"
 SOURCE, ITS_SYNC = GIT_SOURCE.path("lab", "main"), SYNC.path("lab", "main")
 BARE = Tenant("lab", "main", "main", "https://git.example.net/a", "main", "", "sync", "a" * 40, "sha256:" + "1" * 64)

@@ -10,6 +10,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
 
+pytestmark = pytest.mark.ci
+
 
 @click.command()
 @cluster_options

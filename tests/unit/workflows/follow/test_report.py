@@ -33,6 +33,7 @@ def test_only_a_commit_that_every_device_has_is_green(stage, reason, state, stat
     assert build_condition(COMMIT, steps).status == status
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("prefix", ["access", "a" * 200])
 def test_a_comment_about_2000_devices_is_short_and_starts_with_the_failure(prefix):
     steps = [build_step(f"{prefix}-{n}", "Halted" if n % 2 else "Applied") for n in range(2000)]

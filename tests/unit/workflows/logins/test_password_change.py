@@ -98,6 +98,7 @@ def plan(tmp_path, monkeypatch, capsys):
     return run
 
 
+@pytest.mark.ci
 def test_a_shared_user_is_edited_in_its_one_place_and_a_later_password_gets_a_new_key(plan):
     first = plan(SHARED)
 
@@ -118,6 +119,7 @@ def test_a_shared_user_is_edited_in_its_one_place_and_a_later_password_gets_a_ne
     assert later.text == first.text.replace(KEY, "DEVICE_LOGIN_2")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("key", "before", "after"), [("secret", "8", "8"), ("password", "7", "7"), ("password", "6", "0")]
 )
@@ -165,6 +167,7 @@ def test_a_router_gets_type_9_and_a_free_number(plan, username, order):
     )
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("data", "options"),
     [

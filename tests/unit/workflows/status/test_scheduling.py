@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime
 
+import pytest
+
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.cli.main import run
 from gitops_ctl.workflows.status.migrations import is_acceptable
@@ -9,6 +11,8 @@ from gitops_ctl.workflows.status.queues import queue_summary
 from gitops_ctl.workflows.status.scheduling import is_running, source_summary
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.clusters.scheduling.objects import REGION, ZONE, nodes, queue, source
+
+pytestmark = pytest.mark.ci
 
 NOW = datetime(2031, 4, 2, 6, tzinfo=UTC)
 DRAINING = {

@@ -24,6 +24,8 @@ from tests.support.clusters.operations.plan_harness import PlanHarness, make_har
 from tests.support.clusters.operations.simulation.environment import API, NAMESPACE, first_store
 from tests.support.core.repository.repositories import RepoBuilder
 
+pytestmark = pytest.mark.ci
+
 VALUES = "kubeProxyReplacement: false  # agreed with the net team\nipam: {mode: kubernetes}\n"
 CLUSTER_FILE = """apiVersion: v1
 kind: ConfigMap
@@ -116,6 +118,7 @@ def observed(operation: ClusterOperation) -> Any:
     return operation.observed
 
 
+@pytest.mark.quick
 async def test_values_that_are_found_become_a_proposal_with_exactly_their_edits(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": VALUES})
@@ -241,6 +244,7 @@ async def test_a_source_whose_revision_is_not_accepted_gives_no_values(repositor
     )
 
 
+@pytest.mark.quick
 async def test_a_source_without_trust_feeds_the_proposal_from_the_tip_that_was_observed(repository: Repository) -> None:
     await repository.source()
     commit = repository.repo.commit({"net/cni.yaml": VALUES})
@@ -260,6 +264,7 @@ async def test_a_source_without_trust_feeds_the_proposal_from_the_tip_that_was_o
     assert "network cannot be read" in (await repository.desk.locate_values(*asked)).problem, "the copy is behind"
 
 
+@pytest.mark.quick
 async def test_before_the_hand_over_the_patch_that_holds_the_cni_is_named(repository: Repository) -> None:
     for name, text in (("cni", "cluster: {inlineManifests: [{name: cilium, contents: x}]}"), ("other", "machine: {}")):
         body = {
@@ -275,6 +280,7 @@ async def test_before_the_hand_over_the_patch_that_holds_the_cni_is_named(reposi
     assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
 
 
+@pytest.mark.quick
 async def test_the_clean_up_finds_the_document_in_its_file(repository: Repository) -> None:
     repository.push({"clusters/north.yaml": CLUSTER_FILE})
     harness = make_harness("replaced")

@@ -29,6 +29,7 @@ def find(config, path):
     return value
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("patch", "path", "expected"), MERGES)
 def test_a_patch_is_merged_as_talos_does_and_a_second_time_changes_nothing(patch, path, expected):
     merged = merge_config(merge_config(machine_config(), parse_patch(FIRST)), parse_patch(patch))

@@ -81,6 +81,7 @@ def test_break_lock_ends_a_paused_operation_undoes_nothing_and_lists_what_was_mi
     assert harness.live.effects == effects
 
 
+@pytest.mark.ci
 def test_after_a_broken_lock_a_fresh_consent_to_the_same_target_finds_what_still_differs() -> None:
     harness = paused_at(make_harness("replaced"), "cp-3")
     harness.steer(break_lock=True)
@@ -115,6 +116,7 @@ def test_a_resume_repeats_the_failed_step_only() -> None:
     assert len([effect for effect in harness.live.effects if "/cp-1#" in effect]) == 1
 
 
+@pytest.mark.ci
 def test_an_old_value_of_resume_does_not_enqueue_a_later_pause() -> None:
     harness = make_harness("replaced")
     harness.steer(resume=4)

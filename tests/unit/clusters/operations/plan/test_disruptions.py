@@ -59,6 +59,7 @@ def test_a_restore_that_a_long_freeze_took_back_is_tried_afterwards() -> None:
     assert harness.phase == "Succeeded"
 
 
+@pytest.mark.ci
 @both_ways
 def test_a_step_that_is_lost_between_the_mode_and_the_first_machine_is_no_way_to_cancel(target: str) -> None:
     harness = with_cni_changed(target)
@@ -94,6 +95,7 @@ def test_a_mode_that_is_lost_from_the_cluster_is_set_again() -> None:
     assert (harness.phase, harness.mode, harness.live.broken) == ("Succeeded", "replaced", [])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("then", ["its operation is deleted", "a second attempt is cancelled"])
 def test_a_fresh_consent_finishes_a_migration_that_is_half_done(then: str) -> None:
     harness = paused_at(make_harness("replaced"), "cp-3")

@@ -94,6 +94,7 @@ def test_a_migrated_machine_that_is_taken_out_stops_nothing() -> None:
     assert harness.phase == "Succeeded"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("step", ["", "replaced/9-unknown", "enabled/1-preflight"])
 def test_a_status_whose_step_is_damaged_begins_again_and_ends_the_same(step: str) -> None:
     harness = switching("cp-2")
@@ -112,6 +113,7 @@ def test_a_damaged_step_is_no_way_to_cancel_what_was_begun() -> None:
     assert harness.rows["cp-1"] == "Done"
 
 
+@pytest.mark.ci
 def test_a_paused_operation_whose_step_is_lost_stays_paused_until_it_is_resumed() -> None:
     harness = switching("cp-2")
     harness.live.machines["cp-2"].refuses = "ApplyRefused: two documents are wrong"

@@ -156,6 +156,7 @@ def test_the_question_whether_a_user_is_there_does_not_change_what_a_wait_says()
     assert harness.condition("AwaitingCNIChange") == before
 
 
+@pytest.mark.ci
 def test_conditions_that_alternate_end_with_the_deadline_of_the_operation() -> None:
     harness = waiting("enabled")
     for _ in range(4):

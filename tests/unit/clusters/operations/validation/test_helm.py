@@ -10,6 +10,8 @@ import yaml
 from gitops_ctl.cli.main import run
 from tests.support.clusters.operations.helm import build_helm
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def check(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Any:

@@ -32,6 +32,8 @@ from tests.support.clusters.operations.target_cluster_fakes import (
 from tests.support.clusters.talos.configs import KEY, SECRET, machine_config
 from tests.support.clusters.talos.read_once import read_once
 
+pytestmark = pytest.mark.ci
+
 __all__ = ["read_once"]
 
 LOOK = {"id": "replaced/1-preflight/north#1", "action": "observe", "mode": "replaced"}

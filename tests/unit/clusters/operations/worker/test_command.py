@@ -9,6 +9,8 @@ import yaml
 
 from tests.support.runner.cli import run_cli
 
+pytestmark = pytest.mark.ci
+
 LOADED = "import sys, {}; print(sorted(name for name in sys.modules if name in ('grpc', 'gitops_ctl.clusters.talos.client')))"
 
 

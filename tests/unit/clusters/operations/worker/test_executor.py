@@ -66,6 +66,7 @@ async def killed_at_delete(harness: WorkerHarness, number: int) -> None:
     harness.target_point = lambda _call, _side: None
 
 
+@pytest.mark.ci
 class TestApplyMode:
     async def test_a_control_plane_is_migrated_after_the_claim_and_read_back(self, harness: WorkerHarness) -> None:
         request = harness.apply_request("cp-1")

@@ -20,6 +20,8 @@ from tests.support.clusters.operations.target_cluster_fakes import (
     rolled_out,
 )
 
+pytestmark = pytest.mark.ci
+
 CONFIG = f"{SYSTEM}/configmaps/cilium-config"
 HOST = {"name": "KUBERNETES_SERVICE_HOST", "value": "api.example.net"}
 PORT = {"name": "KUBERNETES_SERVICE_PORT", "value": "6443"}

@@ -20,6 +20,8 @@ from tests.doubles.apiserver.direct import direct_client
 from tests.support.clocks import JumpingClock
 from tests.support.clusters.operations.target_cluster_fakes import WorkerHarness
 
+pytestmark = pytest.mark.ci
+
 ON = ProbeOptions("on")
 
 

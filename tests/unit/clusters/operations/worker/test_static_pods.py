@@ -44,6 +44,7 @@ def mirror(harness: WorkerHarness, component: str, version: str, *, ready: bool 
     harness.put(f"{SYSTEM}/pods/{name}", pod, status={"conditions": [{"type": "Ready", "status": str(ready)}]})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("defined", "pods", "message"),
     [

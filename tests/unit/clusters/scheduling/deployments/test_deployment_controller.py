@@ -84,6 +84,7 @@ def test_guarantee_08_a_running_deployment_causes_no_write_even_after_a_restart(
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_waiting_set_causes_no_write_until_it_is_parked_after_30_minutes():
     async def scenario(harness):
         await start(harness)
@@ -106,6 +107,7 @@ def test_a_waiting_set_causes_no_write_until_it_is_parked_after_30_minutes():
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_manager_that_dies_between_two_pods_leaves_nothing_to_clean_up():
     async def scenario(harness):
         await start(harness)
@@ -124,6 +126,7 @@ def test_a_manager_that_dies_between_two_pods_leaves_nothing_to_clean_up():
     with_harness(scenario)
 
 
+@pytest.mark.ci
 def test_a_template_that_the_server_refuses_removes_no_running_replica():
     async def scenario(harness):
         await start(harness)

@@ -33,6 +33,8 @@ from tests.support.clusters.scheduling.objects import (
     workload,
 )
 
+pytestmark = pytest.mark.ci
+
 NOW = datetime(2031, 4, 2, 6, tzinfo=UTC)
 HALL = {"region": "north", "zone": "hall7"}
 KEY = (NAMESPACE, "hall")

@@ -26,7 +26,7 @@ from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection
 from tests.support.clusters.scheduling.queues import NOW, TAS, plan
 from tests.support.runner.hypothesis_profiles import examples
 
-pytestmark = pytest.mark.property
+pytestmark = [pytest.mark.property, pytest.mark.ci]
 
 PLANS = st.sampled_from([plan(), plan(a=2), plan(a=1), plan(a=2, b=2), plan(b=2), plan(b=1, c=3)])
 REFUSED = PlanRejection("NonConservedQuota", "why")

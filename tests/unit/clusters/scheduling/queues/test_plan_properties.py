@@ -34,7 +34,7 @@ from gitops_ctl.clusters.scheduling.queues.plan import QueueInputs, QueuePlan, p
 from tests.support.clusters.scheduling.queues import NOW, plan
 from tests.support.runner.hypothesis_profiles import examples
 
-pytestmark = pytest.mark.property
+pytestmark = [pytest.mark.property, pytest.mark.ci]
 
 PROFILE = "topology.gpustack.ai/profile"
 GENERAL = "general.feature.gpustack.ai/amd-25"

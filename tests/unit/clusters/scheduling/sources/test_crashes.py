@@ -14,6 +14,8 @@ from tests.doubles.apiserver.direct import direct_client
 from tests.support.clocks import JumpingClock
 from tests.support.clusters.scheduling.source_harness import HALL, REGION, SourceHarness, first_store, snapshot
 
+pytestmark = pytest.mark.ci
+
 Story = Callable[[SourceHarness], Awaitable[None]]
 
 

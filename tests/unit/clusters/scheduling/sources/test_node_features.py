@@ -17,6 +17,8 @@ from gitops_ctl.clusters.scheduling.sources.node_features import (
     plan_features,
 )
 
+pytestmark = pytest.mark.ci
+
 VECTORS = json.loads((Path(__file__).parents[4] / "vectors/topology/node-feature-names.json").read_text())
 NAMESPACE = "gpustack-system"
 RACK = "topology.gpustack.ai/rack"

@@ -18,6 +18,8 @@ from tests.support.clusters.scheduling.source_harness import (
     snapshot,
 )
 
+pytestmark = pytest.mark.ci
+
 FINALIZER = "worker.gpustack.ai/topology-source"
 
 

@@ -265,6 +265,7 @@ async def test_a_new_revision_with_a_node_that_left_makes_its_source_stale(harne
     assert set(harness.labels) == {"node-a", "node-b"}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "mishap",
     [

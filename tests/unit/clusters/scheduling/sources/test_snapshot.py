@@ -169,6 +169,7 @@ def test_all_problems_are_listed_and_the_first_is_chosen_by_rule():
     ]
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.text(alphabet=list("ab:{}[]&*!<-|>'\"~#?,% \n\t"), max_size=60) | st.binary(max_size=40))
 def test_decoding_never_raises_and_orders_its_problems(text):

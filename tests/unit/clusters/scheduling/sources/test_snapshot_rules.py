@@ -17,6 +17,8 @@ from gitops_ctl.clusters.scheduling.sources.snapshot_rules import (
     tolerated_nodes,
 )
 
+pytestmark = pytest.mark.ci
+
 REGION, ZONE, RACK = "topology.kubernetes.io/region", "topology.kubernetes.io/zone", "topology.gpustack.ai/rack"
 LEVELS = (REGION, ZONE, RACK)
 NODE = {REGION: "north", ZONE: "a"}

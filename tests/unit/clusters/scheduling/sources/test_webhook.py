@@ -21,6 +21,8 @@ from tests.support.clusters.scheduling.inventory_server import (
     server_context,
 )
 
+pytestmark = pytest.mark.ci
+
 TOKEN = "only-for-tests-4c1d"
 TEXT = b"revision: r1\n" * 100
 

@@ -21,6 +21,8 @@ from tests.support.clusters.scheduling.source_harness import (
     snapshot,
 )
 
+pytestmark = pytest.mark.ci
+
 TOKEN = "only-for-tests-4c1d"
 ROTATED = "only-for-tests-9e7f"
 HIDDEN = "a-word-of-the-answer"

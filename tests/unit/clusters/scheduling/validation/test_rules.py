@@ -171,6 +171,7 @@ def test_labels_that_are_not_a_hierarchy_are_reported_at_the_source_that_reads_t
     assert problem.message.startswith("the labels do not form a hierarchy: topology.gpustack.ai/rack=r is in zone")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("data", "binary", "is_told"),
     [

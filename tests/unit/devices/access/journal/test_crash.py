@@ -16,6 +16,8 @@ from gitops_ctl.devices.access.journal.records import JournalStep
 from gitops_ctl.devices.access.journal.store import ClaimJournal
 from tests.support.devices.access.journal import STAGES, Crash, FailingDisk, a_claim, open_journal
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[5]
 
 
@@ -65,7 +67,6 @@ def holds(journal: ClaimJournal, reported: list) -> None:
         assert key in last_records(reported) or result.step is JournalStep.INTENT
 
 
-@pytest.mark.slow
 def test_a_crash_at_every_operation_loses_no_record_that_was_acknowledged(tmp_path):
     operations = length_of_a_life(tmp_path / "whole")
     assert operations > 40
@@ -81,7 +82,6 @@ def test_a_crash_at_every_operation_loses_no_record_that_was_acknowledged(tmp_pa
             result.close()
 
 
-@pytest.mark.slow
 def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
     journal = open_journal(tmp_path / "whole")
     reported: list = []
@@ -107,7 +107,6 @@ def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
         result.close()
 
 
-@pytest.mark.slow
 @pytest.mark.property
 @given(
     st.lists(
@@ -146,6 +145,7 @@ def test_whatever_is_recorded_in_whatever_order_a_crash_keeps_what_was_acknowled
     result.close()
 
 
+@pytest.mark.ci
 def test_a_worker_that_is_killed_has_every_record_that_it_was_told_of(tmp_path):
     program = (
         "import sys; from tests.support.devices.access.journal import *\n"
@@ -173,6 +173,7 @@ def test_a_worker_that_is_killed_has_every_record_that_it_was_told_of(tmp_path):
     result.close()
 
 
+@pytest.mark.ci
 def test_a_disk_that_is_really_full_stops_claims_and_keeps_what_was_acknowledged(tmp_path):
     """The kernel cuts the write at the limit, in the middle of a record."""
     program = (

@@ -30,6 +30,7 @@ def chunked(largest: int = 1000) -> NetconfFramer:
     return framing
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.lists(TEXTS, max_size=4), st.integers(1, 20))
 def test_messages_up_to_the_end_mark_arrive_whole_however_the_stream_is_cut(texts, size):
@@ -40,6 +41,7 @@ def test_messages_up_to_the_end_mark_arrive_whole_however_the_stream_is_cut(text
     assert result == texts
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.lists(TEXTS, max_size=4), st.integers(1, 20), st.integers(1, 20))
 def test_chunked_messages_arrive_whole_however_they_and_the_stream_are_cut(texts, chunk, size):

@@ -77,6 +77,7 @@ def test_the_fleet_gets_what_it_lacks_and_keeps_every_line(site):
     assert (site.root / DEVICES).read_text() == edited
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "configuration",
     [

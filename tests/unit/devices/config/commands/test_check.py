@@ -15,6 +15,8 @@ from gitops_ctl.sync.explain.model import CheckoutComparison
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
 from tests.support.documents.builders import config_map
 
+pytestmark = pytest.mark.ci
+
 STALE = ErrorCode.NAC_RESOLVED_STALE.slug
 ENDLESS = "%{ for a in range(1000) }%{ for b in range(1000) }%{ for c in range(1000) }%{ endfor }%{ endfor }%{ endfor }"
 

@@ -8,6 +8,8 @@ import pytest
 
 from tests.support.devices.config.nac_checkout import DEVICES
 
+pytestmark = pytest.mark.ci
+
 RULE = """
 print("loaded")
 

@@ -10,6 +10,8 @@ from gitops_ctl.devices.yang.tables.table import Shape
 from tests.support.devices.config.diffs import build_spec, read_drift
 from tests.support.devices.config.nac_checkout import GROUP
 
+pytestmark = pytest.mark.ci
+
 PORT = "interface GigabitEthernet1/0/7"
 RULE = "{sequence: 10, action: permit, protocol: tcp, source: {any: true}, destination: {host: 192.0.2.8, port_type: equal, port: %d}}"
 LAST = "{sequence: 90, action: deny, protocol: ip, source: {any: true}, destination: {any: true}, log: true}"

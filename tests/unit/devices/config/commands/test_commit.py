@@ -28,6 +28,8 @@ from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckou
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
 from tests.support.trust.sites import a_source
 
+pytestmark = pytest.mark.ci
+
 RULES = [
     *DEFAULT_RULES,
     {"paths": ["nac/**", "site/**", "devices/**"], "verbs": ["edit", "delete"], "roles": ["author"]},

@@ -7,6 +7,8 @@ import pytest
 from gitops_ctl.documents.files.nac_data import is_data_file
 from tests.support.devices.config.nac_checkout import DEVICES, PROJECT
 
+pytestmark = pytest.mark.ci
+
 KEPT = PROJECT[DEVICES].replace("!env OPERATOR_SECRET", '(on device)\n              secret_encryption: "9"')
 
 

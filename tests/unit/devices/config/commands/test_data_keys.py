@@ -10,6 +10,8 @@ from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.data.diff import format_data_changes
 from tests.support.devices.config.diffs import build_spec, read_drift
 
+pytestmark = pytest.mark.ci
+
 PORT = "interfaces.ethernets[type=GigabitEthernet,id=1/0/7]"
 RULE = "access_lists.extended[name=WEB].entries[sequence=10]"
 ANY = "protocol: ip, source: {any: true}, destination: {any: true}"

@@ -19,6 +19,8 @@ from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, build_config
 from tests.support.git.source.checks import CheckHarness
 
+pytestmark = pytest.mark.ci
+
 RENAME = "~ vlan.vlans[id=10].name: users -> staff"
 OBSERVED = {"operation": "update", "path": "/vlan/vlan-list[id=10]/name", "desired": "users", "observed": "guests"}
 CLI = "name: sw2\n      cli_templates: [{name: extra, content: unusual tr0ub4dor}]"

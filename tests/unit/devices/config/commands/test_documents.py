@@ -19,6 +19,8 @@ from tests.support.devices.config.nac_checkout import TEMPLATE, build_config
 from tests.support.documents.builders import config_map
 from tests.support.sync.builders import NOBODY, OWNER
 
+pytestmark = pytest.mark.ci
+
 INLINE = "/spec/source/inline"
 USER = {"aaa": {"usernames": [{"name": "operator", "secret": SECRET_PLACEHOLDER}]}}
 SECRET_POINTER = "/aaa/usernames/0/secret"

@@ -75,6 +75,7 @@ def test_a_range_names_the_ports_that_it_does_not_reach_and_the_hint_makes_it_re
     assert checkout.run("nac", "render", "nac", "--device", "sw1").out.count("<vlan>20<") == 4
 
 
+@pytest.mark.ci
 @pytest.mark.usefixtures("signing")
 def test_commit_names_them_also_after_a_resolve_and_then_the_exception_is_quiet(checkout):
     write_devices(checkout, build_range(2, build_port(3, access_vlan=10)))
@@ -124,6 +125,7 @@ def build_domain(name):
     return {"configuration": {"system": {"ip_domain_name": name}}}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "shared",
     [

@@ -15,6 +15,8 @@ from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC
 from gitops_ctl.core.errors import Forbidden
 from tests.support.devices.config.nac_checkout import GROUP
 
+pytestmark = pytest.mark.ci
+
 SOURCE_PATH, SYNC_PATH = GIT_SOURCE.path("net", "main"), SYNC.path("net", "main")
 
 

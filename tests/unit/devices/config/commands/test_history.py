@@ -11,6 +11,8 @@ from tests.support.devices.config.history import record_state
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 from tests.support.devices.config.port_channels import build_channel, build_trunk
 
+pytestmark = pytest.mark.ci
+
 OWN = """\
 iosxe:
   devices:

@@ -17,6 +17,8 @@ from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.nac_checkout import DEVICES
 
+pytestmark = pytest.mark.ci
+
 PASSWORD = "login-password"
 VLAN = f'<vlan><vlan-list xmlns="{NATIVE.replace("native", "vlan")}"><id>10</id><name>no</name></vlan-list></vlan>'
 USER = "<username><name>operator</name><secret><encryption>9</encryption><secret>tr0ub4dor</secret></secret></username>"

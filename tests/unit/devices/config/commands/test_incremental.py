@@ -12,6 +12,8 @@ from gitops_ctl.workflows.projects.resolve import plan_update, resolve_files
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.trees import ResolveTarget
 
+pytestmark = pytest.mark.ci
+
 ALL = {"a", "b", "c", "d"}
 DEVICE = "iosxe:\n  devices:\n    - name: {0}\n      variables: {{host: {0}}}\n      configuration: {{vlan: {{vlans: [{{id: 7, name: '10'}}]}}}}\n"
 FILES = {

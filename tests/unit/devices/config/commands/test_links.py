@@ -7,6 +7,8 @@ import yaml
 
 from tests.support.devices.nodes.objects import device, policy_objects
 
+pytestmark = pytest.mark.ci
+
 FILE = "nac/data/fabric.nac.yaml"
 DATA = """\
 iosxe:

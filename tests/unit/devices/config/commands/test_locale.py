@@ -4,6 +4,10 @@ import os
 import subprocess
 import sys
 
+import pytest
+
+pytestmark = pytest.mark.ci
+
 
 def test_render_prints_accents_under_an_ascii_locale(tmp_path):
     data = "iosxe: {devices: [{name: a, configuration: {interfaces: {loopbacks: [{id: 0, description: Zoë}]}}}]}"

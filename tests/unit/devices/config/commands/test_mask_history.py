@@ -26,6 +26,8 @@ from tests.support.devices.config.history import build_applet, record_state
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.runner.cli import run_cli
 
+pytestmark = pytest.mark.ci
+
 KEY = NamespacedName("net", "sw1")
 COMMAND = [{"pointer": "/eem/applets/0/actions/0/cli_command", "name": "passwords", "key": "SCP"}]
 NAME = [{"pointer": "/vlan/vlans/0/name", "name": "passwords", "key": "NAME"}]

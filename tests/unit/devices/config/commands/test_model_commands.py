@@ -45,6 +45,7 @@ def test_the_printed_schema_is_a_schema_and_accepts_a_project(checkout):
     jsonschema.Draft7Validator(schema).validate(yaml.safe_load(PROJECT[GROUP]))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("product", "is_valid"),
     [

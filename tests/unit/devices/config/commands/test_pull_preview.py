@@ -120,6 +120,7 @@ async def test_a_later_consent_shows_the_write_that_waits_for_it(campus):
     assert "ConsentRequired" not in comment
 
 
+@pytest.mark.ci
 async def test_the_waves_and_a_pause_are_shown_as_text(campus):
     changed = [a_config(name, vlan="staff") for name in "ab"]
     assert "\n1. a\n2. b\n" in await campus.comment_on(*changed)
@@ -145,6 +146,7 @@ async def test_what_enforcing_writes_comes_only_from_the_objects_of_this_source(
     assert "attempt" not in campus.given
 
 
+@pytest.mark.ci
 async def test_a_head_that_is_checked_again_takes_one_run_with_the_current_state(campus):
     runs = mock.AsyncMock(wraps=campus.check)
     checker = LiveStateChecker(SimpleNamespace(check=runs), campus)
@@ -162,6 +164,7 @@ async def test_a_fork_gets_no_live_state(campus):
     assert campus.given == ""
 
 
+@pytest.mark.ci
 async def test_state_that_was_not_read_is_named(campus, monkeypatch):
     monkeypatch.setattr(live_state, "MAX_STATE_BYTES", 10)
     assert "Not known" in await campus.comment_on(a_config("a", port="uplink"))
@@ -186,6 +189,7 @@ def test_a_value_that_does_not_reach_a_device_is_a_warning(campus, resolved):
     assert "sw2" in finding.message
 
 
+@pytest.mark.ci
 def test_a_new_member_of_a_group_is_stale_once_the_base_changes_the_group(campus, resolved):
     bench = campus.bench
     resolved.edit(DEVICES, "name: sw2", "name: sw2\n      managed: false")

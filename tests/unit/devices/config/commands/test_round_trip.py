@@ -9,6 +9,7 @@ from gitops_ctl.devices.yang.listing import format_paths
 from tools.measure_explain import apply_to_switch
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "text",
     [

@@ -18,6 +18,8 @@ from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, T
 from tests.support.git.source.checks import CheckHarness
 from tests.support.trust.scenario import DEFAULT_RULES
 
+pytestmark = pytest.mark.ci
+
 BOTH = ("site/sw1.yaml", "site/sw2.yaml")
 RENAMED = {GROUP: PROJECT[GROUP].replace("users", "staff")}
 
@@ -134,6 +136,7 @@ def test_status_warns_of_an_uncommitted_edit_in_an_onboarded_checkout(resolved, 
     assert not warns()
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     "files",
     [
@@ -157,6 +160,7 @@ def test_an_edit_of_the_data_is_not_taken_for_the_last_resolve(resolved, files):
     assert not is_checkout_unchanged(resolved.root)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("path", "old", "new"), [("site/sw2.yaml", "users", "staff"), ("site/sw3.yaml", "sw2", "sw3")])
 def test_an_edited_or_surplus_resolved_file_is_not_taken_for_the_last_resolve(resolved, path, old, new):
     assert find_stale_in_checkout(resolved.root) == []

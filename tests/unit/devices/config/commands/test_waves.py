@@ -39,6 +39,7 @@ FLEET = PacedFleet(
 )
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("value", "code"),
     [("8", 0), ("25%", 0), ("100%", 0), ("0", 1), ("0%", 1), ("101%", 1), ("'8'", 1), ("true", 1), ("0.25", 1)],

@@ -7,6 +7,8 @@ from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, build_config
 
+pytestmark = pytest.mark.ci
+
 INVALID = "configuration-invalid"
 
 

@@ -163,6 +163,7 @@ def test_a_damaged_ref_loses_no_entry(repository, tmp_path, fault, later):
     assert (list_states(repository), repository.list_entries(SW1)[-5:]) == (ALL + later, entries)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("name", ["HEAD", "config"])
 def test_an_empty_file_of_the_repository_itself_is_written_again(repository, tmp_path, name):
     before = (repository.path / name).read_bytes()

@@ -30,6 +30,7 @@ async def find_ports(path):
     return [match.path[0] for match in answer.matches]
 
 
+@pytest.mark.ci
 async def test_only_a_changed_device_is_listed_again(tmp_path, monkeypatch):
     for port in (1, 2):
         history = record(tmp_path / "history.git", port)

@@ -41,6 +41,7 @@ CASES = {
 }
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("case", CASES)
 def test_new_and_kept_templates_give_the_same_lines_in_the_same_order(case):
     ports = build_series(1) + CASES[case] + build_series(3)

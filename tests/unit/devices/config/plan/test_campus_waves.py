@@ -84,6 +84,7 @@ TOGETHER = ["access", "x y", "core"]
 APART = ["access", "x", "y", "core"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("driver", "protocol", "host"),
     [
@@ -190,6 +191,7 @@ GATEWAY = read_switch(HSRP, "ip address", "192.0.2.1")
 GATEWAY_V6 = read_switch(HSRP, "ipv6-config ipv6_prefix prefix", "2001:DB8:0::1/64")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("first", "second"),
     [

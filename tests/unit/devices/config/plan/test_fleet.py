@@ -364,6 +364,7 @@ def test_a_consent_counts_for_its_type_and_plan_only(given, reason):
     assert fleet.grant("a").has_consent(*given)
 
 
+@pytest.mark.ci
 def test_status_writes_grow_linearly_with_the_fleet():
     fleet = Fleet([f"switch-{number:03}" for number in range(60)], a_policy(fleet=4))
     while set(fleet.reconcile()) != {"Completed"}:

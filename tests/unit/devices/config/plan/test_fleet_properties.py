@@ -9,6 +9,8 @@ from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS
 from gitops_ctl.devices.config.plan.state import holds_slot
 from tests.support.devices.config.fleet import Fleet, a_policy, key
 
+pytestmark = pytest.mark.ci
+
 ZONES = {"a": "north", "b": "north", "c": "north", "d": "south", "e": "south"}
 FLEET_LIMIT, ZONE_LIMIT = 3, 2
 

@@ -174,6 +174,7 @@ def may_write(config, *, is_old_worker):
     return is_old_worker or not grant.lacks_slot(a_plan(), is_settled=config.is_settled)
 
 
+@pytest.mark.ci
 def test_old_and_new_workers_together_keep_the_budget_and_all_end_completed():
     seen = Counter()
     for seed in range(4):

@@ -64,6 +64,7 @@ def test_a_share_is_rounded_down_to_at_least_one(setting, devices, limit):
     assert compute_limit(setting, devices) == limit
 
 
+@pytest.mark.ci
 def test_a_campus_changes_from_its_edge_in_waves_that_double_and_the_forecast_agrees():
     fleet = build_fleet(build_campus(10, 178), 50)
     changes = [{device: False} for device in fleet.devices]
@@ -216,6 +217,7 @@ def test_an_undo_waits_for_the_upgrade_of_a_neighbor_although_the_policy_has_roo
     assert fleet.reconcile()[0] == "Undo"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("accesses", [3, 20], ids=["small", "large"])
 @pytest.mark.parametrize("is_applied", [True, False])
 def test_the_canary_is_the_device_of_the_forecast_although_the_cores_are_ready_first(accesses, is_applied):
@@ -287,6 +289,7 @@ def add_false_paths(fleet, rng):
         fleet.set_device(name, neighbors=seen, out_of_band=seen_as({"oob"}))
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "seeds", [range(15), pytest.param(range(15, 1000), marks=pytest.mark.soak)], ids=["few", "many"]
 )
@@ -354,6 +357,7 @@ def test_an_older_worker_gets_no_slot_that_depends_on_its_plan_being_harmless():
     assert list_granted(start_unplanned_change(obeys_slot_terms=False)) == ["sw02"]
 
 
+@pytest.mark.ci
 def test_slots_before_plans_keep_disruptive_writes_apart_with_old_and_new_workers():
     harmless_slots = 0
     for seed in range(3):

@@ -49,10 +49,11 @@ def kill_at(rig, point):
     rig.on_point = lambda reached: rig.kill() if reached == point and rig.switch.has_pending_commit() else None
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("capabilities", "away_s"),
     [
-        pytest.param(CONFIRMED_COMMIT, 1, id="confirmed-commit"),
+        pytest.param(CONFIRMED_COMMIT, 1, id="confirmed-commit", marks=pytest.mark.quick),
         pytest.param(CONFIRMED_COMMIT, 200, id="back-after-the-timer", marks=pytest.mark.soak),
         pytest.param(WRITABLE_RUNNING, 1, id="writable-running"),
     ],
@@ -125,6 +126,7 @@ def test_a_write_whose_object_is_deleted_stops_before_its_commit_or_runs_to_its_
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("keeps_volume", "within_s"), [(True, 15), (False, 200)])
 def test_a_kill_before_the_save_waits_for_the_timer_only_if_the_volume_is_lost(tmp_path, keeps_volume, within_s):
     async def scenario(rig):
@@ -174,6 +176,7 @@ def test_the_lease_of_a_dead_write_whose_object_is_gone_outlasts_the_timer_and_t
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_device_that_stays_away_after_a_commit_fails_frees_the_lease_and_is_settled_when_it_returns(tmp_path):
     async def scenario(rig):
         def vanish(point):
@@ -232,6 +235,7 @@ def test_a_confirm_that_only_the_lease_knows_is_not_sent_again(tmp_path, away_s)
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_worker_that_does_not_read_the_lease_finds_the_confirm_on_the_volume(tmp_path, monkeypatch):
     async def read_record_only(writer):
         return decode_attempt(writer._record.transaction)
@@ -247,6 +251,7 @@ def test_a_worker_that_does_not_read_the_lease_finds_the_confirm_on_the_volume(t
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_the_confirm_of_an_earlier_write_does_not_count_for_the_next(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10))
@@ -278,6 +283,7 @@ def test_nothing_is_confirmed_or_saved_after_the_lease_was_replaced(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_status_takes_the_confirm_if_the_lease_refuses_it(tmp_path):
     async def scenario(rig):
         def refuse(point):

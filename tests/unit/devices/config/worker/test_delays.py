@@ -9,6 +9,8 @@ from gitops_ctl.devices.worker import sample_turns
 from tests.support.devices.config.worker import DEVICE, build_vlans, open_session, run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture(autouse=True)
 def _any_change_is_large(monkeypatch):
@@ -117,6 +119,7 @@ def test_a_sample_waits_a_third_of_its_maximum_age_unless_a_rollout_can_begin(tm
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("interval_s", "age_s", "delay_s"), [(30, 30, 60), (3600, 3600, 600), (300, 3800, 100), (300, 4000, 0)]
 )

@@ -118,6 +118,7 @@ def test_a_priority_leaves_a_merged_range_and_the_protocol_keeps_running(tmp_pat
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_write_waits_for_the_sync_after_a_command_at_the_console(tmp_path):
     async def scenario(rig):
         rig.switch.edit("<hostname>by-hand</hostname>", sync_s=20)
@@ -129,6 +130,7 @@ def test_a_write_waits_for_the_sync_after_a_command_at_the_console(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_port_becomes_an_access_port_before_it_gets_dot1x_and_a_template(tmp_path):
     async def scenario(rig):
         port = {"type": "GigabitEthernet", "id": "1/0/7", "switchport": {"mode": "access"}}

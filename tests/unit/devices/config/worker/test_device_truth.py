@@ -14,6 +14,8 @@ from tests.support.devices.config.device import CISCO
 from tests.support.devices.config.plans import acl, resolvers, web
 from tests.support.devices.config.worker import LEASE, build_vlans, find_condition, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 WITNESS = build_vlans(77)
 BOTH_MODES = pytest.mark.parametrize("mode", [CONFIRMED_COMMIT, WRITABLE_RUNNING], ids=["timer", "no timer"])
 
@@ -124,6 +126,7 @@ def test_D07_an_unknown_form_is_written_once_and_removed_when_it_leaves_git(
     run_with_worker(tmp_path, scenario, capabilities=mode)
 
 
+@pytest.mark.quick
 def test_a_change_by_hand_is_drift_beside_a_form_and_right_after_a_write(tmp_path, add_behavior):
     def describe(rig, text):
         rig.switch.edit(f"<interface><Loopback><name>9</name><description>{text}</description></Loopback></interface>")
@@ -158,6 +161,7 @@ LOST = {
 }
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("inline", "rewrite", "key"), LOST.values(), ids=LOST)
 def test_D07_a_value_that_does_not_come_back_is_named_and_left_until_git_accepts_it(
     tmp_path, add_behavior, inline, rewrite, key
@@ -208,6 +212,7 @@ def test_what_may_be_another_setting_is_not_taken_for_a_form(tmp_path, add_behav
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_value_that_a_form_overwrote_is_restored(tmp_path, add_behavior):
     def rewrite(native):
         if find(native, "snmp-server/contact"):
@@ -225,6 +230,7 @@ def test_a_value_that_a_form_overwrote_is_restored(tmp_path, add_behavior):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_change_of_which_nothing_takes_effect_fails_by_its_key(tmp_path, add_behavior):
     async def scenario(rig):
         rewrite_at_once(rig)
@@ -247,6 +253,7 @@ def test_a_default_that_a_device_of_unknown_platform_omits_is_in_sync(tmp_path, 
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_rollback_without_a_timer_undoes_what_the_device_made_of_the_edit(tmp_path, add_behavior):
     async def scenario(rig):
         rewrite_at_once(rig)
@@ -293,6 +300,7 @@ def test_a_refused_command_is_tried_after_the_rest_and_all_or_nothing_stays(
     run_with_worker(tmp_path, scenario, capabilities=mode)
 
 
+@pytest.mark.quick
 def test_renumbered_acl_entries_are_removed_before_they_are_added(tmp_path, add_behavior):
     def parser(old, new):
         ports = [[node.text for node in side.iter("{*}dst-eq")] for side in (old, new)]
@@ -390,6 +398,7 @@ def test_a_request_that_a_busy_device_refuses_is_repeated(tmp_path, request_name
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_sync_that_waits_for_a_dirty_candidate_names_the_candidate(tmp_path):
     async def scenario(rig):
         with rig.switch.access() as datastores:
@@ -401,6 +410,7 @@ def test_a_sync_that_waits_for_a_dirty_candidate_names_the_candidate(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("hostname", "within_s"), [("other", 310), ("access-1", RECHECK_S + 310)])
 def test_another_chassis_with_the_same_configuration_is_not_in_sync(tmp_path, hostname, within_s):
     async def scenario(rig):

@@ -81,6 +81,7 @@ def list_changed(switches):
     return [{b"65002" not in etree.tostring(switch.read(source=source)) for source in sources} for switch in switches]
 
 
+@pytest.mark.ci
 def test_a_change_that_needs_both_ends_fails_alone_and_passes_as_a_group_after_the_longer_hold_time(tmp_path):
     async def scenario(rig):
         switches = await connect(rig, hold_s=(5, 180))
@@ -95,6 +96,7 @@ def test_a_change_that_needs_both_ends_fails_alone_and_passes_as_a_group_after_t
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("capabilities", [CONFIRMED_COMMIT, WRITABLE_RUNNING])
 def test_D30_a_member_whose_own_check_passed_is_undone_with_the_other(tmp_path, capabilities):
     async def scenario(rig):
@@ -123,6 +125,7 @@ def test_an_edit_that_one_member_refuses_is_undone_on_the_other(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_refused_cli_block_is_a_failure_of_a_member_that_has_no_edit(tmp_path):
     async def scenario(rig):
         switches = await connect(rig)

@@ -116,6 +116,7 @@ def test_D31_an_upgrade_waits_while_a_confirmed_commit_is_pending(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_two_objects_of_one_device_take_turns(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10))
@@ -128,6 +129,7 @@ def test_two_objects_of_one_device_take_turns(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("away_s", [60, 900], ids=["soon", "late"])
 def test_D11_a_change_that_cut_the_session_without_a_timer_is_not_sent_again_after_a_reload(tmp_path, away_s):
     async def scenario(rig):
@@ -146,6 +148,7 @@ def test_D11_a_change_that_cut_the_session_without_a_timer_is_not_sent_again_aft
     run_with_worker(tmp_path, scenario, capabilities=WRITABLE_RUNNING)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("request_name", ["edit-config", "config-ios-cli-rpc"])
 def test_a_write_that_cut_the_device_off_stays_failed_when_someone_brings_the_device_back(tmp_path, request_name):
     async def scenario(rig):

@@ -19,6 +19,8 @@ from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.worker import COMMIT, CONFIGS, DEVICE, EVENTS, NAMESPACE, build_vlans, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 KEY = NamespacedName(NAMESPACE, DEVICE)
 run = partial(run_with_worker, history_sessions=200)
 
@@ -58,6 +60,7 @@ def test_a_change_by_hand_is_kept_with_its_user_although_it_is_repaired_within_s
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_the_search_index_is_updated_once_after_a_series_of_changes(tmp_path):
     async def scenario(rig):
         updated = []
@@ -199,6 +202,7 @@ def test_notifications_do_not_repeat_a_rejected_login(tmp_path):
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_full_volume_stops_the_history_and_no_write(tmp_path, monkeypatch):
     async def scenario(rig):
         with monkeypatch.context() as patch:
@@ -212,6 +216,7 @@ def test_a_full_volume_stops_the_history_and_no_write(tmp_path, monkeypatch):
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_push_that_fails_is_repeated(tmp_path):
     async def scenario(rig):
         async def push(key):
@@ -227,6 +232,7 @@ def test_a_push_that_fails_is_repeated(tmp_path):
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_damaged_branch_leaves_the_queue_of_pushes_until_its_next_read(tmp_path):
     async def scenario(rig):
         async def push(key):
@@ -255,6 +261,7 @@ def test_the_worker_packs_the_history(tmp_path, monkeypatch):
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_no_object_of_the_repository_has_a_secret_and_a_new_secret_is_a_change(tmp_path):
     def set_secrets(rig, word):
         configuration = {
@@ -281,6 +288,7 @@ def test_no_object_of_the_repository_has_a_secret_and_a_new_secret_is_a_change(t
     assert [word for word in (b"tulip", b"daisy", b"login-password") if word in stored] == []
 
 
+@pytest.mark.quick
 def test_a_user_name_from_a_secret_is_masked_as_the_author_of_a_change(tmp_path):
     async def scenario(rig):
         await rig.store_secret(name="passwords", user="tulip-user")

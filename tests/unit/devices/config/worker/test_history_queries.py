@@ -133,6 +133,7 @@ def test_a_renamed_device_continues_its_history_and_a_retired_one_is_listed_but_
     run(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_the_history_adds_no_read_to_a_write_and_no_login(tmp_path):
     async def scenario(rig):
         await start(rig)

@@ -44,6 +44,7 @@ async def consent(rig):
     await rig.wait_for_reason("InSync")
 
 
+@pytest.mark.ci
 def test_an_imported_device_is_in_sync_and_enforcing_sends_nothing(tmp_path):
     async def scenario(rig):
         key = {"name": "a", "ip": "192.0.2.5", "key": "0822455D0A16", "encryption": "7"}
@@ -64,6 +65,7 @@ def test_an_imported_device_is_in_sync_and_enforcing_sends_nothing(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_kept_secret_takes_a_new_value_comes_back_with_a_revert_and_goes_only_with_its_user(tmp_path):
     async def scenario(rig):
         edit_by_hand(rig, user())
@@ -202,6 +204,7 @@ def test_D22_changing_the_login_of_an_administrator_needs_a_consent_even_with_a_
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_the_missing_opt_in_comes_before_the_consent_and_both_name_the_switch_command(tmp_path):
     async def scenario(rig):
         edit_by_hand(rig, user())

@@ -84,6 +84,7 @@ def test_a_template_with_a_partial_list_is_neither_imported_as_open_nor_restored
     assert any(path.endswith("/vlan/add") for path in imported.unmapped)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "edited",
     [trunk(add=f"{LAST_LINE},730"), trunk(add="666"), trunk(remove="12"), trunk(remove="666"), trunk(add="12")],
@@ -98,6 +99,7 @@ def test_an_imported_last_line_stays_in_sync_and_an_edit_of_it_is_refused(tmp_pa
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("data", [KEPT, trunk(add=LAST_LINE)])
 def test_the_list_stays_when_the_port_leaves_git(tmp_path, data):
     async def scenario(rig):
@@ -109,6 +111,7 @@ def test_the_list_stays_when_the_port_leaves_git(tmp_path, data):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("at_once", [False, True])
 def test_a_whole_list_is_sent_once_for_each_change_and_is_unverified(tmp_path, at_once):
     async def scenario(rig):
@@ -132,6 +135,7 @@ def test_a_whole_list_is_sent_once_for_each_change_and_is_unverified(tmp_path, a
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_an_addition_that_makes_the_list_wrap_is_undone_with_the_earlier_list(tmp_path):
     async def scenario(rig):
         await start(rig, KEPT, f"<vlans>{FIRST_LINE}</vlans>")
@@ -145,6 +149,7 @@ def test_an_addition_that_makes_the_list_wrap_is_undone_with_the_earlier_list(tm
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_the_last_line_is_not_restored_when_a_list_leaves_git(tmp_path):
     async def scenario(rig):
         await start(rig, KEPT)
@@ -215,6 +220,7 @@ def test_a_preview_names_the_port_whose_list_git_lacks(before, after, is_named):
     assert any("GigabitEthernet1/0/1" in note for note in IOS_XE.describe_effects(before, after)) == is_named
 
 
+@pytest.mark.ci
 def test_the_whole_list_of_an_imported_port_channel_is_sent_once(tmp_path):
     group = f'<channel-group xmlns="{NAMESPACE_PREFIX}ethernet"><number>1</number><mode>active</mode></channel-group>'
     member = build_port(PARTIAL).replace("</name>", f"</name>{group}")

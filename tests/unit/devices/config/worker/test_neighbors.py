@@ -7,6 +7,8 @@ from tests.support.devices.config.network import PEER, UPLINK, a_bgp_session, an
 from tests.support.devices.config.worker import build_vlans, run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 
+pytestmark = pytest.mark.ci
+
 CORE = "core-1"
 OWN_ADDRESS = "10.0.0.1"
 SOUND = {**build_bgp(), "system": {"ip_routing": True}}
@@ -36,6 +38,7 @@ async def change(rig, inline, during, **checks):
     return status["outcome"]["result"], status["networkCheck"]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("state", "lost"),
     [
@@ -83,6 +86,7 @@ def test_a_neighbor_must_still_answer_if_it_did_before(tmp_path, was_away, check
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_the_far_end_of_a_session_that_the_change_removes_may_go(tmp_path):
     async def scenario(rig):
         core = await connect(rig)

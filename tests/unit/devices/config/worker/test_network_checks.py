@@ -52,8 +52,15 @@ def get_result(status):
     return status["outcome"]["result"], status["outcome"]["reason"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
-    "capabilities", [CONFIRMED_COMMIT, SESSION_BOUND_COMMIT, CANDIDATE_WITHOUT_TIMER, WRITABLE_RUNNING]
+    "capabilities",
+    [
+        pytest.param(CONFIRMED_COMMIT, marks=pytest.mark.quick),
+        SESSION_BOUND_COMMIT,
+        CANDIDATE_WITHOUT_TIMER,
+        WRITABLE_RUNNING,
+    ],
 )
 def test_D12_a_change_that_loses_a_neighbor_is_undone_and_never_saved(tmp_path, capabilities):
     async def scenario(rig):
@@ -68,6 +75,7 @@ def test_D12_a_change_that_loses_a_neighbor_is_undone_and_never_saved(tmp_path, 
     run_with_worker(tmp_path, scenario, capabilities=capabilities)
 
 
+@pytest.mark.ci
 def test_a_sound_change_is_confirmed_after_a_hold_time_that_outlasts_the_confirm_timeout_with_two_reads(tmp_path):
     async def scenario(rig):
         await connect_peer(rig, mode="skip")
@@ -86,6 +94,7 @@ def test_a_sound_change_is_confirmed_after_a_hold_time_that_outlasts_the_confirm
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_new_vlan_waits_for_nothing(tmp_path):
     async def scenario(rig):
         await connect_peer(rig)
@@ -95,6 +104,7 @@ def test_a_new_vlan_waits_for_nothing(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("back_after_s", "result"), [(200, "Applied"), (230, "RolledBack")])
 def test_a_session_that_is_down_at_the_first_read_gets_time_to_come_back(tmp_path, back_after_s, result):
     async def scenario(rig):
@@ -109,6 +119,7 @@ def test_a_session_that_is_down_at_the_first_read_gets_time_to_come_back(tmp_pat
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("inline", "checks"), [({"routing": {"bgp": {"as_number": 65001}}}, {}), (WRONG_AS, {"ignore": [PEER]})]
 )
@@ -152,6 +163,7 @@ def test_state_that_cannot_be_read_blocks_the_write_or_undoes_it(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_device_without_the_newer_models_is_read_without_them(tmp_path):
     async def scenario(rig):
         await connect_peer(rig)
@@ -274,6 +286,7 @@ def test_an_expected_ping_must_be_answered_in_its_vrf(tmp_path, release, vrf, re
     run_with_worker(tmp_path, scenario, release=release)
 
 
+@pytest.mark.ci
 def test_a_finding_hides_an_address_that_comes_from_a_secret(tmp_path):
     async def scenario(rig):
         await connect_peer(rig)

@@ -162,6 +162,7 @@ def test_a_reply_without_interfaces_or_without_a_state_is_incomplete():
     assert not parse_health(tuple(trees)).is_complete
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("old", "new", "ended"),
     [
@@ -367,6 +368,7 @@ def test_a_removed_peer_takes_its_bfd_session_and_the_prefixes_that_it_sent_alon
     assert list_lost(remove, (build_bgp(), {"routing": {"bgp": {"as_number": 65001}}})) == set()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("expected", "state"),
     [

@@ -45,6 +45,7 @@ async def list_findings(row):
     return check.result.findings
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("row", select_rows("switch", "router"))
 def test_the_check_gives_the_verdict_of_an_engineer(row):
     row.require_verdict(run_virtually(list_findings(row)))

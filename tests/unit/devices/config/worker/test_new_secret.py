@@ -2,6 +2,8 @@
 
 from contextlib import nullcontext
 
+import pytest
+
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
 from gitops_ctl.cli.commands import control
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, ObjectRef
@@ -12,6 +14,8 @@ from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from gitops_ctl.workflows.status.configs import summarize_config
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
+
+pytestmark = pytest.mark.ci
 
 USER = {"aaa": {"usernames": [{"name": "backup", "secret": SECRET_PLACEHOLDER}]}}
 REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "backup"}]
@@ -33,6 +37,7 @@ async def observe(rig):
     return summarize_config(config)["ready"], assess_secret_progress(config).stage
 
 
+@pytest.mark.quick
 def test_it_is_pending_while_the_worker_is_down_the_device_is_away_or_it_waits_for_a_slot(tmp_path):
     async def scenario(rig):
         await prepare(rig)
@@ -109,6 +114,7 @@ def test_a_value_that_a_commit_has_waited_for_is_pending_until_that_commit_is_wr
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_reconcile_reports_a_device_that_is_away_and_leaves_its_secret_pending(tmp_path, monkeypatch):
     async def scenario(rig):
         await prepare(rig)

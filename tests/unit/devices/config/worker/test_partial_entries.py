@@ -1,10 +1,13 @@
 """The worker does not write an ACL entry without a condition that the data has no key for."""
 
+import pytest
 from lxml import etree
 
 from tests.support.devices.config.device import CISCO
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
 from tests.support.devices.recording import build_device
+
+pytestmark = pytest.mark.ci
 
 RUNNING = (
     f'<native xmlns="{CISCO}native"><version>17.15</version><ip><access-list><extended xmlns="{CISCO}acl"><name>EDGE</name>'

@@ -14,6 +14,8 @@ from gitops_ctl.lab.simulators.iosxr.configuration import MODELS
 from gitops_ctl.lab.simulators.netconf.device import Fault
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 HOUR_S = 3600
 CHECKED = {"checks": {"mode": "undo", "settleSeconds": 185}}
 DATA = {
@@ -84,6 +86,7 @@ def test_a_change_of_the_way_to_the_device_is_taken_back_after_a_few_tries(tmp_p
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("error", "tries"),
     [
@@ -171,6 +174,7 @@ def test_a_recovery_tries_its_login_and_its_lock_again(run):
     run(scenario)
 
 
+@pytest.mark.quick
 def test_a_device_that_lets_only_the_committing_session_read_gets_the_change(run):
     async def scenario(rig):
         rig.switch.locks_reads_under_timer = True
@@ -278,6 +282,7 @@ def test_a_commit_that_exhausts_a_resource_may_have_been_live_and_is_sent_three_
     run(scenario)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("path", "is_busy"), [("", True), ("/interface/description", False)])
 def test_a_text_shows_a_lock_only_if_the_refusal_names_no_value(path, is_busy):
     error = f"<error-tag>invalid-value</error-tag><error-path>{path}</error-path>"

@@ -87,6 +87,7 @@ def test_an_edit_of_an_imported_port_channel_and_its_undo_reach_the_members(tmp_
     run_with_worker(tmp_path, scenario, release=release, platform="C9000")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "edited",
     [build_channel(NEW, NATIVE, NATIVE), build_channel(OLD, NATIVE, NATIVE), build_channel(NATIVE, NATIVE, NEW)],
@@ -106,6 +107,7 @@ def test_a_write_that_would_suspend_a_member_waits_until_the_members_follow(tmp_
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_blank_chassis_and_a_port_that_joins_get_the_settings_and_one_that_leaves_loses_them(tmp_path):
     async def scenario(rig):
         for members, states in ((({}, None), ["bndl"]), (({}, {}), BUNDLED), ((None, {}), ["bndl"])):
@@ -115,6 +117,7 @@ def test_a_blank_chassis_and_a_port_that_joins_get_the_settings_and_one_that_lea
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("by_hand", [build_channel(NEW), build_channel(OLD, NEW, {})], ids=["port channel", "member"])
 def test_drift_is_named_at_the_member_and_repaired_on_all(tmp_path, by_hand):
     async def scenario(rig):
@@ -159,6 +162,7 @@ def test_the_original_of_a_port_channel_comes_back_on_a_member_that_had_another(
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("own", [{}, NEW, {"switchport": {"enable": False}}])
 def test_a_member_that_differs_on_the_device_is_imported_without_a_write(tmp_path, own):
     async def scenario(rig):
@@ -172,6 +176,7 @@ def test_a_member_that_differs_on_the_device_is_imported_without_a_write(tmp_pat
     run_with_worker(tmp_path, scenario, platform="C9000")
 
 
+@pytest.mark.ci
 def test_a_list_that_an_older_release_shows_in_part_is_written_to_the_members_once(tmp_path):
     async def scenario(rig):
         set_by_hand(rig.switch, build_channel(*[build_trunk(*range(100, 160, 2))] * 3))

@@ -15,9 +15,12 @@ from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.config.worker import COMMIT, CONFIGS, build_vlans, find_condition, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 NTP = {"ntp": {"update_calendar": True}}
 
 
+@pytest.mark.quick
 def test_a_granted_change_is_written_saved_and_reported(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10, 20))
@@ -100,6 +103,7 @@ def test_a_kept_session_that_has_ended_is_replaced_without_a_failure(tmp_path, p
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_the_trees_of_a_write_are_freed_without_the_garbage_collector(tmp_path, monkeypatch):
     trees, render = [], planner.render_configuration
 
@@ -133,6 +137,7 @@ def test_a_plan_waits_for_its_grant_without_reading_the_device_again(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("step", "edits"), [("after lock", 0), ("before iosxeconfigs", 1)])
 def test_a_grant_that_is_withdrawn_while_the_device_is_locked_stops_the_write(tmp_path, step, edits):
     async def scenario(rig):
@@ -228,6 +233,7 @@ def test_a_step_that_lasts_is_shown(tmp_path, slow, reason):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_report_shows_drift_and_neither_writes_nor_owns(tmp_path):
     async def scenario(rig):
         rig.set_vlan(1, "by-hand")
@@ -247,6 +253,7 @@ def test_report_shows_drift_and_neither_writes_nor_owns(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_pause_makes_no_contact(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10), driftPolicy="pause")
@@ -258,6 +265,7 @@ def test_pause_makes_no_contact(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_read_only_worker_plans_and_never_writes(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10))
@@ -268,6 +276,7 @@ def test_a_read_only_worker_plans_and_never_writes(tmp_path):
     run_with_worker(tmp_path, scenario, read_only=True)
 
 
+@pytest.mark.quick
 def test_drift_is_reported_before_it_is_reverted(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10))
@@ -324,6 +333,7 @@ def test_a_matching_device_is_adopted_under_a_grant_and_loses_what_leaves_git(tm
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_key_that_moves_to_another_object_stays_on_the_device(tmp_path):
     async def scenario(rig):
         await rig.declare({**build_vlans(10), **NTP})
@@ -343,6 +353,7 @@ def test_a_key_that_moves_to_another_object_stays_on_the_device(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_guarantee_02_an_object_that_git_does_not_declare_cancels_no_removal(tmp_path):
     async def scenario(rig):
         await rig.declare({**build_vlans(10), **NTP})
@@ -374,6 +385,7 @@ def test_a_refusal_names_its_place_and_is_sent_again_only_on_request(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_invalid_data_names_its_place_and_reaches_no_device(tmp_path):
     async def scenario(rig):
         await rig.declare({"vlan": {"vlans": [{"id": 10, "nmae": "users"}]}})
@@ -401,6 +413,7 @@ def test_an_unreachable_device_gives_up_its_slot_and_is_retried_with_backoff(tmp
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_D20_another_chassis_at_the_address_is_not_written_to(tmp_path):
     async def scenario(rig):
         rig.switch.operational = new_device("FOC-2")

@@ -40,6 +40,7 @@ async def recreate_config(rig):
     await rig.declare(build_vlans(10, 20), grant=False, deviceRef={"name": DEVICE, "replacement": 1})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("point", ["after edit-config", "after commit"])
 @pytest.mark.parametrize("steps", [(recreate_device, recreate_config), (recreate_config, recreate_device)])
 def test_a_write_that_never_ended_does_not_reach_the_new_chassis(tmp_path, point, steps):

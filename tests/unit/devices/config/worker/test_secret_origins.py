@@ -14,6 +14,8 @@ from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.history import build_applet
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 run = partial(run_with_worker, history_sessions=1)
 PLACES = {
     "a command": (build_applet, "/eem/applets/0/actions/0/cli_command"),
@@ -100,6 +102,7 @@ def test_a_former_value_is_masked_in_another_key_after_a_restart(tmp_path, copy)
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_value_that_becomes_a_secret_is_no_change_by_hand(tmp_path):
     async def scenario(rig):
         await rig.declare(build_applet("Walnut-Harbour"))
@@ -113,6 +116,7 @@ def test_a_value_that_becomes_a_secret_is_no_change_by_hand(tmp_path):
     run(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_the_former_values_are_bounded_and_a_damaged_file_costs_only_them(tmp_path):
     files = KnownSecretFiles(tmp_path)
     for number in range(MAX_FORMER_VALUES + 2):

@@ -21,6 +21,7 @@ def list_states(status):
     return [block["state"] for block in status["cli"]]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("secret", "reason"),
     [(None, "SecretMissing"), ({"other": "x"}, "SecretMissing"), ({"kind": "Opaque", "backup": "x"}, "SecretInvalid")],
@@ -45,6 +46,7 @@ def test_an_unusable_secret_blocks_the_write_and_not_the_comparison(tmp_path, se
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_secret_is_sent_again_when_it_is_rotated_or_the_key_is_lost_and_is_never_shown(tmp_path):
     async def scenario(rig):
         await rig.store_secret(backup="tulip-one")
@@ -151,6 +153,7 @@ def test_a_secret_that_may_not_be_read_yet_is_waited_for(tmp_path, monkeypatch, 
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("vlan", "result"), [("users-10", "Failed"), ("saved", "RolledBack")], ids=["cli", "both"])
 def test_a_cli_block_that_cuts_the_device_off_does_not_count_as_sent_after_a_quick_reload(tmp_path, vlan, result):
     async def scenario(rig):

@@ -100,6 +100,7 @@ async def write(rig, name):
     return status["outcome"]["result"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("is_dropped", "logins"), [(False, 3), (True, 4)])
 def test_the_login_after_one_change_serves_the_read_before_the_next(tmp_path, is_dropped, logins):
     async def scenario(rig):
@@ -115,6 +116,7 @@ def test_the_login_after_one_change_serves_the_read_before_the_next(tmp_path, is
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("apart_s", "logins"), [(1, 2), (4, 4)])
 def test_checks_that_are_due_close_together_share_the_login_after_their_changes(tmp_path, apart_s, logins):
     async def scenario(rig):
@@ -155,6 +157,7 @@ def test_a_written_device_keeps_its_session_for_the_check_of_its_neighbor(tmp_pa
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_neighbors_that_are_written_together_have_three_sessions_at_most(tmp_path):
     async def scenario(rig):
         names = ["a", "b", "c", "d"]
@@ -169,6 +172,7 @@ def test_neighbors_that_are_written_together_have_three_sessions_at_most(tmp_pat
     run_with_worker(tmp_path, scenario, history_sessions=10)
 
 
+@pytest.mark.ci
 def test_a_check_that_has_waited_for_its_turn_on_a_neighbor_still_retries_a_failed_login(tmp_path):
     async def scenario(rig):
         await declare_star(rig, ["a", "b"])

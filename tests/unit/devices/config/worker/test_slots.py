@@ -26,6 +26,7 @@ async def fail_and_retry(rig):
     await rig.request()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("cause", "trigger"), [(drift, "Drift"), (rotate, "SecretRotation"), (fail_and_retry, "Change")]
 )
@@ -82,6 +83,7 @@ def test_a_slot_for_a_harmless_plan_covers_no_other(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("is_adopted", [False, True], ids=["written", "adopted"])
 @pytest.mark.parametrize("cause", [drift, rotate])
 def test_a_success_spends_a_single_use_slot_also_across_a_restart(tmp_path, cause, is_adopted):

@@ -24,6 +24,7 @@ SPEC = {
 OPT_IN = {"allowUnconfirmedWrites": True}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("is_gone", [False, True])
 def test_a_renamed_object_sends_nothing_again_and_removes_what_the_former_one_wrote(tmp_path, is_gone):
     async def scenario(rig):
@@ -48,6 +49,7 @@ def test_a_renamed_object_sends_nothing_again_and_removes_what_the_former_one_wr
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("device", [DEVICE, "other"])
 def test_a_rename_while_the_worker_is_down_keeps_the_record_for_the_same_chassis(tmp_path, device):
     async def scenario(rig):

@@ -38,6 +38,7 @@ async def apply(rig, *subscriptions, **spec):
     await rig.wait_for_reason("InSync")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("capabilities", [CONFIRMED_COMMIT, WRITABLE_RUNNING], ids=["candidate", "running"])
 def test_a_subscription_is_written_changed_and_removed_and_a_foreign_one_stays(tmp_path, capabilities):
     on_change = {key: value for key, value in CPU.items() if key != "update_policy_periodic"}

@@ -108,6 +108,7 @@ def test_a_recovery_continues_the_transcript_of_its_attempt(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.ci
 def test_a_large_change_on_a_device_that_stays_busy_gives_a_bounded_transcript_with_both_ends(tmp_path):
     async def scenario(rig):
         rig.switch.inject(Fault("refuse", "commit", skip=1, times=200, tag="in-use"))

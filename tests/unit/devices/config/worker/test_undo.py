@@ -6,6 +6,8 @@ from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RU
 from tests.support.devices.config.undo import ask_for_undo, undo, wait_for_undo, write
 from tests.support.devices.config.worker import COMMIT, build_vlans, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 EARLIER = "e" * 40
 
 
@@ -82,6 +84,7 @@ def test_an_earlier_secret_is_written_back_and_kept_only_encrypted(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("cause", ["changed by hand", "record lost", "CLI block"])
 def test_nothing_is_sent_unless_the_whole_change_can_be_taken_back(tmp_path, cause):
     async def scenario(rig):
@@ -114,6 +117,7 @@ def test_a_refused_undo_leaves_the_change_and_is_not_tried_again(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_a_save_that_the_device_refuses_is_repeated_although_the_commit_is_halted(tmp_path):
     async def scenario(rig):
         await write(rig, build_vlans(10))
@@ -125,6 +129,7 @@ def test_a_save_that_the_device_refuses_is_repeated_although_the_commit_is_halte
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_an_undo_that_the_manager_withdraws_before_its_first_step_changes_nothing(tmp_path):
     async def scenario(rig):
         await write(rig, build_vlans(10))

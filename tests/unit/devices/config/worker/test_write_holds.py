@@ -9,6 +9,8 @@ from tests.support.devices.config.worker import CONFIGS, DEVICE, build_vlans, fi
 from tests.support.devices.nodes.harness import DEVICES
 from tests.support.devices.nodes.objects import NAMESPACE
 
+pytestmark = pytest.mark.ci
+
 OPT_IN = {"allowUnconfirmedWrites": True}
 OLD, NEW = {10: "users-10"}, {20: "new-20", 30: "new-30"}
 
@@ -28,6 +30,29 @@ async def prepare_change(rig):
     await rig.wait_for_reason("GrantPending")
     rig.points.clear()
     return sync
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("reason", "is_late"), [("WritesPaused", False), ("Suspended", False), ("WritesPaused", True)])
+def test_a_granted_change_waits_for_the_end_of_a_hold(tmp_path, reason, is_late):
+    async def scenario(rig):
+        sync = await prepare_change(rig)
+        if is_late:
+            # The worker has already decided to write.
+            rig.on_point = lambda point: sync.set(reason) if point == "before lock" else None
+        else:
+            sync.set(reason)
+
+        await rig.grant(**OPT_IN)
+        await rig.wait_for_reason(reason)
+        assert rig.read_vlans() == OLD
+
+        rig.on_point = lambda _point: None
+        sync.set("")
+        await rig.wait_for_reason("InSync", within_s=120)
+        assert rig.read_vlans() == NEW
+
+    run_with_worker(tmp_path, scenario)
 
 
 @pytest.mark.parametrize(
@@ -86,6 +111,7 @@ def test_a_change_by_hand_is_reported_and_stays_across_a_restart_until_the_hold_
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
 def test_the_undo_of_a_fleet_waits_too(tmp_path):
     async def scenario(rig):
         sync = await prepare(rig)

@@ -7,6 +7,8 @@ import pytest
 from gitops_ctl.core.ids import NamespacedName
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 run = partial(run_with_worker, history_sessions=1)
 BANNER = "<banner><motd><banner>by-hand</banner></motd></banner>"
 
@@ -27,6 +29,7 @@ def list_new_entries(rig):
     return [(item.origin.trigger, item.origin.users, b"by-hand" in rig.history.read_content(item)) for item in entries]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("driver", "old", "new"),
     [

@@ -32,6 +32,8 @@ from tests.support.devices.config.router import (
 )
 from tests.support.devices.config.verdicts.rows import connect_directly, edit_data
 
+pytestmark = pytest.mark.ci
+
 IPV4, IPV6 = ({"name": f"{family}-unicast"} for family in ("ipv4", "ipv6"))
 AREAS = [{"id": 0, "interfaces": [{"name": PORT}]}]
 DATA = {

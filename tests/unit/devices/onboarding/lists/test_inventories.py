@@ -152,6 +152,7 @@ def test_the_jump_host_of_a_device_is_read(tmp_path, variable, jump_host):
     assert [device.jump_host for device in read_device_file(tmp_path / "hosts.ini").devices] == [jump_host]
 
 
+@pytest.mark.ci
 def test_the_limit_of_hosts_is_for_all_ranges_together(tmp_path):
     (tmp_path / "hosts.ini").write_text("".join(f"site{site}-[1:60000]\n" for site in range(100)))
     with pytest.raises(Refused) as caught:

@@ -26,6 +26,8 @@ from tests.support.devices.upgrades.admission_harness import (
 )
 from tests.support.devices.upgrades.planning import NOW
 
+pytestmark = pytest.mark.ci
+
 ACTIVATION = Activation(
     prepared_name="spring-edge-1-abea5bb0",
     prepared_uid="prepared-uid",

@@ -96,6 +96,7 @@ async def test_a_second_reconcile_writes_nothing(harness: LedgerHarness) -> None
     assert len(harness.faults.writes) == 2
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", [1, 2], ids=["ledger", "annotation"])
 @pytest.mark.parametrize("fault", ["crash before", "crash after", "lost before", "lost after", "conflict"])
 async def test_nothing_that_happens_at_a_write_leaves_another_end(

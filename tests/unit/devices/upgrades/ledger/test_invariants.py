@@ -39,7 +39,7 @@ from tests.support.devices.model.ledger import (
     refused,
 )
 
-pytestmark = pytest.mark.property
+pytestmark = [pytest.mark.property, pytest.mark.ci]
 
 DEVICES = 6
 ROLLOUT_NAMES = ("spring", "summer", "winter")

@@ -95,6 +95,7 @@ def test_each_call_goes_from_its_states_to_its_state_and_from_no_other(call: str
         assert [record.state for record in done(response).reservations] == [desired]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("state", [R, B, D, G, V], ids=str)
 @pytest.mark.parametrize("call", list(ROWS))
 def test_each_call_that_was_done_is_done_again_without_a_change(call: str, state: ReservationState) -> None:

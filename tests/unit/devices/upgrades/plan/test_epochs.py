@@ -183,6 +183,7 @@ def snapshots():
     )
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(200), deadline=None)
 @pytest.mark.property
 @given(snapshots(), snapshots(), snapshots())
@@ -200,6 +201,7 @@ def test_the_strictest_is_looser_than_none_and_does_not_depend_on_the_order(firs
     )
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(100), deadline=None)
 @pytest.mark.property
 @given(st.lists(st.tuples(numbers, numbers, st.integers(30, 35)), min_size=1, max_size=6))

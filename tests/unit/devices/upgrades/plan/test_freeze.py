@@ -130,6 +130,7 @@ def test_what_is_published_reads_back_as_what_was_frozen():
     assert published_hash_input(stored)["targets"] == [target.to_json() for target in result.targets]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("seed", range(8))
 def test_the_hash_does_not_depend_on_the_order_in_which_objects_are_listed(seed):
     randomness = random.Random(seed)

@@ -103,6 +103,7 @@ def test_a_target_without_a_cohort_and_an_uncovered_cohort_are_named():
 names = st.lists(st.integers(0, 40), unique=True, min_size=1, max_size=20)
 
 
+@pytest.mark.ci
 @settings(max_examples=50, deadline=None)
 @pytest.mark.property
 @given(names, st.data())

@@ -12,6 +12,8 @@ from tests.support.devices.nodes.objects import NAMESPACE
 from tests.support.devices.upgrades.harness import NAME, ROLLOUT, RolloutHarness, with_rollout_harness
 from tests.support.devices.upgrades.revision import FILE
 
+pytestmark = pytest.mark.ci
+
 
 async def proposed(harness: RolloutHarness, purpose: str, *, timeout_s: float = 60.0) -> Any:
     """The proposal for a purpose, once it asks for something."""
@@ -127,6 +129,7 @@ def test_a_proposal_that_someone_deletes_comes_back_while_it_is_needed() -> None
     with_rollout_harness(scenario)
 
 
+@pytest.mark.quick
 def test_guarantee_08_a_proposal_that_says_what_it_should_is_not_written_again() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

@@ -123,6 +123,7 @@ async def test_doing_it_again_changes_nothing(harness: AdmissionHarness) -> None
     assert_admitted(harness)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", range(1, 6), ids=WRITES)
 async def test_the_next_process_ends_what_a_crash_left(harness: AdmissionHarness, write: int) -> None:
     harness.faults.at = {write: "crash after"}
@@ -135,6 +136,7 @@ async def test_the_next_process_ends_what_a_crash_left(harness: AdmissionHarness
     assert_admitted(harness)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", range(1, 6), ids=WRITES)
 @pytest.mark.parametrize("fault", ["lost after", "conflict"])
 async def test_a_lost_answer_or_a_conflict_ends_in_the_same(harness: AdmissionHarness, write: int, fault: str) -> None:
@@ -200,6 +202,7 @@ async def test_a_control_without_authority_changes_nothing(harness: AdmissionHar
 CHANGES = (_pause, _delete, _tighten, _transition, _sicken, _replace, _work, _break_fleet)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", [2, 3, 5], ids=["reserve", "leaf", "pending"])
 @pytest.mark.parametrize("change", CHANGES, ids=lambda change: change.__name__.strip("_"))
 async def test_what_changes_before_a_write_gives_everything_back_or_comes_too_late(
@@ -228,6 +231,7 @@ async def test_what_changed_before_the_reconcile_writes_nothing(harness: Admissi
     assert harness.faults.writes == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("change", CHANGES, ids=lambda change: change.__name__.strip("_"))
 async def test_a_lock_that_a_crash_left_is_released_when_the_target_is_refused_now(
     harness: AdmissionHarness, change: Change
@@ -307,6 +311,7 @@ async def test_someone_elses_upgrade_under_the_name_is_never_taken(harness: Admi
     assert_nothing_held(fresh)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("path", "value"),
     [

@@ -65,6 +65,7 @@ async def reach(harness: AdmissionHarness, stage: str) -> None:
 STAGES = ("none", "locked", "reserved", "made", "bound", "pending", "granted")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("why", WHYS, ids=lambda why: why.name.lower())
 async def test_whatever_was_begun_the_upgrade_is_revoked_and_the_device_is_free(
@@ -95,6 +96,7 @@ async def test_fencing_again_writes_nothing(harness: AdmissionHarness, stage: st
     assert harness.faults.writes == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("fault", ["crash after", "conflict"])
 @pytest.mark.parametrize("write", range(1, 6))
 @pytest.mark.parametrize("stage", ["reserved", "granted"])
@@ -154,6 +156,7 @@ async def test_a_fence_wins_over_a_grant_whose_write_is_on_its_way(harness: Admi
     assert harness.admission()["state"] == "Revoked"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", range(1, 6))
 async def test_two_managers_that_admit_one_target_end_in_one_admission(harness: AdmissionHarness, write: int) -> None:
     begun = harness.get_frozen_rollout()
@@ -249,6 +252,7 @@ async def test_an_epoch_rearms_what_it_fenced_with_a_new_acquisition(harness: Ad
     assert_consistent(harness)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", [1, 2, 4, 5])
 async def test_a_rearm_that_breaks_off_is_ended_by_the_next_reconcile(harness: AdmissionHarness, write: int) -> None:
     await granted(harness)
@@ -265,6 +269,7 @@ async def test_a_rearm_that_breaks_off_is_ended_by_the_next_reconcile(harness: A
     assert_consistent(harness)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("why", [RevocationCause.SIBLING, RevocationCause.POLICY], ids=str)
 async def test_only_the_end_of_an_epoch_is_rearmed(harness: AdmissionHarness, why: RevocationCause) -> None:
     await granted(harness)
@@ -286,6 +291,7 @@ def lose_journal(harness: AdmissionHarness, state: str = "HistoryLost", name: st
     harness.change(DEVICES, name, "status", "workerReport", "journal", "state", to=state)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("why", WHYS, ids=lambda why: why.name.lower())
 @pytest.mark.parametrize("stage", ["locked", "reserved", "made", "bound", "pending", "granted"])
 async def test_while_the_journal_is_lost_nothing_of_the_device_is_released(

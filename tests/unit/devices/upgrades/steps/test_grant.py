@@ -57,6 +57,7 @@ async def test_granting_again_writes_nothing(harness: AdmissionHarness) -> None:
     assert harness.faults.writes == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", [1, 2], ids=["ledger", "leaf"])
 @pytest.mark.parametrize("fault", ["crash before", "crash after", "lost before", "lost after", "conflict"])
 async def test_whatever_happens_at_a_write_the_next_reconcile_ends_it(

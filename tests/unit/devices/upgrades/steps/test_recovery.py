@@ -136,6 +136,7 @@ async def test_a_retired_device_releases_what_it_held_and_is_marked_first(harnes
     ]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", range(1, 6))
 @pytest.mark.parametrize("fault", ["crash after", "conflict"])
 async def test_a_recovery_that_breaks_off_is_ended_by_the_next_reconcile(
@@ -178,6 +179,7 @@ async def test_a_device_that_was_checked_by_hand_waits_for_its_worker(harness: A
     assert "retired" not in harness.get_object(DEVICES, "edge-1")["status"]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [

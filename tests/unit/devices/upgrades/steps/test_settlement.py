@@ -90,6 +90,7 @@ async def test_an_upgrade_goes_from_its_end_through_the_soak_to_settled(harness:
     assert_settled(harness)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("phase", ["Failed", "RolledBack", "StagedForNextBoot"])
 async def test_every_end_is_settled_alike(harness: AdmissionHarness, phase: str) -> None:
     ended(harness, phase)
@@ -124,6 +125,7 @@ async def test_settling_again_writes_nothing(harness: AdmissionHarness) -> None:
     assert harness.faults.writes == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", range(1, 5), ids=["releasing", "ledger", "cleared", "settled"])
 @pytest.mark.parametrize("fault", ["crash after", "lost after"])
 async def test_whatever_happens_at_a_write_the_next_reconcile_ends_it(
@@ -330,6 +332,7 @@ async def test_two_people_give_a_dead_device_back_without_any_health(harness: Ad
     assert harness.faults.writes == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("write", range(1, 5))
 async def test_a_retirement_that_breaks_off_is_ended_by_the_next_reconcile(
     harness: AdmissionHarness, write: int

@@ -24,6 +24,7 @@ def build_rollout(*, apart=True, **plan):
     return rollout
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("settings", "second"), [({}, "edge-3"), ({"apart": False}, "edge-2"), ({"strategy": "PrepareOnly"}, "edge-2")]
 )

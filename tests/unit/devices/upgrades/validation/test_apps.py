@@ -11,6 +11,8 @@ from tests.support.api.rollouts import a_device
 from tests.support.devices.access.apps import a_deployment, a_hosting, a_pod
 from tests.unit.devices.upgrades.validation.test_rules import said
 
+pytestmark = pytest.mark.ci
+
 HOWTO = Path(__file__).parents[5] / "docs/howto/app-hosting.md"
 
 

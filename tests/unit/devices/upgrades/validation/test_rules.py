@@ -29,6 +29,8 @@ from tests.support.devices.upgrades.admission_harness import ACCOUNTS
 from tests.support.devices.upgrades.planning import policy_map
 from tests.support.devices.upgrades.workloads import deployment, drain_plan, drain_policy
 
+pytestmark = pytest.mark.ci
+
 CHECKER = DocumentChecker(SchemaCatalog())
 PEOPLE = ("requestedBy", "requestedAt", "approvedBy", "approvedAt")
 

@@ -16,6 +16,8 @@ from gitops_ctl.devices.upgrades.verify.hashes import HashVerdict, verify_object
 from tests.support.devices.upgrades.planning import NOW, SITE, changed, device, fleet, given, node, policy_map, rollout
 from tests.support.devices.upgrades.prepared import activation_approval, build_prepared_rollout, build_prepared_upgrades
 
+pytestmark = pytest.mark.ci
+
 VECTORS = Path(__file__).parents[4] / "vectors" / "rollouts"
 HASH = "status.frozenPlan.hash"
 

@@ -45,6 +45,7 @@ async def test_another_chassis_gets_no_further_request_and_proves_nothing(harnes
         assert OTHER.lower() in harness.status["message"]
 
 
+@pytest.mark.ci
 async def test_what_another_chassis_runs_is_not_reported_as_the_version_of_the_device(harness):
     async def swap(called, when):
         if (called, when) == ("Activate", "after"):

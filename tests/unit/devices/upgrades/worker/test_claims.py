@@ -123,6 +123,7 @@ async def test_a_window_that_closed_ends_the_upgrade_without_a_further_claim(tmp
     harness.journal.close()
 
 
+@pytest.mark.ci
 async def test_a_window_that_closes_while_a_slow_switch_is_observed_lets_no_reload_begin(build):
     harness = build(plan={"maintenanceWindow": {"notBefore": ago(60), "notAfter": ago(-40)}})
     await harness.grant()
@@ -187,6 +188,7 @@ def restore(harness):
     harness.put(UPGRADES, {**obj, "status": status})
 
 
+@pytest.mark.ci
 async def test_a_claim_that_only_the_journal_knows_is_written_back_and_settled_by_observation(harness):
     await harness.grant()
     await harness.run()
@@ -198,6 +200,7 @@ async def test_a_claim_that_only_the_journal_knows_is_written_back_and_settled_b
     assert harness.mutations() == ["Install", "Activate", "Commit"]
 
 
+@pytest.mark.ci
 async def test_after_a_restore_in_the_middle_of_an_activation_nothing_is_sent_again(harness):
     await harness.grant()
 
@@ -211,6 +214,7 @@ async def test_after_a_restore_in_the_middle_of_an_activation_nothing_is_sent_ag
     assert (harness.status["phase"], harness.status["runningVersion"]) == ("Succeeded", NEW)
 
 
+@pytest.mark.ci
 async def test_a_claim_is_written_back_in_any_admission_state(harness):
     await harness.grant()
     await harness.run()
@@ -275,6 +279,7 @@ def controlling(harness, point, **control):
     return say
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("point", POINTS, ids=["-".join(point) for point in POINTS])
 async def test_a_pause_at_any_point_lets_continue_what_was_sent_and_claims_nothing_more(harness, point):
     await harness.grant()
@@ -294,6 +299,7 @@ async def test_a_pause_at_any_point_lets_continue_what_was_sent_and_claims_nothi
     assert harness.status["phase"] == "Succeeded"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("point", POINTS, ids=["-".join(point) for point in POINTS])
 async def test_a_revocation_at_any_point_ends_the_upgrade_when_its_outcome_is_proven(harness, point):
     await harness.grant()
@@ -387,6 +393,7 @@ async def test_an_upgrade_that_is_bound_to_another_worker_is_left_alone(harness)
     assert harness.calls == []
 
 
+@pytest.mark.ci
 async def test_another_pod_continues_observing_and_claims_nothing(harness):
     await harness.grant()
 
@@ -401,6 +408,7 @@ async def test_another_pod_continues_observing_and_claims_nothing(harness):
     assert harness.mutations() == ["Install"]
 
 
+@pytest.mark.ci
 async def test_no_session_is_opened_to_a_retired_device_and_its_claims_are_history(harness):
     await harness.grant()
 
@@ -425,6 +433,7 @@ async def test_no_session_is_opened_to_a_retired_device_and_its_claims_are_histo
     assert harness.journal.list_open_claims("edge-1-uid") == ()
 
 
+@pytest.mark.ci
 async def test_with_a_journal_that_cannot_be_used_an_upgrade_is_observed_and_nothing_is_sent(harness):
     async def damage(method, when):
         if (method, when) == ("Activate", "after"):

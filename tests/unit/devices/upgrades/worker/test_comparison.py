@@ -9,6 +9,8 @@ from tests.support.devices.upgrades.admission_harness import UPGRADES
 from tests.support.devices.upgrades.crash_walk import CrashWalk
 from tests.support.devices.upgrades.worker_harness import NEW, OLD
 
+pytestmark = pytest.mark.ci
+
 UPLINK = "TenGigabitEthernet1/1/2"
 PORT = "GigabitEthernet1/0/1"
 RELOADED = ["Install", "Activate"]
@@ -102,6 +104,7 @@ async def test_a_plan_can_accept_a_loss(build, settings):
     assert harness.status["phase"] == "Succeeded"
 
 
+@pytest.mark.quick
 async def test_a_switch_whose_baseline_cannot_be_read_is_not_reloaded(build):
     harness = build(plan=comparing())
     change(harness, hide_configuration)
@@ -153,6 +156,7 @@ async def test_a_harmed_switch_that_a_person_commits_is_no_success(build):
     assert (harness.mutations(), harness.switch.read()["committed"]) == (RELOADED, NEW)
 
 
+@pytest.mark.quick
 async def test_a_pause_holds_the_abort(build):
     harness = build(plan=comparing())
     await reload(harness, lose_uplink)
@@ -162,6 +166,7 @@ async def test_a_pause_holds_the_abort(build):
     assert harness.mutations() == RELOADED
 
 
+@pytest.mark.quick
 async def test_no_other_switch_reloads_after_harm(build):
     harness = build(count=2, plan=comparing())
     await reload(harness, lose_uplink)
@@ -181,6 +186,7 @@ async def test_a_loss_is_not_blamed_on_the_release_while_another_switch_reloads(
     assert harness.status["comparison"]["result"] == "Converging"
 
 
+@pytest.mark.quick
 async def test_a_late_switch_with_a_loss_is_aborted(build):
     harness = build(plan={**comparing(), "rebootTimeoutSeconds": 120})
     await reload(harness, lose_uplink)

@@ -8,6 +8,8 @@ import pytest
 from tests.support.devices.upgrades.worker_harness import UpgradeHarness
 from tests.support.kube.crash import Crash
 
+pytestmark = pytest.mark.slow
+
 WRITES, CALLS = 15, 9
 """Of an upgrade without a fault."""
 ENDS = {"Succeeded", "Failed", "RolledBack"}
@@ -52,7 +54,6 @@ def assert_proven(harness):
     assert harness.maintenance.held == ""
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["crash before", "lost after"])
 @pytest.mark.parametrize("number", range(1, WRITES + 1))
 async def test_D32_a_fault_at_any_write_sends_nothing_twice_and_ends_proven(harness, number, fault):
@@ -63,7 +64,6 @@ async def test_D32_a_fault_at_any_write_sends_nothing_twice_and_ends_proven(harn
     assert_proven(harness)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["conflict", "lost before"])
 @pytest.mark.parametrize("first", [1, 2])
 async def test_faults_at_every_other_write_change_nothing_of_the_outcome(harness, first, fault):
@@ -76,6 +76,7 @@ async def test_faults_at_every_other_write_change_nothing_of_the_outcome(harness
     assert_proven(harness)
 
 
+@pytest.mark.ci
 async def test_every_write_and_call_of_an_upgrade_is_tried(harness):
     await harness.grant()
     await harness.run()
@@ -83,7 +84,6 @@ async def test_every_write_and_call_of_an_upgrade_is_tried(harness):
     assert len(harness.calls) == CALLS
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", range(1, CALLS + 1))
 async def test_a_crash_before_any_call_sends_nothing_twice_and_ends_proven(harness, number):
     await harness.grant()

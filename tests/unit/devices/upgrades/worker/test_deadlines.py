@@ -9,6 +9,8 @@ from gitops_ctl.devices.model import names
 from tests.doubles.gnoi import DirectSession
 from tests.support.devices.upgrades.worker_harness import NEW, ODD
 
+pytestmark = pytest.mark.ci
+
 BLOCKERS = {
     "UnsavedConfiguration": {"runningConfig": "<changed/>"},
     "NotInstallMode": {"mode": "bundle"},
@@ -135,6 +137,7 @@ async def test_an_image_that_somebody_added_and_left_does_not_block_an_upgrade(b
     assert (harness.status["phase"], harness.mutations()) == ("Succeeded", ["Install", "Activate", "Commit"])
 
 
+@pytest.mark.quick
 async def test_a_release_that_is_too_old_is_not_changed(build):
     harness = build()
     old = "17.06.05.0.1000.1600000000"

@@ -23,6 +23,8 @@ from tests.support.devices.upgrades.planning import NAMESPACE, ago
 from tests.support.devices.upgrades.worker_harness import POD, UpgradeHarness
 from tests.unit.devices.upgrades.worker.test_prepared import PREPARE, ask_invalidation
 
+pytestmark = pytest.mark.ci
+
 SECRETS, LEASES = ("", "secrets"), ("coordination.k8s.io", "leases")
 LEASE = mutation_lease_name(NAMESPACE, "edge-1")
 DIGEST = f"sha256:{'4' * 64}"
@@ -140,6 +142,7 @@ async def test_the_lease_is_held_for_the_upgrade_and_let_go_when_its_outcome_is_
     assert harness.mutations() == ["Install", "Activate", "Commit"]
 
 
+@pytest.mark.quick
 async def test_a_rotated_secret_forbids_claims_until_the_new_revision_is_proven(harness):
     async with harness.executing() as step:
         await step()
@@ -191,6 +194,7 @@ async def test_a_preparation_is_given_up_after_an_edit_of_its_device_if_the_same
     assert (harness.status["phase"], harness.mutations()) == ("PreparedInvalidated", ["Install"])
 
 
+@pytest.mark.quick
 async def test_the_chassis_that_answers_has_to_be_the_one_of_the_grant(harness):
     with harness.switch.change() as device:
         device["serial"] = "edge-1"
@@ -199,6 +203,7 @@ async def test_the_chassis_that_answers_has_to_be_the_one_of_the_grant(harness):
     assert (harness.status["phase"], harness.status["failureReason"]) == ("PreflightFailed", "PhysicalIdentityMismatch")
 
 
+@pytest.mark.quick
 async def test_a_source_secret_that_was_made_again_forbids_claims(harness):
     reference = {"name": "images"}
     spec = harness.upgrade()["spec"]["imageSource"]
@@ -279,6 +284,7 @@ async def test_the_lease_of_an_upgrade_that_is_gone_is_taken_over(harness, exist
     )
 
 
+@pytest.mark.quick
 async def test_nobody_takes_the_lease_while_the_session_of_another_upgrade_is_open(harness):
     session = {"phase": "Acknowledged", "operation": {"namespace": NAMESPACE, "name": "former", "uid": "uid-1"}}
     harness.change(DEVICES, "edge-1", "status", "maintenanceSession", to=session)

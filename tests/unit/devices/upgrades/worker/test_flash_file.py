@@ -43,12 +43,14 @@ async def test_a_file_without_a_digest_changes_nothing(build_granted):
     assert outcome(harness) == ("PreflightFailed", "SourceUnsupported", [])
 
 
+@pytest.mark.ci
 async def test_one_add_serves_supervisors_that_are_activated_one_by_one(build_granted):
     harness = await build_granted(layout="individual")
     await harness.run()
     assert outcome(harness) == ("Succeeded", None, ["Add", "Activate", "Activate", "Commit"])
 
 
+@pytest.mark.ci
 async def test_a_version_that_is_installed_is_only_activated(build_granted):
     harness = await build_granted()
     with harness.switch.change() as device:
@@ -74,6 +76,7 @@ def refuse_get(device, _size):
     device["faults"].append({"for": "gnoi", "kind": "error", "on": "Get", "code": "UNIMPLEMENTED"})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("change", "reason"),
     [
@@ -123,6 +126,7 @@ async def test_a_file_with_another_image_is_never_activated(build_granted, tmp_p
     assert (harness.switch.read()["running"], harness.status["workerControl"]["effectiveState"]) == (OLD, "Settled")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("fault", "end"),
     [

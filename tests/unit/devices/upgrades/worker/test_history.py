@@ -66,6 +66,7 @@ async def test_an_empty_journal_of_the_same_name_claims_nothing_after_a_claim_th
     assert harness.stages == ["PrimaryInstall"]
 
 
+@pytest.mark.ci
 async def test_what_was_claimed_is_observed_all_the_same_and_never_sent(harness):
     await harness.grant()
     await dies(harness, "Activate", "before")

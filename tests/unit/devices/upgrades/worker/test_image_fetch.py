@@ -49,6 +49,7 @@ async def test_a_download_that_does_not_end_ends_with_the_time_to_get_ready(harn
     assert (harness.stages, harness.mutations()) == ([], [])
 
 
+@pytest.mark.ci
 async def test_a_pause_during_a_download_is_answered_during_it_and_ends_it(harness):
     await harness.grant()
     hang(harness, then=lambda: control(harness, pause=True))
@@ -68,12 +69,14 @@ async def paused_for_long(harness):
     control(harness, pause=False, revision=10)
 
 
+@pytest.mark.ci
 async def test_a_long_pause_takes_nothing_from_the_time_to_get_ready(harness):
     await paused_for_long(harness)
     await harness.run()
     assert harness.status["phase"] == "Succeeded"
 
 
+@pytest.mark.ci
 async def test_the_time_to_get_ready_has_its_end_after_a_pause_too(harness):
     async def away(_method, _when):
         raise Unavailable("the image server does not answer", code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)

@@ -16,6 +16,8 @@ from tests.support.devices.upgrades.crash_walk import CrashWalk
 from tests.support.devices.upgrades.netconf_harness import NetconfHarness
 from tests.support.devices.upgrades.worker_harness import NEW
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def harness(tmp_path):
@@ -68,6 +70,7 @@ async def test_an_upgrade_succeeds_if_only_its_worker_was_late(harness):
     assert harness.status["phase"] == "Succeeded"
 
 
+@pytest.mark.quick
 async def test_the_status_has_the_end_of_the_timer(harness):
     refuse(harness, "install-commit")
     await run_until(harness, "abortTimerEndsAt")
@@ -123,6 +126,7 @@ async def test_a_refused_reload_waits_like_a_first_one(harness, path, value):
     assert harness.mutations() == ["Add"]
 
 
+@pytest.mark.quick
 async def test_a_second_attempt_with_an_unknown_outcome_is_not_repeated_even_by_a_restored_cluster(harness):
     refuse(harness, "activate")
     harness.switch.fault("drop-before", on="activate")

@@ -5,6 +5,8 @@ import pytest
 from gitops_ctl.lab.simulators.gnoi import switch as software
 from tests.support.devices.upgrades.worker_harness import NEW
 
+pytestmark = pytest.mark.slow
+
 UNPROVEN = ("Failed", "InstallOutcomeUnknown")
 
 
@@ -24,7 +26,6 @@ def outcome(harness):
     return harness.status["phase"], harness.status["failureReason"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("offset_s", [0, 86400 * 400, -86400 * 400])
 async def test_the_clock_of_the_device_may_be_any(build, offset_s):
     harness = build(clockOffsetS=offset_s)
@@ -35,7 +36,6 @@ async def test_the_clock_of_the_device_may_be_any(build, offset_s):
     assert harness.condition("Validated")["reason"] == "NativeInstallCorroborated"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("member", [{"file": "another.bin"}, {"status": "fail"}, {}, None], ids=str)
 async def test_a_listed_package_without_its_own_add_is_no_proof(build, member):
     """An earlier try added it, another file did, the add failed, or the switch remembers nothing."""
@@ -51,7 +51,6 @@ async def test_a_listed_package_without_its_own_add_is_no_proof(build, member):
     assert harness.mutations() == ["Install"]
 
 
-@pytest.mark.slow
 async def test_what_was_not_proven_in_time_is_proven_when_the_history_can_be_read(build):
     harness = build()
     harness.switch.order("drop", on="Install:stored")
@@ -73,7 +72,6 @@ async def test_what_was_not_proven_in_time_is_proven_when_the_history_can_be_rea
     assert harness.condition("DeviceMutationSettled")["status"] == "True"
 
 
-@pytest.mark.slow
 async def test_one_add_does_not_prove_the_installs_of_two_supervisors(build):
     harness = build(layout="individual")
     with harness.switch.change() as device:
@@ -103,6 +101,7 @@ def has_it(harness):
         software.store(device, NEW, standby=False, size=0, failing=False, now=0)
 
 
+@pytest.mark.ci
 async def test_a_package_that_was_there_before_is_activated_and_not_called_transferred(build):
     harness = build()
     has_it(harness)
@@ -115,6 +114,7 @@ async def test_a_package_that_was_there_before_is_activated_and_not_called_trans
     assert harness.status["transferProgress"]["bytesTransferred"] == 0
 
 
+@pytest.mark.quick
 async def test_a_package_that_was_there_before_gets_no_receipt(build):
     harness = build(plan={"strategy": "PrepareOnly"})
     has_it(harness)
@@ -125,6 +125,7 @@ async def test_a_package_that_was_there_before_gets_no_receipt(build):
     assert harness.condition("DeviceMutationSettled")["status"] == "True"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("is_there", [True, False])
 async def test_a_copy_on_the_second_supervisor_is_what_the_first_one_is(build, is_there):
     harness = build(layout="individual", plan={"strategy": "PrepareOnly"})

@@ -8,6 +8,8 @@ from gitops_ctl.devices.worker.network.rollout_requests import find_unsupported_
 from gitops_ctl.lab.simulators.iosxe.state import AUTO_ABORT_S, commit
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, OLD
 
+pytestmark = pytest.mark.ci
+
 
 async def ended(harness, **run):
     await harness.grant()
@@ -72,6 +74,7 @@ async def test_an_install_on_the_standby_that_is_interrupted_is_not_proven_by_th
     assert_settled(harness)
 
 
+@pytest.mark.quick
 async def test_an_install_on_the_standby_whose_response_is_lost_is_proven_by_what_both_supervisors_list(build):
     harness = build(layout="individual")
     with harness.switch.change() as device:
@@ -145,6 +148,7 @@ async def test_an_image_of_another_version_fails_the_validation(build):
     assert_settled(harness)
 
 
+@pytest.mark.quick
 async def test_a_switch_that_runs_the_target_already_succeeds_untouched(build):
     harness = build()
     with harness.switch.change() as device:
@@ -158,6 +162,7 @@ async def test_a_switch_that_runs_the_target_already_succeeds_untouched(build):
     assert harness.downloads == 1  # for the image's own version
 
 
+@pytest.mark.quick
 async def test_a_standby_that_is_missing_fails_the_preflight(build):
     harness = build(layout="individual", standby="absent")
     status = await ended(harness)
@@ -165,6 +170,7 @@ async def test_a_standby_that_is_missing_fails_the_preflight(build):
     assert harness.mutations() == []
 
 
+@pytest.mark.quick
 async def test_a_switch_without_the_service_fails_the_preflight_by_that_name(build):
     harness = build()
     harness.switch.order("error", on="Verify", code="UNIMPLEMENTED", times=1000)
@@ -172,6 +178,7 @@ async def test_a_switch_without_the_service_fails_the_preflight_by_that_name(bui
     assert (status["phase"], status["failureReason"]) == ("PreflightFailed", "GnoiUnavailable")
 
 
+@pytest.mark.quick
 async def test_an_unfit_source_fails_with_its_own_reason_and_not_as_another_digest(build):
     harness = build()
 
@@ -184,6 +191,7 @@ async def test_an_unfit_source_fails_with_its_own_reason_and_not_as_another_dige
     assert (harness.status["phase"], harness.status["failureReason"]) == ("PreflightFailed", "SourceUnreachable")
 
 
+@pytest.mark.quick
 async def test_a_switch_in_bundle_mode_fails_the_preflight(build):
     harness = build()
     with harness.switch.change() as device:
@@ -203,6 +211,7 @@ async def test_a_switch_that_does_not_answer_is_tried_again_until_the_time_to_ge
     assert harness.mutations() == []
 
 
+@pytest.mark.quick
 async def test_an_image_with_another_digest_is_not_downloaded_again(build):
     harness = build()
     harness.package.path.write_bytes(harness.package.path.read_bytes() + b"x")
@@ -254,6 +263,7 @@ async def test_a_call_that_the_switch_does_not_have_is_recorded_for_the_version_
     assert find_unsupported_call("edge-1-uid", "", [upgrade]) == ""
 
 
+@pytest.mark.quick
 async def test_a_refused_activation_fails(build):
     harness = build()
 
@@ -393,6 +403,7 @@ def into(harness, version):
     return boot
 
 
+@pytest.mark.quick
 async def test_a_third_version_is_left_by_a_rollback_with_its_own_claim(build):
     harness = build()
     await harness.grant()
@@ -434,6 +445,7 @@ async def test_without_rollback_a_third_version_fails_the_upgrade(build):
     assert harness.mutations() == ["Install", "Activate"]
 
 
+@pytest.mark.quick
 async def test_without_a_reboot_the_upgrade_ends_staged(build):
     harness = build()
     harness.strategy = "NoReboot"
@@ -462,6 +474,7 @@ async def test_a_staging_without_a_response_holds_the_device_until_the_reboot_ti
     assert_settled(harness)
 
 
+@pytest.mark.quick
 async def test_supervisors_that_are_activated_one_by_one_are_not_staged(build):
     harness = build(layout="individual")
     harness.strategy = "NoReboot"

@@ -86,6 +86,7 @@ async def test_a_receipt_of_two_supervisors_names_the_standby(build):
     assert receipt["standbySupervisorID"]
 
 
+@pytest.mark.ci
 async def test_an_activation_upgrade_activates_and_commits_and_downloads_nothing(build):
     harness = await prepared(build)
     downloads, name = harness.downloads, activate(harness)
@@ -106,6 +107,7 @@ async def test_an_activation_of_another_receipt_changes_nothing(build):
     assert harness.mutations() == ["Install"]
 
 
+@pytest.mark.ci
 async def test_an_activation_of_a_package_that_is_gone_changes_nothing(build):
     harness = await prepared(build)
     with harness.switch.change() as device:
@@ -127,6 +129,7 @@ def ask_invalidation(harness, **changes):
     harness.set_upgrade("status", "managerInvalidation", to={**request, **more, **changes})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("state", ["Installed", "Absent"])
 async def test_an_invalidation_is_answered_with_what_the_switch_shows_and_changes_nothing(build, state):
     harness = await prepared(build)
@@ -145,6 +148,7 @@ async def test_an_invalidation_is_answered_with_what_the_switch_shows_and_change
     assert harness.mutations() == ["Install"]
 
 
+@pytest.mark.ci
 async def test_an_invalidation_of_another_receipt_is_refused(build):
     harness = await prepared(build)
     receipt = harness.status["preparedReceipt"]

@@ -15,6 +15,8 @@ from tests.support.devices.upgrades.planning import ago
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, OLD
 from tests.support.kube.crash import Crash
 
+pytestmark = pytest.mark.ci
+
 SLOW_S = 240.0
 
 
@@ -166,6 +168,7 @@ async def test_a_package_that_is_listed_late_is_not_taken_for_an_interrupted_ins
 # ---- directly before the request ----
 
 
+@pytest.mark.quick
 async def test_what_changes_while_the_image_is_read_forbids_the_claim(build, monkeypatch):
     harness = build()
     await harness.grant()
@@ -192,6 +195,7 @@ async def test_a_version_that_somebody_installed_meanwhile_is_observed_again(bui
     assert (harness.status["phase"], harness.status["previousVersion"]) == ("Succeeded", ODD)
 
 
+@pytest.mark.quick
 async def test_a_switch_that_runs_the_target_by_hand_before_the_claim_is_left_alone(build):
     harness = build(plan={"maintenanceWindow": {"notBefore": ago(-3600), "notAfter": ago(-36000)}})
     await harness.grant()
@@ -230,6 +234,7 @@ async def unsent(harness, stage, monkeypatch):
     harness.restart()
 
 
+@pytest.mark.quick
 async def test_an_unsent_claim_that_is_revoked_in_between_is_not_sent(build, monkeypatch):
     harness = build()
     await harness.grant()
@@ -247,6 +252,7 @@ async def test_an_unsent_claim_that_is_revoked_in_between_is_not_sent(build, mon
     assert (harness.status["phase"], harness.status["failureReason"]) == ("Failed", "CampaignCancelled")
 
 
+@pytest.mark.quick
 async def test_an_unsent_first_claim_is_not_sent_after_the_window(build, monkeypatch):
     harness = build(plan={"maintenanceWindow": {"notBefore": ago(60), "notAfter": ago(-3600)}})
     await harness.grant()
@@ -257,6 +263,7 @@ async def test_an_unsent_first_claim_is_not_sent_after_the_window(build, monkeyp
     assert harness.status["phase"] == "Failed"
 
 
+@pytest.mark.quick
 async def test_an_unsent_install_is_not_sent_after_its_deadline(build, monkeypatch):
     harness = build()
     await harness.grant()
@@ -290,6 +297,7 @@ async def test_a_flag_without_its_claim_proves_no_install(build):
     assert harness.stages == ["PrimaryActivation", "PrimaryInstall"]
 
 
+@pytest.mark.quick
 async def test_a_validated_version_that_is_not_the_target_is_not_activated(build):
     harness = build()
     await harness.grant()
@@ -326,6 +334,7 @@ async def test_no_rollback_while_the_install_manager_cannot_be_read(build):
     assert (harness.status["phase"], harness.status["runningVersion"]) == ("RolledBack", OLD)
 
 
+@pytest.mark.quick
 async def test_no_rollback_from_a_version_that_was_left_meanwhile(build):
     harness = build()
     await harness.grant()
@@ -347,6 +356,7 @@ async def test_no_rollback_from_a_version_that_was_left_meanwhile(build):
     assert (harness.status["phase"], harness.status["runningVersion"]) == ("RolledBack", OLD)
 
 
+@pytest.mark.quick
 async def test_a_commit_is_not_sent_by_a_worker_that_lost_its_journal(build):
     harness = build()
     await harness.grant()
@@ -373,6 +383,7 @@ async def test_the_rollback_that_a_worker_may_never_claim_ends_with_the_deadline
     assert harness.condition("DeviceMutationSettled")["status"] == "True"
 
 
+@pytest.mark.quick
 async def test_a_paused_rollout_says_that_it_holds_the_rollback(build):
     harness = build()
     await harness.grant()

@@ -87,6 +87,7 @@ async def grant(directory, *, over_gnoi=True, target="17.18.3", **settings):
     return upgrade
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("over_gnoi", [True, False])
 @pytest.mark.parametrize(("state", "reason", "command"), FINDINGS)
 async def test_what_stops_the_worker_is_found_before_the_approval(tmp_path, over_gnoi, state, reason, command):
@@ -96,6 +97,7 @@ async def test_what_stops_the_worker_is_found_before_the_approval(tmp_path, over
     await upgrade.assert_both_refuse(reason)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("over_gnoi", [True, False])
 async def test_normal_answers_and_a_version_without_zeros_stop_neither(tmp_path, over_gnoi):
     upgrade = await grant(tmp_path, over_gnoi=over_gnoi)
@@ -106,6 +108,7 @@ async def test_normal_answers_and_a_version_without_zeros_stop_neither(tmp_path,
     assert upgrade.mutations().count("Activate") == 1
 
 
+@pytest.mark.ci
 async def test_an_accepted_application_restarts_with_its_switch(tmp_path):
     upgrade = await grant(tmp_path)
     upgrade.set_switch(AGENT)
@@ -139,6 +142,7 @@ def use_image(upgrade, version, name, *, on_flash):
         upgrade.use_flash(name=name)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("on_flash", [True, False])
 @pytest.mark.parametrize(
     ("version", "name", "target", "reason"),
@@ -212,6 +216,7 @@ async def test_only_a_preparation_minds_a_target_that_was_added_earlier(tmp_path
     assert list(await upgrade.list_findings()) == ["ContentNotBound"]
 
 
+@pytest.mark.ci
 async def test_the_copy_of_an_earlier_attempt_needs_no_further_space(tmp_path):
     upgrade = await grant(tmp_path, over_gnoi=False, filler=10_000)
     with upgrade.switch.change() as device:

@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, OLD
 
+pytestmark = pytest.mark.ci
+
 UNSAVED = '<native xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-native"><hostname>renamed</hostname></native>'
 
 
@@ -58,6 +60,7 @@ async def held_back(harness, reason, mutations):
     assert harness.mutations() == mutations
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("reason", CHANGES)
 async def test_no_activation_while_a_reload_would_lose_something(build, reason):
     break_it, mend_it = CHANGES[reason]
@@ -72,6 +75,7 @@ async def test_no_activation_while_a_reload_would_lose_something(build, reason):
     assert harness.mutations() == ["Install", "Install", "Activate", "Activate", "Commit"]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("reason", ["UnsavedConfiguration", "NotInstallMode"])
 async def test_no_first_claim_while_a_reload_would_lose_something(build, reason):
     break_it, mend_it = CHANGES[reason]
@@ -93,6 +97,7 @@ async def test_a_second_supervisor_that_is_gone_holds_back_its_install(build):
     await held_back(harness, "StandbyUnavailable", ["Install"])
 
 
+@pytest.mark.quick
 async def test_an_unsaved_flag_that_cannot_be_read_holds_back_as_well(build):
     harness = build()
     await harness.grant()

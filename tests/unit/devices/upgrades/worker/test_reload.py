@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.devices.upgrades.worker_harness import NEW, OLD, UpgradeHarness
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def harness(tmp_path):

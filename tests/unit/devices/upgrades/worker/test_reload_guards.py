@@ -13,6 +13,8 @@ from tests.unit.devices.upgrades.worker.test_outcomes import into
 from tests.unit.devices.upgrades.worker.test_prepared import PREPARE, activate, named
 from tests.unit.devices.upgrades.worker.test_stacks import build_stack, change_after_install, get_outcome
 
+pytestmark = pytest.mark.ci
+
 SHORT = "17.18.03"
 NEVER = 10**12
 
@@ -45,6 +47,7 @@ async def test_a_switch_that_runs_the_target_under_a_shorter_name_is_not_changed
     assert (get_outcome(harness), harness.mutations()) == (outcome, [])
 
 
+@pytest.mark.quick
 async def test_D33_a_member_without_the_image_stops_the_reload_whatever_name_was_validated(build, monkeypatch):
     shorten_version(monkeypatch, "install")
     harness = await build_stack(build)
@@ -63,6 +66,7 @@ async def test_a_member_that_joins_during_the_install_must_be_back_before_the_co
     assert (get_outcome(harness), harness.mutations()) == (("Failed", "StackMemberMissing"), ["Install", "Activate"])
 
 
+@pytest.mark.quick
 async def test_a_prepared_stack_is_not_activated_while_a_member_is_away(build):
     harness = build(plan=PREPARE)
     change_switch(harness, {"members": [new_member("SECOND", number=2)]})

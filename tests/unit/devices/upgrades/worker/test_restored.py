@@ -9,6 +9,8 @@ from tests.support.devices.upgrades.planning import ago
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, OLD
 from tests.support.kube.crash import Crash
 
+pytestmark = pytest.mark.ci
+
 SLOW_S = 240.0
 
 
@@ -40,6 +42,7 @@ def runs(harness, version):
         device["running"] = device["committed"] = version
 
 
+@pytest.mark.quick
 async def test_an_activation_that_has_no_effect_yet_is_waited_for_without_the_version_from_before(build):
     harness = build(effectAfterS=SLOW_S)
     await restored_after(harness, await backed_up(harness), "Activate")

@@ -12,6 +12,8 @@ from gitops_ctl.lab.simulators.iosxe.state import new_member
 from tests.support.devices.upgrades.netconf_harness import NetconfHarness
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, OLD, REBOOT_S, UpgradeHarness
 
+pytestmark = pytest.mark.ci
+
 RELOAD = {"standby": False, "no_reboot": False, "operation_id": "00000000-0000-4000-8000-000000000001"}
 
 
@@ -43,6 +45,7 @@ async def upgrade(harness):
     return harness.status["phase"], harness.switch.read()["running"], harness.switch.read()["committed"]
 
 
+@pytest.mark.quick
 async def test_a_file_is_hashed_and_a_missing_one_is_an_error(harness):
     with harness.switch.change() as device:
         put_file(device, "a.bin", harness.package.path.read_bytes(), now=0)
@@ -53,6 +56,7 @@ async def test_a_file_is_hashed_and_a_missing_one_is_an_error(harness):
             await session.hash_file("flash:b.bin", limiter=limiter)
 
 
+@pytest.mark.quick
 async def test_a_session_sends_one_activation_and_the_version_changes_with_the_reload(harness):
     add_target(harness)
     async with connect(harness) as session:
@@ -100,6 +104,7 @@ async def test_a_switch_that_does_not_boot_the_target_ends_on_its_previous_versi
     assert await upgrade(harness) == ("RolledBack", OLD, OLD)
 
 
+@pytest.mark.quick
 async def test_an_image_for_another_platform_reloads_nothing(harness):
     with harness.switch.change() as device:
         device["platform"] = "C9500-24Y4C"

@@ -31,6 +31,7 @@ def get_outcome(harness):
     return harness.status["phase"], harness.status.get("failureReason")
 
 
+@pytest.mark.ci
 async def test_the_commit_waits_for_a_late_member_even_across_a_restart(build):
     harness = await build_stack(build, rejoinS=900)
     await harness.run(hours=0.2)
@@ -50,6 +51,7 @@ async def test_a_member_that_does_not_return_fails_the_upgrade_without_a_commit(
     assert (harness.switch.read()["running"], harness.maintenance.held) == (OLD, "")
 
 
+@pytest.mark.ci
 async def test_a_member_that_returns_with_the_old_version_gets_no_commit_and_no_second_activation(build):
     harness = await build_stack(build)
 
@@ -63,6 +65,7 @@ async def test_a_member_that_returns_with_the_old_version_gets_no_commit_and_no_
     assert (get_outcome(harness), harness.mutations()) == (("Failed", "CommitNotObserved"), ["Install", "Activate"])
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("change", "reason"), [({"joinsAt": 10**12}, "StackMemberMissing"), ({"staysOn": OLD}, "InstallNotConverged")]
 )

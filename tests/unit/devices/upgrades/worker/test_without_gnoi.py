@@ -20,6 +20,8 @@ from tests.doubles.netconf import DirectShell
 from tests.support.devices.upgrades.netconf_harness import NetconfHarness
 from tests.support.devices.upgrades.worker_harness import NEW, OLD
 
+pytestmark = pytest.mark.ci
+
 DONE = ("Succeeded", None, ["Add", "Activate", "Commit"])
 
 
@@ -58,6 +60,7 @@ async def test_a_copy_that_always_breaks_fails_the_upgrade_without_a_claim(harne
     assert harness.stages == []
 
 
+@pytest.mark.quick
 async def test_a_pause_stops_a_running_copy(harness, monkeypatch):
     async def pause(*_):
         assert harness.status["phase"] == "Transferring"
@@ -86,12 +89,14 @@ async def test_an_accepted_activation_that_fails_is_no_success_and_is_not_repeat
     assert harness.switch.read()["running"] == OLD
 
 
+@pytest.mark.quick
 async def test_no_reboot_is_refused_before_the_copy(harness):
     harness.set_upgrade("spec", "strategy", to="NoReboot")
     assert await run(harness) == ("PreflightFailed", "StrategyUnsupported", [])
     assert harness.copies == 0
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("provisioned", "booted", "expected"),
     [
@@ -106,6 +111,7 @@ def test_a_provisioned_version_counts_as_running_only_if_it_was_booted(provision
     assert resolve_running(DeviceReading(InstallState(running=provisioned, booted=booted))) == expected
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("content", [(b"ab", b"cX"), (b"ab",)], ids=["changed", "short"])
 async def test_an_image_that_changed_in_the_spool_is_never_sent_whole(content):
     async def read(_size):

@@ -8,11 +8,12 @@ from tests.support.devices.upgrades.admission_harness import DEVICES, ROLLOUTS
 from tests.support.devices.upgrades.planning import NAMESPACE
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("call", "reason", "done"),
     [
         ("", "Suspended", []),
-        ("Install", "WritesPaused", ["Install"]),
+        pytest.param("Install", "WritesPaused", ["Install"], marks=pytest.mark.quick),
         ("Activate", "WritesPaused", ["Install", "Activate", "Commit"]),
     ],
 )

@@ -13,6 +13,8 @@ from tests.support.documents.builders import syncs
 from tests.support.git.source.checks import MACHINE, CheckHarness
 from tests.support.trust.scenario import POLICY_PATH, config_map
 
+pytestmark = pytest.mark.ci
+
 BROKEN = json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "c"}, "data": {"v": 1}})
 BOMB = "a: &a [x, x, x, x, x, x, x, x, x]\n" + "".join(
     f"{chr(98 + n)}: &{chr(98 + n)} [{', '.join(['*' + chr(97 + n)] * 9)}]\n" for n in range(12)

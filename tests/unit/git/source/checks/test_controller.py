@@ -37,6 +37,8 @@ from tests.support.sync.harness import DOMAINS, install_crds
 from tests.support.trust.scenario import POLICY_PATH, Team, config_map
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 API = "/apis/gitops-ctl.dev/v1alpha1/namespaces/lab"
 CONTEXT = "gitops-ctl/verdict"
 

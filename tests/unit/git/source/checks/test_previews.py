@@ -18,6 +18,8 @@ from tests.support.devices.upgrades.planning import fleet, policy_map
 from tests.support.git.source.checks import CheckHarness
 from tests.unit.cli.rollout.test_plan import INTENT, document, policy
 
+pytestmark = pytest.mark.ci
+
 SPRING, FLEET, POLICY = "clusters/spring.yaml", "clusters/devices.json", "clusters/policy.json"
 
 

@@ -24,6 +24,8 @@ from tests.support.git.proposal.harness import LocalGit
 from tests.support.git.source.checks_forge import HERE, KEY, TOKEN, ChecksHarness, DirectCheck
 from tests.support.trust.scenario import config_map
 
+pytestmark = pytest.mark.ci
+
 GOOD = {"clusters/b.yaml": config_map("b")}
 BROKEN = {"clusters/b.yaml": '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "b"}, "data": {"v": 1}}'}
 INVENTORY = """\

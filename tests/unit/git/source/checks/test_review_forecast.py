@@ -12,6 +12,8 @@ from tests.support.git.source.checks import CheckHarness
 from tests.support.trust.rollouts import rollout
 from tests.support.trust.scenario import DEFAULT_RULES, NOW, POLICY_PATH, config_map, person, ssh_line, usual_team
 
+pytestmark = pytest.mark.ci
+
 A, R = "clusters/a.yaml", "clusters/r.yaml"
 CHANGE = {A: config_map("a", v="2")}
 

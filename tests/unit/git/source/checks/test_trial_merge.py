@@ -39,6 +39,7 @@ def test_only_the_approval_of_another_person_with_the_role_counts(tmp_path):
     assert get_state(check(harness, head, "bob", opened_by="bob#2")) == "failure"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("by", "is_allowed", "state"), [("ann", False, "failure"), ("ann", True, "success"), ("forge", False, "success")]
 )
@@ -108,11 +109,13 @@ async def poll(harness, *, after_s=10):
     return harness.status_of(harness.forge.pulls[0].head.sha)[0]
 
 
+@pytest.mark.ci
 async def test_a_dismissed_approval_takes_the_result_back(approved):
     approved.forge.reviews[1] = [replace(approved.forge.reviews[1][0], dismissed=True)]
     assert await poll(approved) == "pending"
 
 
+@pytest.mark.ci
 async def test_an_approval_for_another_base_branch_does_not_count(approved):
     approved.forge.base_changed_at = AT + timedelta(seconds=1)
     approved.restart()
@@ -127,6 +130,7 @@ async def test_a_result_does_not_outlive_its_base(approved):
     assert await poll(approved, after_s=0) == "failure"
 
 
+@pytest.mark.ci
 async def test_a_merge_during_the_check_discards_its_result(approved):
     tip = approved.remote.commit(OTHER)
     await approved.accept(tip)
@@ -140,6 +144,7 @@ async def test_a_source_that_stops_takes_its_results_back(approved):
     assert await poll(approved, after_s=0) == "pending"
 
 
+@pytest.mark.ci
 async def test_a_second_pull_request_of_the_same_head_needs_its_own_approval(approved):
     first = approved.forge.pulls[0]
     approved.remote.git("update-ref", "refs/pull/2/head", first.head.sha)
@@ -148,11 +153,13 @@ async def test_a_second_pull_request_of_the_same_head_needs_its_own_approval(app
     assert await poll(approved) == "pending"
 
 
+@pytest.mark.ci
 async def test_a_forge_that_offers_no_accepted_method_fails_at_the_next_check(approved):
     approved.forge.methods = ("squash",)
     assert await poll(approved, after_s=approved.pace.recheck_s) == "failure"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("method", ["rebase", "squash", "fast-forward"])
 async def test_a_method_that_would_be_rejected_fails_until_it_is_turned_off(approved, method):
     approved.forge.methods = ("merge", method)

@@ -1,8 +1,11 @@
 """A migration in each direction, from the request to the end."""
 
+import pytest
+
 from tests.support.clusters.operations.plan_harness import PLANES, WORKERS, make_harness
 
 
+@pytest.mark.ci
 def test_to_replaced_waits_for_the_cni_then_switches_every_machine_then_removes() -> None:
     harness = make_harness("replaced")
     harness.run()

@@ -41,6 +41,7 @@ def test_workers_go_in_waves_only_where_the_cluster_allows_it() -> None:
     assert waves == [{"cp-1"}, {"cp-2"}, {"cp-3"}, {"node-1", "node-2"}, {"node-3"}]
 
 
+@pytest.mark.ci
 def test_many_waves_have_clocks_of_their_own() -> None:
     harness = make_harness("replaced", planes=("cp-1",), workers=tuple(f"node-{number}" for number in range(9)))
     harness.cluster["spec"]["cni"]["maxParallelWorkers"] = 2
@@ -74,6 +75,7 @@ def test_guarantee_04_a_lost_reply_is_settled_by_reading_back_and_asked_once_mor
     assert len(ids) == len(set(ids)) == 2
 
 
+@pytest.mark.ci
 def test_a_second_attempt_without_effect_pauses() -> None:
     harness = make_harness("replaced")
     harness.live.machines["cp-1"].loses = 2
@@ -100,6 +102,7 @@ def test_a_refusal_by_validation_pauses_with_every_error_and_nothing_changed() -
     assert harness.live.proxy
 
 
+@pytest.mark.ci
 def test_a_machine_that_does_not_answer_pauses_at_that_machine_after_two_minutes() -> None:
     harness = make_harness("replaced").start_machines()
     harness.live.machines["cp-2"].reachable = False
@@ -154,6 +157,7 @@ def test_a_machine_that_a_user_changed_after_the_apply_pauses() -> None:
     assert harness.paused[0] == "ConfigChangedByOthers"
 
 
+@pytest.mark.ci
 def test_a_resume_continues_with_a_machine_that_a_user_changed_after_the_apply() -> None:
     harness = make_harness("replaced").start_machines()
     machine = harness.live.machines["cp-1"]
@@ -256,6 +260,7 @@ def test_a_machine_that_joins_on_the_way_is_migrated_before_anything_is_removed(
     assert harness.live.broken == []
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("message", "reason"),
     [

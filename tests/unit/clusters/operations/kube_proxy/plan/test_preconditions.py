@@ -40,6 +40,7 @@ FAULTS: dict[str, tuple[Any, str]] = {
 }
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("step", ["2-await-cni", "5-switch-machines", "6-remove-kube-proxy"])
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_fault_after_the_preflight_stops_the_next_change_until_it_is_fixed(fault: str, step: str) -> None:

@@ -42,6 +42,7 @@ def searched(files: dict[str, bytes], path: str = "") -> tuple[str, float]:
     return reason, time.process_time() - began_s
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("filler", ["\n", "          \n"], ids=["empty lines", "blank lines"])
 def test_an_inline_manifest_of_empty_lines_is_searched_immediately(filler: str) -> None:
     text = PATCH + filler * 60_000 + "          other: x\n"

@@ -25,6 +25,7 @@ def edit_values(repository: dict[str, bytes], **desired: Any) -> Any:
     return read_documents(after(repository, plan)["values.yaml"])[0]
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("other", "name"),
     [

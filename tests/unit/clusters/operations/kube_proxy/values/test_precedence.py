@@ -5,6 +5,8 @@ import pytest
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import DesiredValues, ValuesLocator, plan_values
 from tests.support.clusters.operations.values import ENABLED, REPLACED, after, diff, files, planned, refused
 
+pytestmark = pytest.mark.ci
+
 FLUX = """
     === net/release.yaml
     apiVersion: helm.toolkit.fluxcd.io/v2

@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.clusters.operations.values import Public, require_row
 
+pytestmark = pytest.mark.ci
+
 ROWS = (
     Public(
         "onedr0p/home-ops", "C", "keys in alphabetical order, and a longer key with the same beginning on the next line",

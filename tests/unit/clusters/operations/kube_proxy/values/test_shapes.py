@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.clusters.operations.values import ENABLED, REPLACED, after, diff, files, planned, refused
 
+pytestmark = pytest.mark.ci
+
 THREE = ("k8sServiceHost: localhost", "k8sServicePort: 7445", "rollOutCiliumPods: true")
 
 A = files(

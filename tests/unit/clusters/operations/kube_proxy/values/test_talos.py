@@ -28,6 +28,7 @@ PATCHES = "controlPlane:\n  patches:\n    - '@other.yaml'\n    - |-\n" + indente
 SEVERAL = "kind: HostnameConfig\nhostname: north\n---\n" + NEW
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("text", "depth"),
     [(LEGACY, 12), (NEW, 6), (PATCH, 16), (PATCHES, 18), (SEVERAL, 6)],

@@ -11,6 +11,8 @@ from gitops_ctl.devices.drivers.model import TransactionMode
 from tests.support.devices.config.device import CISCO, OLD, list_vlans, native, vlan, vlans
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.ci
+
 ADDED = {**OLD, 30: "new"}
 
 
@@ -34,6 +36,7 @@ async def catch_error(request):
     return raised.value.errors[0]
 
 
+@pytest.mark.quick
 class TestNotifications:
     async def test_each_change_of_running_wakes_a_subscriber_and_names_its_user(self, make_device):
         device = make_device()

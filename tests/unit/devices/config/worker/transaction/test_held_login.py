@@ -40,6 +40,7 @@ async def test_no_change_is_sent_that_a_new_login_could_not_prove(make_device):
     assert "edit-config" not in device.server.requests
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("rejecting", "cuts_access", "result", "following"),
     [

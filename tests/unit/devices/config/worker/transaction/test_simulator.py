@@ -116,6 +116,7 @@ async def test_a_wrong_password_is_refused(server):
     assert raised.value.reason == "DeviceCredentialRefused"
 
 
+@pytest.mark.ci
 async def test_two_hundred_switches_need_no_thread_and_each_has_its_own_serial(server):
     threads = threading.active_count()
     endpoints = [server.add(SimulatedSwitch(f"access-{number}", serial=f"FOC{number}")) for number in range(200)]
@@ -200,6 +201,7 @@ async def test_a_sync_waits_for_a_clean_candidate_and_then_refuses_writes(make_d
         await editor.lock("running")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("platform", "shown"), [("C9000", "true"), ("C8000V", None), ("ISR", None), ("", "true")])
 async def test_a_switch_announces_its_platform_and_has_its_defaults(server, platform, shown):
     switch = SimulatedSwitch("access-1", platform=platform)

@@ -50,6 +50,7 @@ def device(make_device):
     return device
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("mode", WRITABLE_MODES)
 async def test_each_mode_applies_and_saves_and_prepare_learns_it(make_device, mode):
     device, seen = make_device(mode), []
@@ -102,6 +103,7 @@ async def test_a_step_whose_record_fails_is_not_sent_and_the_error_is_the_caller
     assert "commit" not in device.server.requests
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("mode", WRITABLE_MODES)
 async def test_a_change_that_cuts_the_management_path_is_undone_through_the_first_session(make_device, mode):
     device = make_device(mode)
@@ -122,6 +124,7 @@ async def test_a_change_that_also_cuts_off_the_store_of_the_records_is_undone(ma
     assert device.server.is_reachable()
 
 
+@pytest.mark.ci
 async def test_if_the_first_session_is_cut_too_the_caller_is_told_when_the_timer_has_ended(device):
     device.server.cuts_open_sessions = True
     started = device.clock.wall()
@@ -210,6 +213,7 @@ async def test_a_syncing_device_is_left_alone(device):
     assert "lock" not in device.server.requests
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("mode", [TransactionMode.CONFIRMED_COMMIT, TransactionMode.WRITABLE_RUNNING])
 async def test_a_device_that_never_grants_the_lock_on_running_is_written_and_the_outcome_says_so(make_device, mode):
     device = make_device(mode)
@@ -298,6 +302,7 @@ async def test_recovery_without_a_candidate_recognizes_the_edit_by_the_check(mak
     assert (outcome.result, outcome.saved) == (TransactionResult.APPLIED, True)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", ["kill", "lost reply"])
 @pytest.mark.parametrize("mode", [TransactionMode.SESSION_BOUND_COMMIT, TransactionMode.CANDIDATE_WITHOUT_TIMER])
 async def test_an_interruption_at_any_step_leaves_the_old_or_the_new_configuration(make_device, mode, kind):
@@ -305,6 +310,7 @@ async def test_an_interruption_at_any_step_leaves_the_old_or_the_new_configurati
     assert (states[0], states[-1]) == (OLD, NEW)
 
 
+@pytest.mark.ci
 async def test_cli_blocks_go_out_in_order_after_the_confirm_and_before_the_save(device):
     outcome = await device.apply(build_change(cli=BLOCKS))
     assert (outcome.reason, outcome.cli_sent, outcome.cli_failed) == (
@@ -379,6 +385,7 @@ async def test_configuration_that_contains_the_login_password_is_read_verbatim(d
     assert device.endpoint.login.password in observation.payload.findtext("{*}hostname")
 
 
+@pytest.mark.ci
 async def test_eight_thousand_entries_are_one_edit_and_one_confirmed_commit(device):
     rule = (
         "<access-list-seq-rule><sequence>{}</sequence><permit><std-ace><any/></std-ace></permit></access-list-seq-rule>"

@@ -16,6 +16,8 @@ from gitops_ctl.devices.drivers.model import TransactionMode
 from tests.support.devices.config.device import NEW, OLD, build_change, list_vlans, native, vlan, vlans
 from tests.support.logs import captured_logs
 
+pytestmark = pytest.mark.ci
+
 
 class Killed(BaseException):
     """The process died; no handler for errors sees it."""

@@ -76,6 +76,7 @@ def list_operations(plan):
     return sorted((*element.attrib.values(), etree.QName(element).localname, *element.itertext()) for element in marked)
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.parametrize(
     "settings",

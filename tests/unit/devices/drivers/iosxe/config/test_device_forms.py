@@ -22,6 +22,8 @@ from tests.support.devices.config.engine import (
 from tests.support.devices.config.plans import ManagedDevice, port, trunk
 from tools.conformance.plan_result import is_applied
 
+pytestmark = pytest.mark.ci
+
 SNMP = f'xmlns="{CISCO}snmp"'
 WITH_MASK = "<with-mask><number>198.51.100.0</number><mask>255.255.255.0</mask></with-mask>"
 NO_MASK = "<no-mask><number>198.51.100.0</number></no-mask>"

@@ -68,6 +68,7 @@ def list_affected(is_affected):
     return {name for name, address in ADDRESSES.items() if is_affected(find_management_path(NATIVE, address))}
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("path", "affected"),
     [

@@ -154,6 +154,7 @@ def test_a_system_mac_is_written_with_dots():
     assert native.findtext(".//{*}system-mac") == "0000.5e00.5301"
 
 
+@pytest.mark.ci
 def test_every_table_loads_and_is_in_the_schema():
     assert all(list_leaves(TABLES, key) or list_unsupported(TABLES, key) for key in TABLES.keys)
     validator = jsonschema_rs.validator_for(build_json_schema(TABLES))

@@ -13,6 +13,8 @@ from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
 from tests.support.devices.config.engine import decode_ownership, render_configuration
 from tests.support.devices.config.plans import ManagedDevice, PlanCases, port, resolvers, user, vlans
 
+pytestmark = pytest.mark.ci
+
 
 class Datastore:
     def __init__(self):

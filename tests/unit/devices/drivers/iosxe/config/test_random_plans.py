@@ -13,6 +13,8 @@ from tests.support.devices.config.plans import ManagedDevice
 from tests.support.devices.config.random_specs import merge, vary
 from tests.unit.devices.drivers.iosxe.config.test_plans import Datastore
 
+pytestmark = pytest.mark.ci
+
 
 def draw_configuration(rows, rng):
     configuration = {}

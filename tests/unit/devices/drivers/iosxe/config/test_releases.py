@@ -11,6 +11,8 @@ from gitops_ctl.devices.yang.plan.ownership import Ownership
 from tests.support.devices.config.engine import import_configuration, render_configuration, validate_configuration
 from tests.support.devices.config.worker import find_condition, run_with_worker
 
+pytestmark = pytest.mark.ci
+
 SWITCH = "http://cisco.com/ns/yang/Cisco-IOS-XE-switch"
 IDS = {"vlans": {"ids": [10, 20]}}
 COUNT = {"logging": {"count": True}}

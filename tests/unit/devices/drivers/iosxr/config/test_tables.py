@@ -10,6 +10,8 @@ from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_secret_leav
 from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 
+pytestmark = pytest.mark.ci
+
 PROFILE = XrProfile()
 PORT = {"type": "GigabitEthernet", "id": "0/0/0/1"}
 
