@@ -7,16 +7,19 @@ import asyncio
 import json
 import re
 from base64 import b64decode, b64encode
+from dataclasses import replace
 
 import pytest
 import yaml
 
 from gitops_ctl.lab.simulators.target_cluster import CiliumValues, deploy_cilium
-from tests.support.cli.installed import ROOT, install_wheel, run_on_terminal
+from tests.support.cli.installed import ROOT
+from tests.support.cluster.site import open_empty_site
 from tests.support.clusters.talos.running_cluster import MACHINE_TOKEN, run_cluster
-from tests.support.git.forge.pull_team import PullTeam, wait_for
+from tests.support.git.forge.pull_team import PullTeam
+from tests.support.waiting import until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(900)]
 
 PAGE = (ROOT / "docs/howto/cilium.md").read_text()
 KUBE_PROXY = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
@@ -42,29 +45,23 @@ class Reader:
     """Has a repository with unsigned history, no signing key, and KUBECONFIG set to the Talos cluster."""
 
     def __init__(self, team, cluster):
-        self.member = team.lead
-        self.home = team.lead.home
-        self.directory = self.home / "home-ops"
-        self.environment = {**team.lead.environment, "KUBECONFIG": str(cluster.api.kubeconfig)}
-        self.transcript = ""
+        directory = team.lead.home / "home-ops"
+        environment = {**team.lead.terminal.environment, "KUBECONFIG": str(cluster.api.kubeconfig)}
+        self.terminal = replace(team.lead.terminal, directory=directory, environment=environment)
         for name, text in {**FILES, "../.talos/config": cluster.talosconfig}.items():
-            (self.directory / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.directory / name).write_text(text)
+            (directory / name).parent.mkdir(parents=True, exist_ok=True)
+            (directory / name).write_text(text)
 
     async def publish(self, url):
         for name in ("user.signingKey", "gpg.format", "commit.gpgSign"):
-            await self.run(f"git config --global --unset {name}")
-        await self.run(f"git init -qb main && git add . && git commit -qm Start && git remote add origin {url}")
-        await self.run("git push -qu origin main")
+            await self.enter(f"git config --global --unset {name}")
+        await self.enter(f"git init -qb main && git add . && git commit -qm Start && git remote add origin {url}")
+        await self.enter("git push -qu origin main")
 
-    async def run(self, line, *, code=0):
-        status, shown = await asyncio.to_thread(
-            run_on_terminal, line, directory=self.directory, environment=self.environment, answers=self.member.answers
-        )
-        assert status == (2 if "# exits with 2" in line else code), f"{line}\n{shown}"
+    async def enter(self, line):
+        shown = await asyncio.to_thread(self.terminal.enter, line)
         if line.startswith("cd "):
-            self.directory = (self.directory / line.removeprefix("cd ")).resolve()
-        self.transcript += shown
+            self.terminal.directory = (self.terminal.directory / line.removeprefix("cd ")).resolve()
         return shown
 
 
@@ -75,12 +72,12 @@ async def cluster(tmp_path):
 
 
 @pytest.fixture
-def team(gitea, tmp_path):
-    made = PullTeam(gitea, tmp_path, install_wheel(tmp_path))
-    yield made
-    for log in made.state.glob("local/logs/worker-*.log"):
-        print(log.read_text()[-3000:])
-    made.lead.run("gitops-ctl down --purge --yes", code=None)
+def team(gitea, wheel_programs, tmp_path):
+    made = PullTeam(gitea, tmp_path, wheel_programs)
+    with open_empty_site(made.lead.terminal):
+        yield made
+        for log in made.state.glob("local/logs/worker-*.log"):
+            print(log.read_text()[-3000:])
 
 
 def assert_documents_are_those_of_the_page(reader, cluster):
@@ -88,7 +85,7 @@ def assert_documents_are_those_of_the_page(reader, cluster):
     shown = re.findall(r"(?s)`(clusters/\S+)`:\n\n```yaml\n(.*?)```", page)
     assert len(shown) == 2
     for name, text in shown:
-        assert yaml.safe_load((reader.directory / name).read_text()) == yaml.safe_load(text)
+        assert yaml.safe_load((reader.terminal.directory / name).read_text()) == yaml.safe_load(text)
 
 
 async def merge_and_deploy(team, cluster):
@@ -102,38 +99,40 @@ async def merge_and_deploy(team, cluster):
 async def test_five_commands_and_one_merge_lead_from_a_running_cluster_to_a_finished_migration(cluster, team):
     reader = Reader(team, cluster)
     await reader.publish(team.repo.clone_url)
-    settings = (reader.directory / ".git/config").read_text()
+    settings = (reader.terminal.directory / ".git/config").read_text()
     import_cluster, enter, consent, commit, follow = re.findall(r"(?m)^\$ ([^&;|\n]*)$", PAGE)
     assert PAGE.count("\n$ ") == 5
 
-    await reader.run(f"{import_cluster} --ca-file {team.repo.server.ca_file}")
-    assert await reader.run("git status --porcelain --branch") == "## main...origin/main\n"
-    assert (reader.directory / ".git/config").read_text() == settings
-    await reader.run(enter)
+    await reader.enter(f"{import_cluster} --ca-file {team.repo.server.ca_file}")
+    assert await reader.enter("git status --porcelain --branch") == "## main...origin/main\n"
+    assert (reader.terminal.directory / ".git/config").read_text() == settings
+    await reader.enter(enter)
     assert_documents_are_those_of_the_page(reader, cluster)
     assert [machine.applies for machine in cluster.machines.values()] == [[], []]
 
     # A bot that the trust policy does not know keeps committing.
     team.call(team.junior, "POST", "/contents/renovate.json", {"content": b64encode(b"{}").decode()})
-    assert "talos/talconfig.yaml" in await reader.run(consent)
-    preview = await reader.run(commit)
+    assert "talos/talconfig.yaml" in await reader.enter(consent)
+    preview = await reader.enter(commit)
     assert "kubeProxy: replaced" in preview
     assert "/pulls" not in preview
-    following = asyncio.create_task(reader.run(follow))
-    await asyncio.to_thread(wait_for, lambda: following.done() or bool(team.call(team.lead, "GET", "/pulls")), True)
+    following = asyncio.create_task(reader.enter(follow))
+    await until(lambda: following.done() or team.call(team.lead, "GET", "/pulls"), timeout_s=150)
     await merge_and_deploy(team, cluster)
     assert f"{team.repo.project}/pulls/1" in await following
     assert await cluster.api.client.find(KUBE_PROXY) is None
     assert cluster.machines["cp-1"].state()["proxy_enabled"] is False
 
     # A second import needs no token, and commits nothing.
-    await reader.run(f"{import_cluster} --yes < /dev/null")
-    assert await reader.run("git rev-list --count HEAD") == "2\n"
-    result = json.loads(await reader.run("gitops-ctl follow --migration -o json 2> /dev/null"))
+    await reader.enter(f"{import_cluster} --yes < /dev/null")
+    assert await reader.enter("git rev-list --count HEAD") == "2\n"
+    result = json.loads(await reader.enter("gitops-ctl follow --migration -o json 2> /dev/null"))
     assert [(item["cluster"], item["result"]) for item in result["migrations"]] == [("north", "Landed")]
-    await reader.run("gitops-ctl status && gitops-ctl check && git log --patch")
+    await reader.enter("gitops-ctl status && gitops-ctl check && git log --patch")
 
     keys = [context["key"] for context in yaml.safe_load(cluster.talosconfig)["contexts"].values()]
     keys += [b64decode(key).decode().splitlines()[1] for key in keys]
     logs = "".join(log.read_text() for log in team.state.glob("local/logs/*.log"))
-    assert [secret for secret in (team.token, MACHINE_TOKEN, *keys) if secret in reader.transcript + logs] == []
+    assert [
+        secret for secret in (team.token, MACHINE_TOKEN, *keys) if secret in reader.terminal.transcript + logs
+    ] == []

@@ -20,7 +20,8 @@ from tests.support.clusters.operations.demo import (
     scrape,
     start_demo,
 )
-from tests.support.runner.processes import processes_of, until
+from tests.support.runner.processes import processes_of
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -166,7 +167,7 @@ def test_the_demo_of_the_migration_ends_with_ctrl_c_and_leaves_nothing(finished_
 @pytest.mark.soak
 def test_a_demo_of_the_migration_that_is_killed_takes_everything_with_it(tmp_path: Path) -> None:
     demo = start_demo(tmp_path, "--separate")
-    until(lambda: "AwaitingCNIChange" in demo.printed, timeout_s=300, what="a switch that runs")
+    block_until(lambda: "AwaitingCNIChange" in demo.printed, timeout_s=300, what="a switch that runs")
     assert len(processes_of(str(tmp_path))) > 10
     demo.kill()
 

@@ -7,7 +7,7 @@ import pytest
 from tests.support.clusters.operations.demo import assert_printed, kept_demo
 from tests.support.runner.processes import processes_of
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(600)]
 
 STORY = (
     "the NetworkController is Ready",

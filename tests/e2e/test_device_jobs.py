@@ -10,7 +10,7 @@ from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from tests.support.devices.config.example_network import ExampleNetwork
 from tests.support.devices.config.nac_checkout import NacCheckout
 from tests.support.devices.config.onboarding import PASSWORD, become_new_user
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(900)]
 
@@ -47,7 +47,7 @@ def test_switches_are_replaced_renamed_and_retired_with_one_commit_each(network,
     monkeypatch.setenv("ACCESS_4_ENABLE_SECRET", "$9$new.enable$NotTheHashOfAnyPassword")
     monkeypatch.setenv("ACCESS_4_ADMIN_SECRET", "tulip-admin")
     before = network.git("rev-parse", "HEAD")
-    until(lambda: network.checkout.run("nac", "history", "access-4").code == 0, timeout_s=120)
+    block_until(lambda: network.checkout.run("nac", "history", "access-4").code == 0, timeout_s=120)
     network.replace_chassis("access-4", "NEW00000004")
     replaced = land(network, "device", "replace", "access-4", "--allow-unconfirmed")
     assert network.git("rev-parse", "HEAD~") == before
@@ -59,7 +59,7 @@ def test_switches_are_replaced_renamed_and_retired_with_one_commit_each(network,
     network.run("follow", code=1)
     assert "<hostname>access-1<" in network.read_running("access-1")
     network.run("resume", "floor-1", "--yes")
-    until(lambda: "<hostname>floor-1<" in network.read_running("access-1"), timeout_s=240)
+    block_until(lambda: "<hostname>floor-1<" in network.read_running("access-1"), timeout_s=240)
     # Only the record of the former name knows what the port had before Git changed it.
     network.checkout.edit("data/devices/floor-1.nac.yaml", "              description: printer\n", "")
     land(network, "commit")
@@ -68,9 +68,9 @@ def test_switches_are_replaced_renamed_and_retired_with_one_commit_each(network,
     network.switches["access-2"].set_power(is_on=False)
     running = network.read_running("access-3")
     land(network, "device", "retire", "access-2", "access-3", "access-4")
-    until(lambda: list_names(network, IOSXE_CONFIG) == {"dist-1", "floor-1"}, timeout_s=240)
+    block_until(lambda: list_names(network, IOSXE_CONFIG) == {"dist-1", "floor-1"}, timeout_s=240)
     logins = {"dist-1-login", "access-1-login", LOGIN_RECORD_SECRET}
-    until(lambda: {name for name in list_names(network, SECRET) if "-login" in name} == logins, timeout_s=240)
+    block_until(lambda: {name for name in list_names(network, SECRET) if "-login" in name} == logins, timeout_s=240)
     assert network.read_running("access-3") == running
     assert network.checkout.check() == []
     assert ("snmp-server community" in replaced.out, "lab-community" in replaced.out) == (True, False)

@@ -10,7 +10,7 @@ from gitops_ctl.lab.demo.forge import ForgeDriver
 from gitops_ctl.lab.demo.repository import NETWORK
 from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(600)]
 
 PEER = "203.0.113.1"
 

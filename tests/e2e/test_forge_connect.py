@@ -18,7 +18,7 @@ def read_spec(team):
 
 
 def list_named_settings(team):
-    checks = json.loads(team.lead.run("gitops-ctl doctor -o json", code=None))["checks"]
+    checks = json.loads(team.lead.enter("gitops-ctl doctor -o json", code=None))["checks"]
     findings = next(check["findings"] for check in checks if check["name"] == "forges")
     return {finding["message"].partition(":")[0] for finding in findings}
 
@@ -26,39 +26,39 @@ def list_named_settings(team):
 def test_a_repository_moves_with_its_root_and_a_second_run_changes_nothing(gitea, tmp_path):
     with start_team(gitea, tmp_path, switches=["access-1"]) as team:
         lead = team.lead
-        lead.run("gitops-ctl onboard --csv ~/switches.csv --yes")
+        lead.enter("gitops-ctl onboard --csv ~/switches.csv --yes")
         before = read_spec(team)
-        hint = lead.run(f"gitops-ctl onboard --yes --url {team.repo.clone_url}", code=1)
+        hint = lead.enter(f"gitops-ctl onboard --yes --url {team.repo.clone_url}", code=1)
         assert ("forge connect" in hint, "--purge" in hint) == (True, False)
 
         # Bad input and a failed push leave the source as it is.
         connect = f"gitops-ctl forge connect --ca-file {gitea.ca_file} --account {lead.login}"
         url = team.repo.clone_url
-        assert "--ca-file" in lead.run(f"gitops-ctl forge connect {url}", code=1)
-        assert ErrorCode.TOKEN_REJECTED.label in lead.run(f"GITOPS_CTL_FORGE_TOKEN=wrong {connect} {url}", code=1)
-        assert "README" in lead.run(f"{connect} {gitea.create_repo().clone_url}", code=1)
-        assert "git push" in lead.run(f"GIT_ALLOW_PROTOCOL=file {connect} {url}", code=1)
+        assert "--ca-file" in lead.enter(f"gitops-ctl forge connect {url}", code=1)
+        assert ErrorCode.TOKEN_REJECTED.label in lead.enter(f"GITOPS_CTL_FORGE_TOKEN=wrong {connect} {url}", code=1)
+        assert "README" in lead.enter(f"{connect} {gitea.create_repo().clone_url}", code=1)
+        assert "git push" in lead.enter(f"GIT_ALLOW_PROTOCOL=file {connect} {url}", code=1)
         assert read_spec(team) == before
-        head = lead.run("git rev-parse HEAD")
+        head = lead.enter("git rev-parse HEAD")
 
-        assert team.token not in lead.run(f"{connect} {url}")
+        assert team.token not in lead.enter(f"{connect} {url}")
         connected = read_spec(team)
         assert (connected["url"], connected["trust"], connected["proposer"]["name"]) == (
             url,
             before["trust"],
             "gitops-ctl",
         )
-        lead.run("gitops-ctl forge connect </dev/null")
-        assert (read_spec(team), lead.run("git rev-parse @{upstream}")) == (connected, head)
+        lead.enter("gitops-ctl forge connect </dev/null")
+        assert (read_spec(team), lead.enter("git rev-parse @{upstream}")) == (connected, head)
         assert list_named_settings(team) == {"signing", "rebase", "squash", "fast-forward", "check", "approvals"}
 
         # The forge's merge is accepted.
-        lead.run("git switch --quiet -c enforce")
-        number = team.open_pull(lead, lead.run("gitops-ctl commit --enforce --push"))
-        assert lead.run("git rev-parse --abbrev-ref @{upstream}").strip() == "origin/enforce"
+        lead.enter("git switch --quiet -c enforce")
+        number = team.open_pull(lead, lead.enter("gitops-ctl commit --enforce --push"))
+        assert lead.enter("git rev-parse --abbrev-ref @{upstream}").strip() == "origin/enforce"
         team.merge(lead, number)
-        lead.run("git switch --quiet main && git pull --quiet && gitops-ctl follow")
+        lead.enter("git switch --quiet main && git pull --quiet && gitops-ctl follow")
 
-        lead.run("gitops-ctl forge connect --allow-squash")
+        lead.enter("gitops-ctl forge connect --allow-squash")
         team.protect_branch()
         assert list_named_settings(team) == set()

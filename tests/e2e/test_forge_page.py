@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from tests.support.cli.installed import ROOT, install_wheel
+from tests.support.cli.installed import ROOT
 from tests.support.git.forge.pull_team import start_team, wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(900)]
 
 SWITCHES = ("access-1", "dist-1")
 VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 333, name: cameras}]}}}}"
@@ -27,23 +27,23 @@ def read_commands(team):
     return re.findall(r"(?m)^\$ (.*)", page)
 
 
-def test_six_commands_and_one_edit_lead_from_existing_switches_to_a_reviewed_change(gitea, tmp_path):
-    with start_team(gitea, tmp_path, switches=SWITCHES, programs=install_wheel(tmp_path)) as team:
+def test_six_commands_and_one_edit_lead_from_existing_switches_to_a_reviewed_change(gitea, wheel_programs, tmp_path):
+    with start_team(gitea, tmp_path, switches=SWITCHES, programs=wheel_programs) as team:
         lead = team.lead
         onboard, connect, review, edit, commit, pull, follow = read_commands(team)
         for line in (onboard, connect, review):
-            lead.run(line)
+            lead.enter(line)
         team.protect_branch()
 
-        lead.run(edit)
-        number = team.open_pull(lead, lead.run(commit))
+        lead.enter(edit)
+        number = team.open_pull(lead, lead.enter(commit))
         team.approve(team.peer, number)
         wait_for(lambda: team.get_state(team.get_head(number), "check"), "success")
         wait_for(lambda: "cameras" in str(team.call(lead, "GET", f"/issues/{number}/comments")), True)
         assert "cameras" not in team.show_switch(SWITCHES[0])
 
         merge = team.merge(lead, number)
-        lead.run(pull)
-        lead.run(follow)
+        lead.enter(pull)
+        lead.enter(follow)
         assert ["cameras" in team.show_switch(name) for name in SWITCHES] == [True, True]
         wait_for(lambda: team.get_state(merge, "verdict"), "success")

@@ -83,13 +83,13 @@ class TeamWork:
 
     def poll(self, *, code=0):
         """Have the manager look at the forge now. The command fails if the tip is rejected."""
-        self.team.lead.run_in_process("reconcile gsrc/main --timeout 240", code=code)
+        self.team.lead.enter("gitops-ctl reconcile gsrc/main --timeout 240", code=code)
 
     def start_branch(self, author=None):
         number = len(self.referee.pulls) + 1
         pull = Pull(author or getattr(self.team, self.draw("author")), f"change-{number}", f"mark{number:03}")
         self.referee.pulls.append(pull)
-        pull.author.run(f"git fetch -q origin main && git switch -q --no-track -c {pull.branch} origin/main")
+        pull.author.enter(f"git fetch -q origin main && git switch -q --no-track -c {pull.branch} origin/main")
         return pull
 
     def edit_port(self, port, author=None):
@@ -109,9 +109,9 @@ class TeamWork:
 
     def open_pull(self, pull, *, resolves=True):
         if resolves:
-            shown = pull.author.run_in_process("commit --push --yes")
+            shown = pull.author.enter("gitops-ctl commit --push --yes")
         else:
-            shown = pull.author.run("git add data && git commit -qm 'Only the data' && git push -qu origin HEAD")
+            shown = pull.author.enter("git add data && git commit -qm 'Only the data' && git push -qu origin HEAD")
         pull.number = self.team.open_pull(pull.author, shown)
         self.record_head(pull)
         self.counts["pull requests"] += 1
@@ -120,7 +120,7 @@ class TeamWork:
     def record_head(self, pull):
         """Gitea moves the ref of a pull request some time after the push."""
         repo = self.team.repo
-        pull.heads.append(pull.author.run(f"git rev-parse {pull.branch}").strip())
+        pull.heads.append(pull.author.enter(f"git rev-parse {pull.branch}").strip())
         command = (f"--git-dir={repo.on_disk}", "for-each-ref", f"refs/pull/{pull.number}/head")
         self.referee.wait_until(pull, lambda: pull.heads[-1] in repo.server.git(*command))
 
@@ -143,25 +143,25 @@ class TeamWork:
 
     def update_branch(self, pull, how):
         author = pull.author
-        author.run(f"git fetch -q origin main && git switch -q {pull.branch}")
+        author.enter(f"git fetch -q origin main && git switch -q {pull.branch}")
         if how == "button":
             self.team.call(author, "POST", f"/pulls/{pull.number}/update")
-            author.run("git pull -q --ff-only")
+            author.enter("git pull -q --ff-only")
         else:
-            author.run(f"git {how} -q origin/main && git push -qf")
+            author.enter(f"git {how} -q origin/main && git push -qf")
         self.record_head(pull)
         self.poll()
 
     def repair(self, pull):
         """Do what the comment says. `check` must fail too, or the pull request was red without a cause."""
         author = pull.author
-        author.run(f"git fetch -q origin main && git switch -q {pull.branch}")
-        merged = author.run("git merge origin/main", code=None)
-        hint = re.search("`gitops-ctl (nac resolve [^`]*)`", author.run_in_process("check", code=None))
+        author.enter(f"git fetch -q origin main && git switch -q {pull.branch}")
+        merged = author.enter("git merge origin/main", code=None)
+        hint = re.search("`gitops-ctl (nac resolve [^`]*)`", author.enter("gitops-ctl check", code=None))
         assert hint, self.referee.describe(pull)
 
-        author.run_in_process(hint[1])
-        author.run("git commit -qam 'Resolve again' && git push -q")
+        author.enter(f"gitops-ctl {hint[1]}")
+        author.enter("git commit -qam 'Resolve again' && git push -q")
         self.record_head(pull)
         self.counts["conflict repaired" if "CONFLICT" in merged else "stale files repaired"] += 1
 
@@ -289,8 +289,8 @@ class TeamWork:
 
         command = re.search("(?m)^gitops-ctl (consent mass-removal .*)$", self.referee.describe(pull))
         assert command, self.referee.describe(pull)
-        pull.author.run_in_process(command[1], code=2)
-        pull.author.run_in_process("commit --push --yes")
+        pull.author.enter(f"gitops-ctl {command[1]}", code=2)
+        pull.author.enter("gitops-ctl commit --push --yes")
         self.record_head(pull)
 
         self.merge(pull, "merge")
@@ -309,10 +309,10 @@ class TeamWork:
         self.referee.wait_until(pull, lambda: self.team.get_state(pull.merge, "verdict") == "failure")
 
         lead = self.team.lead
-        lead.run("git switch -q main && git pull -q")
+        lead.enter("git switch -q main && git pull -q")
         command = re.search("gitops-ctl (recover revert [^;]*)", self.team.get_status(pull.merge, "verdict")[1])
-        lead.run_in_process(f"{command[1]} --yes")
-        lead.run("git push -q")
+        lead.enter(f"gitops-ctl {command[1]} --yes")
+        lead.enter("git push -q")
         self.tip = self.team.repo.tip()
         self.poll()
         self.counts["unreviewed merge rejected"] += 1
@@ -321,15 +321,15 @@ class TeamWork:
         pull = self.open_pull(self.add_vlan())
         self.prepare(pull)
         switch = self.random.choice(SWITCHES)
-        self.team.lead.run_in_process(f"lab down {switch}")
+        self.team.lead.enter(f"gitops-ctl lab down {switch}")
         self.referee.unpowered.add(switch)
         self.merge(pull)
         self.wait_for_failure(pull, "Blocked")
         first = self.referee.find_comment(pull, "delivery")
 
-        self.team.lead.run_in_process(f"lab up {switch}")
+        self.team.lead.enter(f"gitops-ctl lab up {switch}")
         self.referee.unpowered.clear()
-        self.team.lead.run_in_process(f"reconcile {switch} --no-wait")
+        self.team.lead.enter(f"gitops-ctl reconcile {switch} --no-wait")
         self.referee.wait_for_deliveries()
         self.referee.wait_until(pull, lambda: "2 Applied" in self.referee.find_comment(pull, "delivery")["body"])
         assert self.referee.find_comment(pull, "delivery")["id"] == first["id"]

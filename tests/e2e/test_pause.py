@@ -10,12 +10,12 @@ import pytest
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITHOUT_RETRY
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.kube.resources import IOSXE_CONFIG, SYNC
-from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.cluster.server import NAMESPACE, run_server
-from tests.support.cluster.watched_site import Site, check_change
-from tests.support.runner.processes import until
+from tests.support.cluster.server import NAMESPACE
+from tests.support.cluster.site import open_site
+from tests.support.cluster.watched_site import WatchedSite, build_watched_switches, check_change
+from tests.support.waiting import block_until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(900)]
 
 # The first switch is the canary. Each switch gets one edit, one commit with a timer, one that confirms it, and one save.
 STEPS = [("edit-config", 1), ("commit", 1), ("commit", 2), ("save-config", 1), ("edit-config", 2), ("save-config", 3)]
@@ -32,13 +32,11 @@ _REQUESTS = itertools.count()
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    with SwitchServer() as switches, run_server(tmp_path_factory.mktemp("server")) as server:
-        site = Site(server)
-        devices = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in site.switches]
-        server.onboard(devices, username=switches.username, password=switches.password)
+    with open_site(tmp_path_factory.mktemp("server"), build_watched_switches(10), server={}) as opened:
+        site = WatchedSite(opened)
         site.commit("--enforce")
         site.wait_until_landed()
-        site.operator = ("--kubeconfig", str(server.grant("oncall", "operator")), "-n", NAMESPACE)
+        site.operator = ("--kubeconfig", str(site.server.grant("oncall", "operator")), "-n", NAMESPACE)
         yield site
 
 
@@ -57,7 +55,7 @@ def compare_all(site):
         answers = [(item.get("lastHandledReconcileAt"), "attempt" in item) for item in read_statuses(site).values()]
         return answers == [(token, False)] * len(site.switches)
 
-    until(is_answered, timeout_s=240)
+    block_until(is_answered, timeout_s=240)
 
 
 @pytest.mark.parametrize(("reason", "manager", "request_name", "number"), CASES)
@@ -95,7 +93,7 @@ def test_no_further_switch_is_touched_and_none_is_left_half_changed(site, reason
     finally:
         with suppress(ProcessLookupError):
             os.kill(state.processes["manager"]["pid"], signal.SIGCONT)
-    until(lambda: list_waiting() == expected.keys() - begun, timeout_s=240)
+    block_until(lambda: list_waiting() == expected.keys() - begun, timeout_s=240)
     check_switches()
     assert site.server.run("status", *site.operator, code=None).code == 1
     site.server.run("resume", *what, "--yes", *site.operator)

@@ -1,42 +1,25 @@
 """`gitops-ctl upgrade` on the lab's switches, where the answer is no, a check fails, or a colleague is needed."""
 
 import json
-import os
-import sys
-from pathlib import Path
 
 import pytest
 
 from gitops_ctl.lab.simulators.gnoi.package import write_image
-from gitops_ctl.server.programs.cache import get_programs_cache
-from tests.support.cli.installed import run_on_terminal
+from tests.support.cli.terminal import open_terminal
+from tests.support.cluster.site import LAB, open_empty_site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
-LAB = "~/.local/state/gitops-ctl/lab/example"
 IMAGE = f"{LAB}/cat9k_iosxe.17.15.04.SPA.bin"
 ANSWERS = {r"Go on\? \[y/N\]: ": "y", r"^Approve .*\[y/N\]: ": "n"}
 
 
 @pytest.fixture
 def run(tmp_path):
-    (tmp_path / "network").mkdir()
-    environment = {
-        "HOME": str(tmp_path),
-        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
-        "XDG_CACHE_HOME": str(get_programs_cache().parents[1]),
-        "GIT_CONFIG_NOSYSTEM": "1",
-        "GIT_PAGER": "cat",
-        "GITOPS_CTL_DEVICE_PASSWORD": "lab-password",
-    }
-
-    def run_line(line, code=0):
-        actual, shown = run_on_terminal(line, directory=tmp_path / "network", environment=environment, answers=ANSWERS)
-        assert actual == code, shown
-        return shown
-
-    yield run_line
-    run_line("gitops-ctl down --purge --yes")
+    terminal = open_terminal(tmp_path, answers=ANSWERS)
+    terminal.environment["GITOPS_CTL_DEVICE_PASSWORD"] = "lab-password"
+    with open_empty_site(terminal):
+        yield lambda line, code=0: terminal.enter(line, code=code)
 
 
 def upgrade(run, words, code=0):

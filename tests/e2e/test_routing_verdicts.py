@@ -12,7 +12,7 @@ from tests.support.devices.config.verdicts.rows import NETWORKS, DataWriter, edi
 from tests.support.devices.config.verdicts.triangle import SERVICE, Triangle, enter, is_converged
 from tests.support.devices.config.worker import run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.root]
 
@@ -37,7 +37,7 @@ def wait_until_converged(triangle):
         return is_converged(seen[-1]) and seen[-3:] == seen[-1:] * 3
 
     try:
-        until(is_steady)
+        block_until(is_steady)
     except AssertionError:
         pytest.fail(f"the routers did not converge: {seen[-1]}")
     return seen[-1]

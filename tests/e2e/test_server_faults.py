@@ -2,10 +2,16 @@
 
 import pytest
 
-from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.cluster.server import Server, run_server
-from tests.support.cluster.watched_site import CONTROLLER_WORKER, Site, check_change, start_controller_worker
-from tests.support.runner.processes import until
+from tests.support.cluster.server import Server
+from tests.support.cluster.site import open_site
+from tests.support.cluster.watched_site import (
+    CONTROLLER_WORKER,
+    WatchedSite,
+    build_watched_switches,
+    check_change,
+    start_controller_worker,
+)
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -22,12 +28,11 @@ def extend_rollback_timers(server: Server) -> None:
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    with SwitchServer() as switches, run_server(tmp_path_factory.mktemp("server"), disk_mib=400) as server:
-        site = Site(server)
-        devices = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in site.switches]
-        server.onboard(devices, username=switches.username, password=switches.password)
-        start_controller_worker(server)
-        extend_rollback_timers(server)
+    home = tmp_path_factory.mktemp("server")
+    with open_site(home, build_watched_switches(10), server={"disk_mib": 400}) as opened:
+        site = WatchedSite(opened)
+        start_controller_worker(site.server)
+        extend_rollback_timers(site.server)
         site.commit("--enforce")
         site.wait_until_landed()
         yield site
@@ -50,13 +55,13 @@ def site(tmp_path_factory):
         pytest.param("worker-network", "commit", 1, marks=soak),
     ],
 )
-def test_a_change_finishes_after_kill_9(site: Site, victim: str, request_name: str, number: int) -> None:
+def test_a_change_finishes_after_kill_9(site: WatchedSite, victim: str, request_name: str, number: int) -> None:
     url = site.server.wait_for_state().url
     if victim == "kube-scheduler":  # it runs only while a Pod waits for a Node
         site.server.run_kubectl(
             "run", "waits", "--image=none", '--overrides={"spec": {"nodeSelector": {"no": "node"}}}'
         )
-        until(lambda: victim in site.server.wait_for_state().processes, timeout_s=60)
+        block_until(lambda: victim in site.server.wait_for_state().processes, timeout_s=60)
     site.strike_at(request_name, number, lambda: site.kill(victim))
     expected = site.commit()
     assert site.was_struck.wait(240)
@@ -66,7 +71,7 @@ def test_a_change_finishes_after_kill_9(site: Site, victim: str, request_name: s
 @pytest.mark.parametrize(
     "victims", [("etcd", "worker-network"), pytest.param((), marks=soak), pytest.param(("all",), marks=soak)], ids=str
 )
-def test_a_change_finishes_after_a_full_disk(site: Site, victims: tuple[str, ...]) -> None:
+def test_a_change_finishes_after_a_full_disk(site: WatchedSite, victims: tuple[str, ...]) -> None:
     def strike() -> None:
         site.fill_disk()
         site.kill(*victims)
@@ -76,15 +81,15 @@ def test_a_change_finishes_after_a_full_disk(site: Site, victims: tuple[str, ...
     site.strike_at("commit", 3, strike)
     expected = site.commit()
     assert site.was_struck.wait(240)
-    until(lambda: not (site.server.directory.path / "filler").exists(), timeout_s=60)
+    block_until(lambda: not (site.server.directory.path / "filler").exists(), timeout_s=60)
     check_change(site, expected, url)
 
 
 @soak
-def test_a_change_that_is_pushed_while_the_disk_is_full_finishes(site: Site) -> None:
+def test_a_change_that_is_pushed_while_the_disk_is_full_finishes(site: WatchedSite) -> None:
     url = site.server.wait_for_state().url
     site.fill_disk()
     expected = site.commit()
     site.free_disk_later()
-    until(lambda: not (site.server.directory.path / "filler").exists(), timeout_s=60)
+    block_until(lambda: not (site.server.directory.path / "filler").exists(), timeout_s=60)
     check_change(site, expected, url)

@@ -53,7 +53,7 @@ from tests.support.cluster.shards import (
 )
 from tests.support.devices.config.configs import a_config
 from tests.support.runner.forks import Forked
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 

@@ -12,7 +12,7 @@ from gitops_ctl.lab.demo.cni.repository import CLUSTER_FILE, NAMESPACE
 from gitops_ctl.lab.demo.environment import create_environment
 from gitops_ctl.lab.demo.repository import APPROVER, PLATFORM
 from tests.support.clusters.talos.kubelet import build_mirror_pod, read_images
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(1800)]
 

@@ -18,7 +18,7 @@ from tests.support.cluster.control_plane import AuditLog
 from tests.support.cluster.plain_api import PlainApi
 from tests.support.runner.cli import run_cli
 from tests.support.runner.processes import processes_of
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(400)]
 

@@ -15,7 +15,7 @@ from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
 from tests.support.runner.processes import processes_of
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(300)]
 

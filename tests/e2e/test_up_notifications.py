@@ -12,11 +12,11 @@ import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from gitops_ctl.core.system.ports import pick_ports
-from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.cluster.server import Server, run_server
-from tests.support.cluster.watched_site import Site
+from tests.support.cluster.server import Server
+from tests.support.cluster.site import open_site
+from tests.support.cluster.watched_site import build_watched_switches
 from tests.support.notify.endpoints import TOKEN, Receiver, run_receiver, write_settings
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -51,20 +51,19 @@ def run_scenario(home: Path, receiver: Receiver) -> None:
     endpoints = write_settings(home / "notifications.yaml", receiver.webhook("pager"), receiver.webhook("dead"))
     address = f"127.0.0.1:{pick_ports(1)[0]}"
     options = (f"--notifications-file={endpoints}", f"--metrics-address={address}")
-    with SwitchServer() as switches, run_server(home, disk_mib=400, options=options) as server:
+    with open_site(home, build_watched_switches(2), server={"disk_mib": 400, "options": options}) as site:
+        server = site.server
         endpoints.unlink()
         directory = f"--directory={server.directory.path}"
-        devices = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in Site(server).switches[:2]]
-        server.onboard(devices, username=switches.username, password=switches.password)
         assert read_processes_up(address) == {"manager": 1, "worker-network": 1, "supervisor": 1}
 
-        switches.password = "changed-on-the-switches"
+        site.network.password = "changed-on-the-switches"
         kill(server, "worker-network")
         server.run("server", "grant", "oncall", "--days=1", f"--file={home / 'access'}", directory)
         assert server.run("notify-test", directory, code=1).out == "pager: delivered\n"
 
         expected = Counter(["Test", "DiskFilling", "ProcessReplaced", "Expiring", "LoginRefused"])
-        until(lambda: count_starts(receiver) >= expected, timeout_s=180)
+        block_until(lambda: count_starts(receiver) >= expected, timeout_s=180)
         assert count_starts(receiver) == expected
         report = server.run("doctor", directory, code=1).out
         assert all(word in report for word in ("oncall", "DeviceCredentialRefused"))
@@ -74,7 +73,7 @@ def run_scenario(home: Path, receiver: Receiver) -> None:
             while True:
                 filler.write(bytes(2**20))
         kill(server, "manager")
-        until(lambda: count_starts(receiver)["ProcessReplaced"] > 1, timeout_s=60)
+        block_until(lambda: count_starts(receiver)["ProcessReplaced"] > 1, timeout_s=60)
 
 
 async def test_each_fault_reaches_the_webhook_once(tmp_path):

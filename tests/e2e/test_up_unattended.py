@@ -28,6 +28,7 @@ from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.server.replacements import read_replacements
 from tests.support.api.talos import a_cluster
 from tests.support.cluster.server import NAMESPACE, Server, run_server
+from tests.support.cluster.site import Site
 from tests.support.cluster.unattended import (
     WATCHDOG_S,
     Author,
@@ -41,10 +42,15 @@ from tests.support.cluster.unattended import (
     repeat,
     serve_receiver,
 )
-from tests.support.cluster.watched_site import CONTROLLER_WORKER, Site, start_controller_worker
+from tests.support.cluster.watched_site import (
+    CONTROLLER_WORKER,
+    WatchedSite,
+    build_watched_switches,
+    start_controller_worker,
+)
 from tests.support.clusters.talos.pki import TalosPki
 from tests.support.notify.endpoints import Receiver, write_settings
-from tests.support.runner.processes import until
+from tests.support.waiting import block_until
 
 SWITCHES = int(os.environ.get("SOAK_SWITCHES", "50"))
 LENGTH_S = 60 * float(os.environ.get("SOAK_MINUTES", "45"))
@@ -57,7 +63,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.t
 class Soak:
     """The server and its surroundings. `announced` has the first notification of each fault."""
 
-    site: Site
+    site: WatchedSite
     author: Author
     aaa: CountingAaaServer
     receiver: Receiver
@@ -74,7 +80,7 @@ class Soak:
             time.sleep(1)  # the switches run in this process, and a look at all of them takes their time
             return condition()
 
-        until(is_met, timeout_s=timeout_s, what=what)
+        block_until(is_met, timeout_s=timeout_s, what=what)
         print(time.strftime("%T"), what, flush=True)
 
     def wait_until_saved(self) -> None:
@@ -269,11 +275,11 @@ def start_soak(stack: ExitStack, home: Path, receiver: Receiver) -> Soak:
     # The disk counts as filling below 1 GiB.
     server = stack.enter_context(run_server(home, disk_mib=2048, options=("--notifications-file", str(endpoints))))
 
-    site = Site(server, size=SWITCHES)
-    devices = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in site.switches]
+    site = Site(server, switches)
+    devices = [site.add_switch(switch) for switch in build_watched_switches(SWITCHES)]
     server.onboard(devices, username=USER, password=aaa.passwords[USER])
 
-    soak = Soak(site, Author(server), aaa, receiver)
+    soak = Soak(WatchedSite(site), Author(server), aaa, receiver)
     soak.author.commit("--enforce")
     wait_until_quiet(soak)
     return soak

@@ -8,8 +8,8 @@ from itertools import combinations
 import pytest
 
 from gitops_ctl.lab.simulators.cables import connect_devices
-from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
-from tests.support.cluster.server import NAMESPACE, run_server
+from tests.support.cluster.server import NAMESPACE
+from tests.support.cluster.site import open_site
 from tests.support.cluster.watched_site import WatchedSwitch
 from tools.bench.campus import wait_for_neighbors
 
@@ -50,28 +50,25 @@ def build_campus(log):
             connect_devices(
                 switches[access], f"GigabitEthernet1/0/{side}", switches[uplink], f"GigabitEthernet1/0/{port}"
             )
-    return switches
+    return list(switches.values())
 
 
 def test_one_setting_gives_waves_that_follow_the_cabling(tmp_path):
     log = WriteLog()
-    with SwitchServer() as switches, run_server(tmp_path) as server:
-        devices = [f"{name}=127.0.0.1:{switches.add(switch).port}" for name, switch in build_campus(log).items()]
-        server.onboard(devices, username=switches.username, password=switches.password)
-
-        wait_for_neighbors(server, timeout_s=120)
-        (server.checkout / "data/banner.nac.yaml").write_text(BANNER)
-        preview = server.run("commit", "--yes", "--push", "--enforce").out
+    with open_site(tmp_path, build_campus(log), server={}) as site:
+        wait_for_neighbors(site.server, timeout_s=120)
+        site.write("data/banner.nac.yaml", BANNER)
+        preview = site.run("commit", "--yes", "--push", "--enforce").out
         assert "9 devices are written in 5 waves" in preview  # a quarter is two
-        server.run("follow")
+        site.run("follow")
         assert max(map(len, log.together)) <= 2
 
         log.together.clear()
-        sync = server.checkout / f"clusters/{NAMESPACE}/sync.yaml"
+        sync = site.checkout / f"clusters/{NAMESPACE}/sync.yaml"
         sync.write_text(re.sub(r"devicesAtOnce: .*", "devicesAtOnce: 4", sync.read_text()))
-        (server.checkout / "data/acl.nac.yaml").write_text(ACL)
-        preview = server.run("commit", "--yes", "--push").out
-        followed = server.run("follow").out
+        site.write("data/acl.nac.yaml", ACL)
+        preview = site.run("commit", "--yes", "--push").out
+        followed = site.run("follow").out
 
     assert [len(line.split(",")) for line in re.findall(r"^  \d\. (.*)", preview, re.MULTILINE)] == [1, 2, 4, 1, 1]
     assert re.search(r"^Progress: \d of 9 devices done, \d being written; about .* left", followed, re.MULTILINE)

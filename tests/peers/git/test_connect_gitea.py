@@ -1,9 +1,7 @@
 """`forge connect` for real Gitea, also for one that does not sign, which is its default."""
 
 import asyncio
-import sys
 from dataclasses import replace
-from pathlib import Path
 from unittest.mock import AsyncMock, Mock
 
 import pytest
@@ -30,8 +28,8 @@ pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 
 def create_team(server, directory):
-    team = PullTeam(server, directory, Path(sys.executable).parent)
-    team.lead.run("git init --quiet -b main && gitops-ctl trust init; git add -A && git commit --quiet -m Start")
+    team = PullTeam(server, directory)
+    team.lead.enter("git init --quiet -b main && gitops-ctl trust init; git add -A && git commit --quiet -m Start")
     return team
 
 
@@ -78,25 +76,27 @@ async def test_a_former_origin_is_kept_and_a_pushed_branch_gets_its_link(gitea, 
     team = create_team(gitea, tmp_path)
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(team.lead.home / ".gitconfig"))
     monkeypatch.delenv("GIT_SSL_CAINFO", raising=False)
-    team.lead.run(f"git remote add origin {tmp_path}/earlier.git")
+    team.lead.enter(f"git remote add origin {tmp_path}/earlier.git")
     (await plan(team)).remote.push("main")
-    assert team.lead.run("git remote; git rev-parse --abbrev-ref @{upstream}").split() == [
+    assert team.lead.enter("git remote; git rev-parse --abbrev-ref @{upstream}").split() == [
         "former-1",
         "origin",
         "origin/main",
     ]
 
-    team.lead.run("git switch --quiet -c notes && echo text > notes.txt && git add notes.txt")
-    team.merge(team.lead, team.open_pull(team.lead, team.lead.run("gitops-ctl commit --push")))
-    team.lead.run("git switch --quiet main && git pull --quiet")
+    team.lead.enter("git switch --quiet -c notes && echo text > notes.txt && git add notes.txt")
+    team.merge(team.lead, team.open_pull(team.lead, team.lead.enter("gitops-ctl commit --push")))
+    team.lead.enter("git switch --quiet main && git pull --quiet")
     team.protect_branch()
     assert (await plan(team)).problems == ()
 
 
 async def test_a_source_that_was_connected_by_hand_moves_to_another_project(gitea, tmp_path, monkeypatch):
-    team = PullTeam(gitea, tmp_path, Path(sys.executable).parent)
+    team = PullTeam(gitea, tmp_path)
     async with lab_on(gitea, tmp_path) as lab:
-        team.lead.run(f"git clone --quiet {lab.repo.clone_url} . && git config user.signingKey {lab.team['adm'].path}")
+        team.lead.enter(
+            f"git clone --quiet {lab.repo.clone_url} . && git config user.signingKey {lab.team['adm'].path}"
+        )
         monkeypatch.chdir(team.lead.checkout)
         monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(team.lead.home / ".gitconfig"))
         monkeypatch.delenv("GIT_SSL_CAINFO", raising=False)

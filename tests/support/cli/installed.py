@@ -1,30 +1,44 @@
-"""gitops-ctl as a user has it: installed from a wheel, and typed into a terminal."""
+"""gitops-ctl as a user has it: installed from a wheel."""
 
+import fcntl
 import os
-import pty
-import re
 import subprocess
 import sys
 import sysconfig
-from collections.abc import Mapping
-from contextlib import suppress
 from pathlib import Path
+
+import pytest
 
 from tools.dist import UV
 
 ROOT = Path(__file__).parents[3]
 
 
-def install_wheel(directory: Path) -> Path:
-    """Return the programs of an environment that has the wheel and its dependencies, but not the checkout."""
-    venv = directory / "venv"
+@pytest.fixture(scope="session")
+def wheel_programs(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
+    """The programs of an environment that has the wheel and its dependencies, but not the checkout.
+
+    The first worker that needs it builds it for the whole run, so no test may change it.
+    """
+    base = tmp_path_factory.getbasetemp()
+    shared = base if worker_id == "master" else base.parent
+    venv = shared / "wheel/venv"
+    with (shared / "wheel.lock").open("ab") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (venv / "complete").exists():
+            _install_wheel(venv)
+            (venv / "complete").touch()
+    return venv / "bin"
+
+
+def _install_wheel(venv: Path) -> None:
+    directory = venv.parent
     subprocess.run([UV, "build", "--quiet", "--wheel", "--out-dir", directory], cwd=ROOT, check=True)
-    subprocess.run([UV, "venv", "--quiet", "--python", sys.executable, venv], check=True)
+    subprocess.run([UV, "venv", "--quiet", "--clear", "--python", sys.executable, venv], check=True)
     options = ["--quiet", "--no-deps", "--compile-bytecode", "--python", venv]
     subprocess.run([UV, "pip", "install", *options, *directory.glob("*.whl")], cwd=directory, check=True)
     # Python does not read the .pth files of a directory that is added this way, so the editable install stays hidden.
     (next(venv.glob("lib/*/site-packages")) / "dependencies.pth").write_text(sysconfig.get_path("purelib"))
-    return venv / "bin"
 
 
 def link_programs(directory: Path, *, without: str) -> Path:
@@ -34,30 +48,3 @@ def link_programs(directory: Path, *, without: str) -> Path:
     for name in found.keys() - {without}:
         (directory / name).symlink_to(found[name])
     return directory
-
-
-def run_on_terminal(
-    line: str, *, directory: Path, environment: Mapping[str, str], answers: Mapping[str, str]
-) -> tuple[int, str]:
-    """Return the exit code of a shell command, and what the terminal showed.
-
-    An answer is typed when the output ends with its pattern. A password prompt discards what was typed before it.
-    """
-    keyboard, terminal = pty.openpty()
-    streams = dict.fromkeys(("stdin", "stdout", "stderr"), terminal)
-    process = subprocess.Popen(["bash", "-c", line], cwd=directory, env=environment, start_new_session=True, **streams)
-    os.close(terminal)
-    shown = b""
-    try:
-        with suppress(OSError):  # how Linux reports that the command has closed the terminal
-            while data := os.read(keyboard, 65536):
-                shown += data
-                last = shown.rpartition(b"\n")[2].decode(errors="replace")
-                for answer in (text for prompt, text in answers.items() if re.search(f"(?:{prompt})$", last)):
-                    os.write(keyboard, f"{answer}\n".encode())
-        return process.wait(), shown.decode().replace("\r\n", "\n")
-    finally:
-        os.close(keyboard)
-        process.kill()
-        process.wait()
-        print(f"$ {line}\n{shown.decode(errors='replace')}", flush=True)

@@ -23,7 +23,7 @@ from gitops_ctl.workflows.bootstrap.manifests import load_product_objects, wait_
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import CommandResult, run_cli
-from tests.support.sync.harness import until
+from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 NAMESPACE = "campus"

@@ -16,7 +16,9 @@ from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tests.support.api.network_controllers import a_controller
 from tests.support.cluster.server import NAMESPACE, Server
-from tests.support.runner.processes import is_running, until
+from tests.support.cluster.site import Site
+from tests.support.runner.processes import is_running
+from tests.support.waiting import block_until
 
 DATA = "iosxe: {{global: {{configuration: {{vlan: {{vlans: [{{id: 30, name: {0}}}, {{id: 31, name: {0}}}]}}}}}}}}\n"
 CONTROLLER_WORKER = "campus-controller-worker"
@@ -27,7 +29,7 @@ FULL_FOR_S = 35
 class WatchedSwitch(SimulatedSwitch):
     """Calls `on_request` before it handles each request, and keeps each configuration that it had at one."""
 
-    def __init__(self, name: str, on_request: Callable[[str], None]) -> None:
+    def __init__(self, name: str, on_request: Callable[[str], None] = lambda _request: None) -> None:
         super().__init__(name, serial=f"FOC-{name}")
         self.on_request, self.seen = on_request, set()
 
@@ -40,15 +42,23 @@ class WatchedSwitch(SimulatedSwitch):
         return etree.tostring(self.read(source=source)).decode()
 
 
-class Site:
-    """The server and its switches."""
+def build_watched_switches(count: int) -> list[WatchedSwitch]:
+    return [WatchedSwitch(f"sw{number}") for number in range(count)]
 
-    def __init__(self, server: Server, *, size: int = 10) -> None:
-        self.server, self.value = server, ""
-        self.switches = [WatchedSwitch(f"sw{number}", self._count) for number in range(size)]
+
+class WatchedSite:
+    """Commits to a site whose switches are all watched, and causes faults."""
+
+    def __init__(self, site: Site) -> None:
+        self.server = site.server
+        self.switches = site.switches
+        self.value = ""
         self.was_struck = threading.Event()
-        self._rounds, self._lock = itertools.count(), threading.Lock()
+        self._rounds = itertools.count()
+        self._lock = threading.Lock()
         self._due: tuple[str, int, Callable[[], None]] | None = None
+        for switch in self.switches:
+            switch.on_request = self._count
 
     def _count(self, request: str) -> None:
         with self._lock:
@@ -80,8 +90,8 @@ class Site:
 
     def wait_until_landed(self) -> None:
         """Only reads, so that it is no help."""
-        until(lambda: all(item.show("startup").count(self.value) == 2 for item in self.switches), timeout_s=600)
-        until(self.is_in_sync, timeout_s=400)
+        block_until(lambda: all(item.show("startup").count(self.value) == 2 for item in self.switches), timeout_s=600)
+        block_until(self.is_in_sync, timeout_s=400)
 
     def is_in_sync(self) -> bool:
         configs = self.server.list_objects(IOSXE_CONFIG.path(NAMESPACE))
@@ -99,7 +109,7 @@ class Site:
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         gone = pids.values() if state.supervisor in victims else victims
-        until(lambda: not any(map(is_running, gone)), what="no process is left")
+        block_until(lambda: not any(map(is_running, gone)), what="no process is left")
 
     def fill_disk(self) -> None:
         with suppress(OSError), (self.server.directory.path / "filler").open("ab", buffering=0) as filler:
@@ -119,14 +129,14 @@ def start_controller_worker(server: Server) -> None:
     file.write_text(json.dumps(a_controller(namespace=NAMESPACE, type="catalyst-center", endpoint=endpoint)))
     server.run_kubectl("create", "secret", "generic", "login", "--from-literal=username=a", "--from-literal=password=b")
     server.run_kubectl("create", "-f", str(file))
-    until(lambda: CONTROLLER_WORKER in server.wait_for_state().processes, timeout_s=120)
+    block_until(lambda: CONTROLLER_WORKER in server.wait_for_state().processes, timeout_s=120)
 
 
-def check_change(site: Site, expected: dict[str, tuple[str, str]], url: str) -> None:
+def check_change(site: WatchedSite, expected: dict[str, tuple[str, str]], url: str) -> None:
     site.wait_until_landed()
     for switch in site.switches:
         old, new = expected[switch.name]
         assert switch.seen <= {old, new}
         assert (switch.show(), switch.show("startup"), switch.has_pending_commit()) == (new, new, False)
-    until(lambda: all(item["pid"] for item in site.server.wait_for_state().processes.values()), timeout_s=60)
+    block_until(lambda: all(item["pid"] for item in site.server.wait_for_state().processes.values()), timeout_s=60)
     assert site.server.wait_for_state().url == url

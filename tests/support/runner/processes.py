@@ -4,8 +4,6 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from tests.support.waiting import block_until as until  # noqa: F401
-
 
 def is_running(pid: int) -> bool:
     """Whether the process exists and is not a zombie."""

@@ -13,6 +13,8 @@ from typing import Any
 
 import aiohttp
 
+from tests.support.waiting import until
+
 DESKTOP = (1200, 800)
 PHONE = (390, 844)
 _DEADLINE_S = 180
@@ -79,9 +81,8 @@ class Browser:
 
     async def wait_until(self, expression: str) -> None:
         """Wait until a JavaScript expression is true, without loading the page again."""
-        async with asyncio.timeout(_DEADLINE_S):
-            while not await self.evaluate(f"return Promise.resolve({expression}).then(Boolean)"):
-                await asyncio.sleep(0.1)
+        script = f"return Promise.resolve({expression}).then(Boolean)"
+        await until(lambda: self.evaluate(script), what=expression, timeout_s=_DEADLINE_S)
 
     async def send_devtools(self, command: str, **parameters: Any) -> Any:
         return await self.call("goog/cdp/execute", cmd=command, params=parameters)

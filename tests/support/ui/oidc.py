@@ -20,6 +20,7 @@ from yarl import URL
 
 from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.conda import CondaPackage, install_package
+from tests.support.waiting import until
 
 OAUTH2_PROXY = CondaPackage(
     "oauth2-proxy-7.15.1-ha8f183a_0.conda",
@@ -87,9 +88,8 @@ async def run_oidc_proxy(view: str, *, token: str) -> AsyncIterator[str]:
             env={**os.environ, **{f"OAUTH2_PROXY_{name}": value for name, value in settings.items()}},
         )
         try:
-            while not await _is_listening(port):
-                assert process.returncode is None
-                await asyncio.sleep(0.1)
+            await until(lambda: process.returncode is not None or _is_listening(port), what="the proxy listens")
+            assert process.returncode is None
             yield f"http://127.0.0.1:{port}/"
         finally:
             with suppress(ProcessLookupError):

@@ -4,7 +4,6 @@ No Pod runs. The Nodes have the labels and resources that the GPU Operator would
 """
 
 import asyncio
-import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 
@@ -21,14 +20,15 @@ from gitops_ctl.server.processes import read_log_tail
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
 from gitops_ctl.workflows.bootstrap.install import get_manager_image
-from tests.support.cli.installed import ROOT, install_wheel, run_on_terminal
+from tests.support.cli.installed import ROOT, wheel_programs
+from tests.support.cli.terminal import YES, open_terminal
 from tests.support.clusters.scheduling.control_planes import PeerProcess, install_definitions, load_published_objects
 from tests.support.clusters.scheduling.gpu_nodes import GPU_TAINT, build_node
 from tests.support.clusters.scheduling.kueue import BASE
 from tests.support.clusters.scheduling.kueue_plane import kueue_plane
 from tests.support.waiting import block_until
 
-__all__ = ["kueue_plane"]
+__all__ = ["kueue_plane", "wheel_programs"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.exclusive("kueue webhooks")]
 
 PAGE = (ROOT / "docs/howto/topology.md").read_text()
@@ -66,21 +66,14 @@ def list_managers(home):
 
 
 @pytest.fixture
-def run(plane, tmp_path):
+def run(plane, wheel_programs, tmp_path):
     """Type a command as a user who has only the kubeconfig, and the input files of the page."""
-    directory = tmp_path / "racks"
-    directory.mkdir()
+    terminal = open_terminal(tmp_path, "racks", programs=wheel_programs, answers=YES)
+    terminal.environment["PATH"] = f"{plane.kubectl.parent}:{terminal.environment['PATH']}"
+    terminal.environment["KUBECONFIG"] = str(plane.kubeconfig)
     for name in ("topology.conf", "job.yaml", "racks.csv"):
-        (directory / name).write_text(FILES[name])
-    programs = f"{install_wheel(tmp_path)}:{plane.kubectl.parent}:{os.environ['PATH']}"
-    environment = {"HOME": str(tmp_path), "PATH": programs, "KUBECONFIG": str(plane.kubeconfig)}
-
-    def run(line, *, code=0):
-        result = run_on_terminal(line, directory=directory, environment=environment, answers={r"\[y/N\]: ": "y"})
-        assert result[0] == code
-        return result[1]
-
-    return run
+        (terminal.directory / name).write_text(FILES[name])
+    return terminal.enter
 
 
 @pytest.fixture

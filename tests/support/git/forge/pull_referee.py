@@ -1,13 +1,15 @@
 """Judges both green marks of a team's pull requests, from Gitea's API and the consoles of the simulated switches."""
 
-import time
+import os
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
+from unittest import mock
 
 from gitops_ctl.lab.devices.failures import send_request
 from gitops_ctl.lab.devices.state import LabDirectory
 from tests.support.git.forge.pull_team import Member, PullTeam
+from tests.support.waiting import block_until
 
 _DEADLINE_S = 240
 
@@ -47,7 +49,7 @@ class PullRequestInvariants:
 
     def __init__(self, team: PullTeam) -> None:
         self._team = team
-        with team.lead.enter():
+        with mock.patch.dict(os.environ, team.lead.terminal.environment, clear=True):
             self._lab = LabDirectory("example")
         self.pulls: list[Pull] = []
         self.undelivered: list[Pull] = []
@@ -65,13 +67,15 @@ class PullRequestInvariants:
         return found[0] if found else {"body": ""}
 
     def wait_until(self, pull: Pull, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + _DEADLINE_S
-        while True:
+        def check_and_read() -> object:
             self._check_switches()
-            if condition():
-                return
-            assert time.monotonic() < deadline, self.describe(pull)
-            time.sleep(0.5)
+            return condition()
+
+        try:
+            block_until(check_and_read, timeout_s=_DEADLINE_S)
+        except AssertionError as error:
+            error.add_note(self.describe(pull))
+            raise
 
     def wait_for_deliveries(self) -> None:
         for pull in list(self.undelivered):

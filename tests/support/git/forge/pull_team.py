@@ -5,33 +5,27 @@ Only users' commands set it up, and the project has Gitea's default settings.
     with start_team(gitea, tmp_path) as team:
         team.set_up({})
         team.junior.edit("data/global.nac.yaml", "users", "staff")
-        number = team.open_pull(team.junior, team.junior.run("gitops-ctl commit --yes"))
+        number = team.open_pull(team.junior, team.junior.enter("gitops-ctl commit --yes"))
         team.approve(team.peer, number)
         merge = team.merge(team.junior, number)
 """
 
-import io
-import os
 import re
 import secrets
-import shlex
-import subprocess
-import sys
-import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import chdir, contextmanager, redirect_stderr, redirect_stdout
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
-from unittest import mock
 from urllib.parse import unquote
 
-from gitops_ctl.cli import main
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
+from gitops_ctl.lab.devices.example import EXAMPLE_PASSWORD
 from gitops_ctl.server.forge.gitea import BOT, OWNER
-from gitops_ctl.server.programs.cache import get_programs_cache
-from tests.support.cli.installed import run_on_terminal
+from tests.support.cli.terminal import YES, Terminal, open_terminal
+from tests.support.cluster.site import open_empty_site
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
+from tests.support.waiting import block_until
 
 _METHOD_SETTINGS = {
     "merge": "allow_merge_commits",
@@ -49,39 +43,18 @@ class Member:
     name: str
     login: str
     home: Path
-    environment: dict[str, str]
-    answers: dict[str, str]
+    terminal: Terminal
 
     @property
     def checkout(self) -> Path:
-        return self.home / "network"
+        return self.terminal.directory
 
     @property
     def public_key(self) -> Path:
         return self.home / "key.pub"
 
-    def run(self, line: str, *, code: int | None = 0) -> str:
-        """Type a command, answer its questions, and return what it showed. With `code` None, it may fail."""
-        status, shown = run_on_terminal(
-            line, directory=self.checkout, environment=self.environment, answers=self.answers
-        )
-        assert code in (None, status), f"{line}\n{shown}"
-        return shown
-
-    def run_in_process(self, arguments: str, *, code: int | None = 0) -> str:
-        """Run a `gitops-ctl` command that asks nothing and starts no server. That saves the time of its imports."""
-        shown = io.StringIO()
-        with self.enter(), redirect_stdout(shown), redirect_stderr(shown):
-            status = main.run(shlex.split(arguments))
-        print(f"$ gitops-ctl {arguments}\n{shown.getvalue()}", flush=True)
-        assert code in (None, status), f"{arguments}\n{shown.getvalue()}"
-        return shown.getvalue()
-
-    @contextmanager
-    def enter(self) -> Iterator[None]:
-        """Give this process the person's directory and environment."""
-        with chdir(self.checkout), mock.patch.dict(os.environ, self.environment, clear=True):
-            yield
+    def enter(self, line: str, *, code: int | None = 0) -> str:
+        return self.terminal.enter(line, code=code)
 
     def edit(self, path: str, old: str, new: str) -> None:
         file = self.checkout / path
@@ -92,7 +65,7 @@ class Member:
 class PullTeam:
     """After `set_up`, `lead` and `peer` have every role, and `junior` is an author. Only `lead` has the controller."""
 
-    def __init__(self, gitea: GiteaHandle, directory: Path, programs: Path) -> None:
+    def __init__(self, gitea: GiteaHandle, directory: Path, programs: Path | None = None) -> None:
         self.repo = GiteaRepo(gitea, OWNER, f"network-{secrets.token_hex(4)}")
         self.token = gitea.limited_token(BOT, "write:repository", "write:issue", "read:user")
         self.lead = self._create_member(directory / "lead", OWNER, programs)
@@ -105,30 +78,22 @@ class PullTeam:
         for login in (BOT, self.peer.login, self.junior.login):
             self.call(self.lead, "PUT", f"/collaborators/{login}", {"permission": "write"})
 
-    def _create_member(self, home: Path, login: str, programs: Path) -> Member:
+    def _create_member(self, home: Path, login: str, programs: Path | None) -> Member:
         gitea = self.repo.server
-        (home / "network").mkdir(parents=True)
-        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", home / "key"], check=True)
+        terminal = open_terminal(home, programs=programs, answers={**YES, "Token of .*: ": self.token})
+        terminal.environment[PASSWORD_VARIABLE] = EXAMPLE_PASSWORD
+        terminal.enter("ssh-keygen -q -t ed25519 -N '' -f ~/key")
         (home / ".gitconfig").write_text(
             f"[user]\nname = {home.name}\nemail = {login}@example.net\nsigningKey = {home}/key.pub\n"
-            "[gpg]\nformat = ssh\n[commit]\ngpgSign = true\n[core]\npager = cat\n"
+            "[gpg]\nformat = ssh\n[commit]\ngpgSign = true\n"
             f'[http "{gitea.url}"]\nsslCAInfo = {gitea.ca_file}\nextraHeader = Authorization: {gitea.login_of(login)}\n'
             f"sslCAPath = {gitea.ca_file.parent}\n"  # or else Git reads all of the system's CAs
         )
-        environment = {
-            "PATH": f"{programs}{os.pathsep}{os.environ['PATH']}",
-            "HOME": str(home),
-            "XDG_CACHE_HOME": str(get_programs_cache().parents[1]),
-            "GIT_CONFIG_NOSYSTEM": "1",
-            "GIT_EDITOR": "true",
-            "NO_COLOR": "1",
-            PASSWORD_VARIABLE: "lab-password",
-        }
-        return Member(home.name, login, home, environment, {r"\[y/N\]: ": "y", "Token of .*: ": self.token})
+        return Member(home.name, login, home, terminal)
 
     def start_switches(self, names: Sequence[str]) -> None:
         """Start the example lab, and list these switches in the lead's `~/switches.csv`."""
-        self.lead.run("gitops-ctl lab start --example")
+        self.lead.enter("gitops-ctl lab start --example")
         rows = (self.state / "lab/example/switches.csv").read_text().splitlines(keepends=True)
         (self.lead.home / "switches.csv").write_text(
             "".join(row for row in rows if row.split(",")[0] in ("name", *names))
@@ -137,23 +102,23 @@ class PullTeam:
     def set_up(self, files: Mapping[str, str]) -> None:
         """Onboard the switches, enforce them with these further files, turn review on, and then connect the forge."""
         lead = self.lead
-        lead.run("gitops-ctl onboard --csv ~/switches.csv --yes")
+        lead.enter("gitops-ctl onboard --csv ~/switches.csv --yes")
         for path, text in files.items():
             (lead.checkout / path).write_text(text)
-        lead.run_in_process(f"trust add-person junior --role author --key {self.junior.public_key}", code=2)
-        lead.run_in_process("commit --enforce --yes")
-        lead.run_in_process(f"review on peer --key {self.peer.public_key} --yes")
-        lead.run_in_process("follow HEAD~2..HEAD")
+        lead.enter(f"gitops-ctl trust add-person junior --role author --key {self.junior.public_key}", code=2)
+        lead.enter("gitops-ctl commit --enforce --yes")
+        lead.enter(f"gitops-ctl review on peer --key {self.peer.public_key} --yes")
+        lead.enter("gitops-ctl follow HEAD~2..HEAD")
 
         accounts = f"--account {lead.login} --account peer={self.peer.login} --account junior={self.junior.login}"
         access = f"{self.repo.clone_url} --ca-file {self.repo.server.ca_file}"
-        lead.run(f"gitops-ctl forge connect {access} {accounts} --allow-squash --yes")
+        lead.enter(f"gitops-ctl forge connect {access} {accounts} --allow-squash --yes")
         for member in (self.peer, self.junior):
-            member.run(f"git clone --quiet {self.repo.clone_url} .")
+            member.enter(f"git clone --quiet {self.repo.clone_url} .")
 
         # The forge's key is not trusted before this approval.
-        self.peer.run_in_process("review approve connect-the-forge --yes")
-        lead.run_in_process("reconcile gsrc/main")
+        self.peer.enter("gitops-ctl review approve connect-the-forge --yes")
+        lead.enter("gitops-ctl reconcile gsrc/main")
 
     def offer_methods(self, *methods: str) -> None:
         """Allow exactly these merge methods."""
@@ -201,14 +166,11 @@ class PullTeam:
         return self.get_status(commit, name)[0]
 
     def show_switch(self, name: str) -> str:
-        return self.lead.run(f"gitops-ctl lab show {name}")
+        return self.lead.enter(f"gitops-ctl lab show {name}")
 
 
 def wait_for(read: Callable[[], object], expected: object, *, timeout_s: float = 150) -> None:
-    deadline = time.monotonic() + timeout_s
-    while (value := read()) != expected:
-        assert time.monotonic() < deadline, f"still {value!r}, not {expected!r}"
-        time.sleep(0.5)
+    block_until(read, holds=lambda value: value == expected, timeout_s=timeout_s, what=f"the value is {expected!r}")
 
 
 @contextmanager
@@ -219,11 +181,8 @@ def start_team(
     switches: Sequence[str] = ("access-1", "dist-1"),
     programs: Path | None = None,
 ) -> Iterator[PullTeam]:
-    """Yield a team with running switches and an empty project. `programs` is the directory that has `gitops-ctl`."""
-    team = PullTeam(gitea, directory, programs or Path(sys.executable).parent)
-    try:
+    """Yield a team with running switches and an empty project. `programs` is as in `open_terminal`."""
+    team = PullTeam(gitea, directory, programs)
+    with open_empty_site(team.lead.terminal):
         team.start_switches(switches)
         yield team
-    finally:
-        team.lead.run("gitops-ctl down --purge --yes", code=None)
-        team.lead.run("gitops-ctl lab stop", code=None)
