@@ -130,6 +130,7 @@ def hold_sick_member(harness):
     harness.live.machines["cp-3"].etcd_healthy = False
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("arrange", "more", "reason"),
     [
@@ -154,6 +155,7 @@ def test_nothing_is_changed_if_the_cluster_or_the_patch_is_not_fit(arrange, more
     end_of(scenario_of(play))
 
 
+@pytest.mark.quick
 def test_the_worker_refuses_a_reboot_if_a_member_of_etcd_failed_after_the_request():
     async def play(harness):
         first, third = harness.live.machines["cp-1"], harness.live.machines["cp-3"]
@@ -204,6 +206,7 @@ def test_a_rollout_waits_for_a_migration_and_cannot_undo_it():
     end_of(scenario_of(play, mode="enabled"))
 
 
+@pytest.mark.quick
 def test_patches_that_were_not_signed_with_the_verb_install_start_nothing():
     async def play(harness):
         harness.commit(more=patches(LIVE), helm_verb="edit")
@@ -213,6 +216,7 @@ def test_patches_that_were_not_signed_with_the_verb_install_start_nothing():
     end_of(scenario_of(play))
 
 
+@pytest.mark.quick
 def test_a_reboot_waits_for_the_disruption_budget_and_only_pods_with_a_successor_are_evicted():
     async def play(harness):
         live, worker = harness.live, harness.live.machines["node-1"]
@@ -272,6 +276,7 @@ def test_a_node_that_a_person_opened_after_its_drain_is_drained_again_and_keeps_
     end_of(scenario_of(play))
 
 
+@pytest.mark.ci
 def test_the_worker_obeys_a_suspended_sync_that_the_manager_has_not_seen(monkeypatch):
     monkeypatch.setattr(authorization, "SyncHolds", SimpleNamespace(from_sync=lambda _sync: SyncHolds()))
 

@@ -226,6 +226,17 @@ async def test_only_entries_that_the_config_created_are_pruned(engine: EngineHar
     ]
 
 
+@pytest.mark.quick
+async def test_report_mode_neither_creates_nor_prunes(engine: EngineHarness) -> None:
+    await engine.put_config({"teams": [{"name": "old"}]}, mode="apply")
+    await engine.converge(most=1)
+
+    await engine.put_config({"teams": [{"name": "new"}]}, mode="report", prunePolicy="Delete")
+    status = await engine.reconcile()
+    assert status["phase"] == "Drifted"
+    assert list_writes(engine) == ["POST team"]
+
+
 async def test_a_deleted_config_removes_its_entries_without_its_source(engine: EngineHarness) -> None:
     engine.simulator.add("team", name="blue")
     await engine.put_config(mode="apply", deletionPolicy="Delete", finalizers=[CLEANUP_FINALIZER])

@@ -108,7 +108,6 @@ UPGRADES = st.builds(
 )
 
 
-@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=60)
 @given(UPGRADES, st.sampled_from(["", "other"]), st.sampled_from(["", "other"]))

@@ -151,6 +151,7 @@ def test_nothing_is_written_beside_the_leader_of_the_reference() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_a_second_device_with_the_same_chassis_gets_no_node_and_comes_up_when_the_first_is_gone() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()
@@ -217,6 +218,7 @@ def test_a_rotated_secret_is_not_ready_until_the_worker_has_loaded_it() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.quick
 def test_a_foreign_node_is_left_alone_until_its_uid_is_named() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         labels = {names.NODE_TYPE: names.TYPE_VIRTUAL, "example.net/rack": "7"}

@@ -56,7 +56,6 @@ async def test_an_archived_project_is_reported_and_nothing_is_pushed_to_it(harne
     assert (await harness.run()).decision.phase == "Open"
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("way", ["number", "branch", "marker"])
 async def test_a_pull_request_of_another_repository_is_rejected_however_it_is_found(
     harness: ProposalHarness, way: str

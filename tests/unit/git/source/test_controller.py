@@ -236,7 +236,6 @@ async def test_X11_taking_trust_away_and_putting_it_back_is_no_new_pin(lab: Lab)
     assert (await lab.look(suspend=False))["Ready"]["reason"] == "HistoryRewritten"
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize("is_suspended", [True, False], ids=["suspended", "away"])
 async def test_a_rejected_tip_stays_rejected_over_a_restart_without_a_poll(lab: Lab, is_suspended: bool) -> None:
     lab.commit(is_signed=False)

@@ -33,6 +33,14 @@ def test_the_one_name_covers_every_kind_and_an_old_rule_keeps_its_meaning(name, 
     assert [policy.find_rule(path="site/a.yaml", verb="edit", kind=kind).number for kind in kinds] == deciding
 
 
+@pytest.mark.parametrize(("path", "deciding"), [("site/north/access.yaml", 1), ("site/north/core.yaml", 2)])
+def test_a_rule_with_kinds_and_paths_decides_only_where_both_match(path, deciding):
+    narrow = {"kinds": [SWITCH], "paths": ["site/*/access.yaml"], "roles": ["all"]}
+    policy = load_policy(write_policy(narrow, GUARD).encode())
+    switch = GroupKind("config.cisco.vk", "IOSXEConfig")
+    assert policy.find_rule(path=path, verb="edit", kind=switch).number == deciding
+
+
 @pytest.mark.parametrize(
     ("rules", "warned"),
     [

@@ -145,7 +145,7 @@ def test_whatever_is_recorded_in_whatever_order_a_crash_keeps_what_was_acknowled
     result.close()
 
 
-@pytest.mark.ci
+@pytest.mark.quick
 def test_a_worker_that_is_killed_has_every_record_that_it_was_told_of(tmp_path):
     program = (
         "import sys; from tests.support.devices.access.journal import *\n"

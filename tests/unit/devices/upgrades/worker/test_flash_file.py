@@ -81,7 +81,11 @@ def refuse_get(device, _size):
     ("change", "reason"),
     [
         (move_into_directory, "SourceFileMissing"),
-        (lambda device, _: put_file(device, "cat9k.bin", b"cut short", now=0), "SourceDigestMismatch"),
+        pytest.param(
+            lambda device, _: put_file(device, "cat9k.bin", b"cut short", now=0),
+            "SourceDigestMismatch",
+            marks=pytest.mark.quick,
+        ),
         (refuse_get, "SourceUnsupported"),
         (leave_free(90), "FlashSpaceInsufficient"),
         (leave_free(150, member=True), "FlashSpaceInsufficient"),

@@ -109,7 +109,6 @@ async def poll(harness, *, after_s=10):
     return harness.status_of(harness.forge.pulls[0].head.sha)[0]
 
 
-@pytest.mark.ci
 async def test_a_dismissed_approval_takes_the_result_back(approved):
     approved.forge.reviews[1] = [replace(approved.forge.reviews[1][0], dismissed=True)]
     assert await poll(approved) == "pending"

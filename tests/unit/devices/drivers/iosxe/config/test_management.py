@@ -68,7 +68,6 @@ def list_affected(is_affected):
     return {name for name, address in ADDRESSES.items() if is_affected(find_management_path(NATIVE, address))}
 
 
-@pytest.mark.ci
 @pytest.mark.parametrize(
     ("path", "affected"),
     [
@@ -128,6 +127,16 @@ def list_affected(is_affected):
 )
 def test_a_change_touches_the_management_path_of(path, affected):
     assert list_affected(lambda management: is_management_change(path, management)) == set(affected.split())
+
+
+@pytest.mark.parametrize(("channel", "is_management"), [(1, True), (2, False)])
+def test_the_members_of_a_routed_port_channel_belong_to_its_management_path(channel, is_management):
+    uplink = build_interface("Port-channel", "1", address="192.0.2.1")
+    port = build_interface("GigabitEthernet", "1/0/1", f"<channel-group><number>{channel}</number></channel-group>")
+    native = etree.fromstring(f'<native xmlns="urn:x"><interface>{uplink}{port}</interface></native>')
+
+    management = find_management_path(native, "192.0.2.1")
+    assert is_management_change("/interface/GigabitEthernet[name=1/0/1]/shutdown", management) == is_management
 
 
 @pytest.mark.parametrize(
