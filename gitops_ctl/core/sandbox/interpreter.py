@@ -19,7 +19,9 @@ _LAUNCHER: Final = Path(__file__).with_name("launcher.py")
 
 def build_python_argv(module: str, *arguments: str) -> tuple[str, ...]:
     """Return the command that runs `module` with this process's gitops-ctl and libraries, and nothing of a checkout."""
-    return (sys.executable, "-I", str(_LAUNCHER), *list_library_directories(), "-m", module, *arguments)
+    directories = list_library_directories()
+    options = [f"--user-site={site.USER_SITE}"] if site.USER_SITE in directories else []
+    return (sys.executable, "-I", str(_LAUNCHER), *options, *directories, "-m", module, *arguments)
 
 
 def list_library_directories() -> list[str]:

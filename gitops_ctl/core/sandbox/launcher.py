@@ -1,7 +1,7 @@
 """Run a module in an isolated interpreter that can import gitops-ctl and its libraries.
 
-`interpreter.build_python_argv` runs this file by its path, as `python -I launcher.py [DIRECTORY ...] -m MODULE
-[ARGUMENT ...]`. It imports only the standard library, because nothing else can be found yet.
+`interpreter.build_python_argv` runs this file by its path, as `python -I launcher.py [--user-site=DIRECTORY]
+[DIRECTORY ...] -m MODULE [ARGUMENT ...]`. It imports only the standard library, because nothing else can be found yet.
 """
 
 import os
@@ -12,12 +12,22 @@ from importlib.machinery import PathFinder
 from importlib.util import module_from_spec
 
 _PACKAGE = "gitops_ctl"
+_USER_SITE_OPTION = "--user-site="
 
 
 def main() -> None:
     """Make the libraries and the product importable, and run the module as `python -m` would."""
     separator = sys.argv.index("-m")
-    _add_library_directories(sys.argv[1:separator])
+    directories = sys.argv[1:separator]
+    user_site = ""
+    if directories and directories[0].startswith(_USER_SITE_OPTION):
+        user_site = directories.pop(0).removeprefix(_USER_SITE_OPTION)
+
+    _add_library_directories(directories)
+    if user_site:
+        # Its .pth files lead to editable installs, such as a driver. This process passes it on to its own children.
+        site.addsitedir(user_site)
+        site.USER_SITE = user_site
     _import_product()
 
     del sys.argv[: separator + 1]

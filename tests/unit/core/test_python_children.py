@@ -75,6 +75,19 @@ def test_a_child_and_its_child_find_the_product_and_the_libraries_of_the_parent(
     assert report["arguments"] == ["-m", "text"]
 
 
+def test_a_child_and_its_child_find_an_editable_library_of_the_user(tmp_path: Path):
+    packages = install_module(get_user_site(tmp_path), "other").parent
+    install_product(packages)
+    library = tmp_path / "driver" / "library.py"
+    library.parent.mkdir()
+    library.touch()
+    (packages / "library.pth").write_text(str(library.parent))
+
+    report = run_parent(".", "gitops_ctl.parent", ".", "gitops_ctl.report", home=tmp_path, cwd=tmp_path)
+
+    assert report["library"] == str(library)
+
+
 @pytest.mark.parametrize(
     ("path", "directory"),
     [("", "."), (".", "."), (os.pathsep, ".."), ("../checkout", ".."), ("{checkout}", ".")],
