@@ -15,6 +15,7 @@ AREA :=
 FILES :=
 CONTINUE :=
 AREA_FILES = $(or $(wildcard $(addsuffix /$(AREA),tests tests/unit tests/cluster tests/peers)),$(error no directory of tests is named $(AREA)))
+IS_CONTINUED := $(filter 1,$(CONTINUE))
 PASSED_FILES := build/test-all-passed.txt
 IS_ROOT := $(filter 0,$(shell id -u))
 TESTS := $(PYTEST) $(SPREAD) -m 'not soak$(if $(IS_ROOT),, and not root)'
@@ -40,7 +41,7 @@ help:
 	@echo 'make demo         the main job on this machine: Network as Code goes from a signed commit to three switches'
 	@echo '                  the other jobs: demo-rollout, demo-routers, demo-controllers, demo-cni, demo-topology, demo-lab'
 	@echo 'make test         the quick tests: each guarantee, each write guard, and one signed commit that reaches a switch'
-	@echo '                  all tests of one area, slow ones included: make test AREA=devices'
+	@echo '                  every level in the test directories of one name: make test AREA=devices, AREA=e2e'
 	@echo 'make check        format, lint, types, layers, sizes, generated files and workflows'
 	@echo '.ci/run           what a change must pass: make check docs test test-ci'
 	@echo 'make test-all     every level, for a release; after a failure: make test-all CONTINUE=1'
@@ -84,6 +85,10 @@ demo-controllers: .venv/.runtime
 test: .venv/.synced
 ifeq ($(AREA),)
 	@$(BIN)/python -m tools.peers --quick --beside $(TESTS) -n 3 --level quick $(OPTIONS)
+else ifeq ($(AREA),conformance)
+	@$(MAKE) conformance
+else ifeq ($(AREA),pods)
+	@$(MAKE) test-pods
 else
 	@$(MAKE) test-files FILES='$(AREA_FILES)'
 endif
@@ -93,11 +98,13 @@ test-ci: .venv/.synced
 
 # Missing programs are named before anything runs. A failure does not stop the other tests.
 test-all: test-tools .venv/.synced
-	@$(if $(CONTINUE),,rm -f $(PASSED_FILES))
+	@$(if $(IS_CONTINUED),,rm -f $(PASSED_FILES))
 	@$(if $(HAS_CONFORMANCE_DATA),,echo 'left out: conformance: CONFORMANCE_DATA does not name its input; see docs/howto/conformance.md')
 	@$(BIN)/python -m tools.peers --beside \
 		$(MAKE) -j1 --keep-going test-files $(if $(HAS_CONFORMANCE_DATA),conformance) OPTIONS="--passed=$(PASSED_FILES) $(OPTIONS)" \
 		|| { echo 'to run only the files that have not passed, add CONTINUE=1 to this command' >&2; exit 1; }
+	@rm -f $(PASSED_FILES)
+	@$(if $(IS_CONTINUED),echo 'left out: the files that passed before. If you changed the product since then: run all again for a release')
 
 # A test waits for the components that it needs.
 test-files: test-tools .venv/.synced

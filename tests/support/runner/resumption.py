@@ -18,8 +18,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    if path := config.getoption("passed"):
-        config.pluginmanager.register(PassedFiles(config, path))
+    path = config.getoption("passed")
+    if path is None:
+        return
+
+    if any(config.getoption(name) for name in ("keyword", "deselect", "level")):
+        raise pytest.UsageError("--passed lists whole files, so it cannot be combined with -k, --deselect or --level")
+    config.pluginmanager.register(PassedFiles(config, path))
 
 
 class PassedFiles:
@@ -48,7 +53,9 @@ class PassedFiles:
         config.hook.pytest_deselected(items=[item for item in items if _get_file(item.nodeid) in self._earlier])
         items[:] = [item for item in items if _get_file(item.nodeid) not in self._earlier]
 
-        for item in items:
+    def pytest_collection_finish(self, session: pytest.Session) -> None:
+        """By now the tests that no whole run has, such as those at full size, are deselected."""
+        for item in session.items:
             self._remaining.setdefault(_get_file(item.nodeid), set()).add(item.nodeid)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:

@@ -46,7 +46,7 @@ def test_sweep(case): ...
 
 
 def write_suite(directory, files):
-    markers = "".join(f"  {name}\n" for name in (*LEVELS, "needs", "cluster", "exclusive"))
+    markers = "".join(f"  {name}\n" for name in (*LEVELS, "needs", "cluster", "exclusive", "soak"))
     (directory / "pytest.ini").write_text(f"[pytest]\nmarkers =\n{markers}")
     (directory / "conftest.py").write_text(CONFTEST)
     for name, text in files.items():
@@ -90,9 +90,11 @@ def test_without_a_level(): ...
 
 def test_a_second_run_takes_only_the_files_that_have_not_passed(tmp_path):
     broken = "import os\ndef test_before(): ...\ndef test_mended(): assert os.path.exists('mended')\n"
-    write_suite(tmp_path, {"test_a.py": broken, "test_b.py": "def test_other(): ...\n"})
-    options = ("-n1", "--dist=loadfile", "--passed=build/passed.txt")
+    other = "def test_other(): ...\n@pytest.mark.soak\ndef test_full_size(): ...\n"
+    write_suite(tmp_path, {"test_a.py": broken, "test_b.py": other})
+    options = ("-n1", "--dist=loadfile", "-m", "not soak", "--passed=build/passed.txt")
 
+    assert run_pytest(tmp_path, *options, "-k", "before") == (pytest.ExitCode.USAGE_ERROR, set())
     assert run_pytest(tmp_path, *options) == (1, {"before", "other"})
     (tmp_path / "mended").touch()
     assert run_pytest(tmp_path, *options) == (0, {"before", "mended"})
@@ -116,7 +118,7 @@ def test_{name}(tmp_path_factory, case):
 @cache
 def read_test_files():
     paths = sorted(ROOT.glob("tests/**/test_*.py"))
-    return {path.relative_to(ROOT).as_posix(): path.read_text() for path in paths}
+    return {path.relative_to(ROOT).as_posix(): path.read_text() for path in paths if path != Path(__file__)}
 
 
 def list_quick_guarantees(source):
@@ -132,6 +134,7 @@ def list_quick_guarantees(source):
     return numbers
 
 
+@pytest.mark.quick
 def test_make_test_has_a_case_of_each_guarantee():
     page = (ROOT / "docs/explanation/guarantees.md").read_text()
     numbers = {int(number) for number in re.findall(r"(?m)^(\d+)\. \*\*", page)}
@@ -152,8 +155,9 @@ def test_the_weekly_jobs_are_the_areas_with_tests_at_full_size():
     marked = [file for file, source in read_test_files().items() if re.search(r"mark\.(soak|property)\b", source)]
     areas = {re.match(r"tests/(?:unit/|cluster/|peers/)?(\w+)", file)[1] for file in marked}
 
-    # The conformance tests need input that a workflow does not have.
-    assert set(jobs["soak"]["strategy"]["matrix"]["area"]) == areas - {"conformance"}
+    # The conformance tests need input that a workflow does not have. Those of `contract` need the newest
+    # Kubernetes, and run nightly.
+    assert set(jobs["soak"]["strategy"]["matrix"]["area"]) == areas - {"conformance", "contract"}
 
 
 def test_every_file_that_runs_a_device_controller_on_the_shared_server_is_exclusive():

@@ -220,7 +220,7 @@ async def kill_after_confirm(rig):
 
 
 @pytest.mark.parametrize("away_s", [1, 2 * LEASE_MARGIN_S], ids=["at-once", "after-the-hold"])
-def test_a_confirm_that_only_the_lease_knows_is_not_sent_again(tmp_path, away_s):
+def test_guarantee_07_a_confirm_that_only_the_lease_knows_is_not_sent_again(tmp_path, away_s):
     async def scenario(rig):
         await kill_after_confirm(rig)
         attempt = json.loads(json.loads((await rig.read_status())["attempt"])["transaction"])
