@@ -50,6 +50,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     items[:] = chosen
 
 
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, exitstatus: int, config: pytest.Config) -> None:
+    level = config.getoption("level")
+    if level and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
+        terminalreporter.write_line(f"none of these tests has the level {level}; `pytest FILE` runs all levels")
+
+
 def find_level(item: pytest.Item) -> str:
     """Return the level of a test. A mark on one of its parameters counts before the one on its function."""
     of_parameters = item.callspec.marks if hasattr(item, "callspec") else ()
