@@ -8,6 +8,8 @@ import sys
 
 _INTERRUPTED = 130
 _TERMINATED = 143
+_WITHOUT_COLLECTOR = ("commit", "plan")
+"""These pause the garbage collector for their work. Resumed, it would search all that they built just before they end."""
 
 
 def main() -> None:
@@ -19,6 +21,9 @@ def main() -> None:
     if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.encoding == "ascii":
         # A locale without a character set; documents, JSON and XML are UTF-8.
         sys.stdout.reconfigure(encoding="utf-8")
+    if sys.argv[1:] and sys.argv[1] in _WITHOUT_COLLECTOR:
+        gc.disable()
+
     try:
         from gitops_ctl.cli.main import run  # noqa: PLC0415 - a tenth of a second, in which somebody may give up
 

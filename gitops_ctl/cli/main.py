@@ -20,6 +20,7 @@ from gitops_ctl.api.names import ENV_RENDER_PLUGINS
 from gitops_ctl.cli.output import echo, report_error, report_internal, report_os_error, report_usage
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.system.gc_pause import pause_gc
 
 PROGRAM = "gitops-ctl"
 EXIT_ERROR = 1
@@ -255,9 +256,7 @@ def _import_command_module(module: str) -> ModuleType:
     module = resolve_name(module, __package__)
     if module in sys.modules:
         return sys.modules[module]
-    gc.disable()
-    try:
-        return importlib.import_module(module)
-    finally:
+    with pause_gc():
+        imported = importlib.import_module(module)
         gc.freeze()
-        gc.enable()
+    return imported
