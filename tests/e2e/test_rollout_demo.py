@@ -1,39 +1,45 @@
-"""`gitops-ctl demo rollout`, with the real manager and device workers.
+"""An upgrade over gNOI: the scenario of `gitops-ctl demo rollout`, with the real manager, device workers and Gitea.
 
-Components are covered by tests/peers and tests/simulation. This checks the scenario, its result and what it leaves
-behind. It normally uses five switches; `make soak` uses all twelve.
+Components are covered by tests/peers and tests/simulation. This checks the scenario, its result, what `gitops-ctl ui`
+shows of it, and what the command leaves behind. It normally uses five switches; `make soak` uses all twelve.
 """
 
 import json
 import signal
-from collections.abc import Iterator
+from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from itertools import pairwise
+from pathlib import Path
 
 import pytest
 
-from tests.support.clusters.operations.demo import Demo, assert_printed, kept_demo
+from gitops_ctl.lab.demo.environment import create_environment
+from gitops_ctl.lab.demo.rollout.environment import RolloutDriver, start_rollout
+from gitops_ctl.lab.demo.rollout.scenario import RolloutScenario
+from gitops_ctl.lab.demo.runner import run_steps
+from tests.support.clusters.operations.demo import assert_printed, kept_demo
 from tests.support.runner.processes import processes_of
+from tests.support.ui.browser import open_browser
+from tests.support.ui.rollout_pages import check_page_after_canaries, check_pages_before_approval
+from tests.support.ui.view import run_view
+from tests.support.waiting import block_until
 
-pytestmark = [
-    pytest.mark.e2e,
-    pytest.mark.slow,
-    pytest.mark.timeout(900),
-]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.needs("gitea"), pytest.mark.timeout(1200)]
+
+CANARIES = ("access-a1", "access-b1")
 
 
 @dataclass(frozen=True)
 class Fleet:
-    """How a demo is started, its switches, those of the risk group, and their number in a word."""
+    """The switches of a demo, those of the risk group, and their number in a word."""
 
-    options: tuple[str, ...]
     switches: str
     voice: str
     called: str
 
 
-SMALL = Fleet(("--small",), "a1 a2 b1 b3 c3", "b3 c3", "five")
-WHOLE = Fleet((), "a1 a2 a3 a4 b1 b2 b3 b4 c1 c2 c3 c4", "a3 a4 b3 b4 c3 c4", "twelve")
+SMALL = Fleet("a1 a2 b1 b3 c3", "b3 c3", "five")
+WHOLE = Fleet("a1 a2 a3 a4 b1 b2 b3 b4 c1 c2 c3 c4", "a3 a4 b3 b4 c3 c4", "twelve")
 
 STORY = (
     "1. Git declares {called} switches in three zones",
@@ -69,30 +75,42 @@ STORY = (
 """Lines of the story, in their order."""
 
 
-@pytest.fixture(
-    scope="module", params=[pytest.param(SMALL, id="5"), pytest.param(WHOLE, id="12", marks=pytest.mark.soak)]
-)
-def fleet(request: pytest.FixtureRequest) -> Fleet:
-    return request.param
+class WatchedScenario(RolloutScenario):
+    """Someone has the web view open from the first plan until its canaries have passed."""
+
+    def __init__(self, demo: RolloutDriver, directory: Path, stack: AsyncExitStack) -> None:
+        super().__init__(demo)
+        self.demo = demo
+        self.directory = directory
+        self.stack = stack
+        self.browser = None
+
+    async def approve_plan(self) -> None:
+        if self.browser is None:
+            view = run_view(kubeconfig=self.demo.cluster.kubeconfig, cwd=self.demo.git.checkout)
+            address = await self.stack.enter_async_context(view)
+            self.browser = await self.stack.enter_async_context(open_browser(self.directory))
+            await check_pages_before_approval(self.demo, self.browser, address)
+        await super().approve_plan()
+
+    async def wait_for_canaries(self) -> None:
+        await super().wait_for_canaries()
+        rest = sorted(self.demo.switches.ports.keys() - CANARIES)
+        await check_page_after_canaries(self.browser, canaries=CANARIES, rest=rest)
+        await self.stack.aclose()
 
 
-@pytest.fixture(scope="module")
-def finished_demo(tmp_path_factory: pytest.TempPathFactory, fleet: Fleet) -> Iterator[Demo]:
-    with kept_demo(tmp_path_factory.mktemp("rollout"), *fleet.options, name="rollout") as demo:
-        demo.until_over(timeout_s=800)
-        yield demo
+def assert_story_is_told(printed: str, fleet: Fleet) -> None:
+    count = len(fleet.switches.split())
+    voice = ", ".join(f"access-{name}" for name in fleet.voice.split())
+    assert_printed(
+        printed, (line.format(called=fleet.called, count=count, rest=count - 2, voice=voice) for line in STORY)
+    )
 
 
-def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(
-    finished_demo: Demo, fleet: Fleet
-) -> None:
-    count, voice = len(fleet.switches.split()), ", ".join(f"access-{name}" for name in fleet.voice.split())
-    scenario = (line.format(called=fleet.called, count=count, rest=count - 2, voice=voice) for line in STORY)
-    assert_printed(finished_demo.printed, scenario)
-
-
-def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(finished_demo: Demo, fleet: Fleet) -> None:
-    files = (finished_demo.home / "switches").glob("access-*.json")
+def assert_nothing_came_twice_and_budgets_held(home: Path, fleet: Fleet) -> None:
+    """Judge by the records of the switches."""
+    files = (home / "switches").glob("access-*.json")
     kept = {file.stem.removeprefix("access-"): json.loads(file.read_bytes()) for file in files}
     assert {name: item["gnoi"]["violations"] for name, item in kept.items()} == {
         name: [] for name in fleet.switches.split()
@@ -105,7 +123,23 @@ def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(fini
         assert all(end < begin for (_, end), (begin, _) in pairwise(spans)), one_at_a_time
 
 
-def test_sigterm_ends_it_and_leaves_nothing(finished_demo: Demo) -> None:
-    assert finished_demo.interrupt(signal.SIGTERM) == 130
-    assert processes_of(str(finished_demo.directory)) == []
-    assert not finished_demo.home.exists()
+@pytest.mark.parametrize("fleet", [pytest.param(SMALL, id="5"), pytest.param(WHOLE, id="12", marks=pytest.mark.soak)])
+async def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(
+    fleet: Fleet, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    async with create_environment("demo-rollout", write_line=print) as env, AsyncExitStack() as stack:
+        demo = await start_rollout(env, small=fleet is SMALL)
+        await run_steps(WatchedScenario(demo, tmp_path / "browser", stack), write_line=print)
+
+        assert_story_is_told(capsys.readouterr().out, fleet)
+        assert_nothing_came_twice_and_budgets_held(env.home, fleet)
+    assert (processes_of(str(tmp_path)), env.home.exists()) == ([], False)
+
+
+def test_the_command_starts_the_scenario_and_sigterm_leaves_nothing(tmp_path: Path) -> None:
+    with kept_demo(tmp_path, "--small", name="rollout") as demo:
+        block_until(lambda: "\n2. " in demo.printed or demo.process.poll() is not None, timeout_s=400)
+        assert_printed(demo.printed, (STORY[0].format(called=SMALL.called), STORY[1]))
+        assert demo.interrupt(signal.SIGTERM) == 130
+    assert (processes_of(str(tmp_path)), demo.home.exists()) == ([], False)
