@@ -6,8 +6,8 @@ MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
 PYTEST := $(BIN)/python -m pytest
-# Each file runs on one worker, in the order of tests/support/runner/components.py. Many tests wait for a server, so there
-# are more workers than the two cores that this is tuned for.
+# Each file runs on one worker, in the order of tests/support/runner/components.py. The workers are tuned for two cores.
+# The quick tests have two, because each worker imports all of them. The other tests often wait for a server.
 SPREAD := --dist loadfile --no-loadscope-reorder
 # For the command line: options of pytest, one area, test files, and CONTINUE=1 for test-all.
 OPTIONS :=
@@ -84,7 +84,7 @@ demo-controllers: .venv/.runtime
 # A mark in the test's own file gives its level; see CONTRIBUTING.md. Programs are downloaded while the first tests run.
 test: .venv/.synced
 ifeq ($(AREA),)
-	@$(BIN)/python -m tools.peers --quick --beside $(TESTS) -n 3 --level quick $(OPTIONS)
+	@$(BIN)/python -m tools.peers --quick --beside $(TESTS) -n 2 --level quick $(OPTIONS)
 else ifeq ($(AREA),conformance)
 	@$(MAKE) conformance
 else ifeq ($(AREA),pods)

@@ -230,7 +230,6 @@ async def test_a_canary_that_is_deleted_during_its_write_halts_the_others(site):
         assert (await site.until_grant(b, state="Halted"))["halt"]["reason"] == "DeletedDuringWrite"
 
 
-@pytest.mark.quick
 async def test_only_git_gives_a_spec_a_secret_a_consent_or_an_opt_in_any_effect(site):
     a, b, _ = site.names
     inline = {"system": {"enable_secret": "(from secret)"}}
@@ -272,7 +271,6 @@ async def test_guarantee_10_a_broken_document_for_its_namespace_does_not_stop_a_
         await site.until_grant(a, reason="PlanPending")
 
 
-@pytest.mark.quick
 async def test_a_freeze_holds_an_applied_change_and_a_signed_consent_takes_a_new_one_through(site, tmp_path):
     a, b, _ = site.names
     site.harness.commit(site.config_files(a, b))

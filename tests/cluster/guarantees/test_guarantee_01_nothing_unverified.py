@@ -34,7 +34,6 @@ async def refused(harness: RunningControllers, reason: str, *, commit: str) -> A
     return ready
 
 
-@pytest.mark.quick
 async def test_guarantee_01_an_unsigned_commit_is_not_applied(harness: RunningControllers) -> None:
     commit = harness.push({"site/base.yaml": config_map("base", "unsigned")}, signed=False)
     ready = await refused(harness, "Unsigned", commit=commit)

@@ -41,7 +41,6 @@ async def full_cycle(harness: RunningControllers) -> None:
     assert await harness.config_map("b") is None
 
 
-@pytest.mark.quick
 async def test_guarantee_03_a_full_cycle_writes_no_spec_of_source_or_sync(harness: RunningControllers) -> None:
     before: list[Any] = [await harness.admin.get(path) for path in (harness.source_path, harness.sync_path())]
     await full_cycle(harness)

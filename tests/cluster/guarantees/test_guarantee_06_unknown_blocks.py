@@ -75,7 +75,6 @@ async def test_guarantee_06_history_that_the_server_does_not_have_is_waited_for(
     assert middle != await harness.accepted()
 
 
-@pytest.mark.quick
 async def test_guarantee_06_a_tree_over_its_limit_is_applied_not_even_in_part(harness: RunningControllers) -> None:
     await harness.source(limits={"entries": 10})
     await harness.until_reason("Succeeded")

@@ -2,20 +2,15 @@
 
 from contextlib import suppress
 from itertools import count
-from typing import Any
 
 import pytest
 
-from gitops_ctl.api.base import digest_spec
-from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER, NetworkControllerConfigSpec
-from gitops_ctl.kube.resources import LEASE, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, SYNC
+from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
+from gitops_ctl.kube.resources import LEASE, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.lab.simulators.controllers.server import Fault, LoggedRequest
 from gitops_ctl.network_controllers.worker.apply import MAX_FAILURES, MAX_OPEN, ROUND_SIZE
 from gitops_ctl.network_controllers.worker.leases import SectionLease
 from gitops_ctl.network_controllers.worker.plan.journal import decode_journal
-from gitops_ctl.network_controllers.worker.reconciler import ERROR_RETRY_S
-from tests.support.api.documents import a_sync
-from tests.support.api.write_holds import HOLDS, RELEASED, SYNC_NAME, build_owner_patch
 from tests.support.kube.crash import Crash, CrashTrigger
 from tests.support.network_controllers.conformance import is_mutation
 from tests.support.network_controllers.engine import (
@@ -27,13 +22,17 @@ from tests.support.network_controllers.engine import (
     summarize,
 )
 from tests.support.network_controllers.example import EXAMPLE, MEMBER, TEAM
+from tests.support.network_controllers.write_guards import (
+    IN_SYNC,
+    MANY_TEAMS,
+    ONE_TEAM,
+    WriteGuardTests,
+    list_writes,
+    patch_config,
+)
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
-
-IN_SYNC = ("InSync", "InSync")
-ONE_TEAM = {"teams": [TEAM]}
-MANY_TEAMS = {"teams": [{"name": f"t{number}"} for number in range(40)]}
 
 
 @pytest.fixture
@@ -41,13 +40,9 @@ async def engine(start_engine: StartEngine) -> EngineHarness:
     return await start_engine(EXAMPLE)
 
 
-def list_writes(engine: EngineHarness) -> list[str]:
-    return [f"{request.method} {request.path.split('/')[1]}" for request in engine.simulator.mutations]
-
-
-async def patch_config(engine: EngineHarness, patch: Any, subresource: str = "") -> None:
-    path = NETWORK_CONTROLLER_CONFIG.path(engine.namespace, "main")
-    await engine.admin.patch_merge(path, patch, subresource=subresource)
+@pytest.mark.ci
+class TestWriteGuards(WriteGuardTests):
+    """On a real API server, with the rights of the worker."""
 
 
 async def test_parents_are_created_first_and_a_second_apply_sends_nothing(engine: EngineHarness) -> None:
@@ -80,21 +75,6 @@ async def test_a_kill_at_each_status_write_repeats_nothing_and_keeps_ownership(
         await engine.converge()
         assert (engine.simulator.list_names("team"), engine.simulator.list_names("member")) == ([], []), step
     assert step > 4
-
-
-@pytest.mark.quick
-async def test_a_request_without_a_reply_waits_for_the_task_timeout(engine: EngineHarness) -> None:
-    engine.simulator.inject(Fault.LOST_REQUEST, is_mutation)
-    await engine.put_config(ONE_TEAM, mode="apply")
-    for seconds, expected in (
-        (0, ("Waiting", "TaskUnknown")),
-        (TASK_TIMEOUT_S - 1, ("Waiting", "TaskUnknown")),
-        (1, ("Failed", "TaskTimeout")),
-    ):
-        engine.clock.now_s += seconds
-        assert (summarize(await engine.reconcile()), len(list_writes(engine))) == (expected, 1)
-    engine.clock.now_s += 60
-    assert (summarize(await engine.reconcile()), engine.simulator.list_names("team")) == (IN_SYNC, ["red"])
 
 
 async def test_a_running_task_is_resumed_by_its_id_and_never_sent_again(engine: EngineHarness) -> None:
@@ -193,50 +173,6 @@ async def test_a_batch_stops_at_once_and_keeps_its_receipts(engine: EngineHarnes
     assert [attempt.task_id for attempt in journal.attempts.values()] == list(engine.simulator.tasks)
 
 
-@pytest.mark.quick
-async def test_a_stale_cache_sends_nothing(engine: EngineHarness) -> None:
-    await engine.put_config(ONE_TEAM, mode="apply")
-    await engine.converge(most=1)
-    await engine.reconcile()
-    engine.is_cache_frozen = True
-    engine.simulator.objects["team"].clear()
-    await engine.put_config(ONE_TEAM)
-    await engine.reconcile()
-    assert (list_writes(engine), engine.requeue_s) == (["POST team"], ERROR_RETRY_S)
-
-
-@pytest.mark.quick
-async def test_only_entries_that_the_config_created_are_pruned(engine: EngineHarness) -> None:
-    simulator = engine.simulator
-    simulator.add("team", name="existed")
-    names = ("existed", "created", "replaced", "in-use", "released")
-    await engine.put_config({"teams": [{"name": name, "motto": "x"} for name in names]}, mode="apply")
-    await engine.converge(most=1)
-    await engine.put_config({"teams": [{"name": name} for name in names[:-1]]}, mode="apply")
-    await engine.converge(most=1)
-    del simulator.objects["team"][simulator.find("team", "replaced")["id"]]
-    simulator.add("team", name="replaced")
-    simulator.add("team", name="foreign")
-    simulator.add("member", name="guest", team="in-use")
-    await engine.put_config({"teams": []}, mode="apply", prunePolicy="Delete")
-    status = await engine.reconcile()
-    assert simulator.list_names("team") == ["existed", "foreign", "in-use", "released", "replaced"]
-    assert [(item["resource"], "member guest" in item["message"]) for item in status["drift"]] == [
-        ("team in-use", True)
-    ]
-
-
-@pytest.mark.quick
-async def test_report_mode_neither_creates_nor_prunes(engine: EngineHarness) -> None:
-    await engine.put_config({"teams": [{"name": "old"}]}, mode="apply")
-    await engine.converge(most=1)
-
-    await engine.put_config({"teams": [{"name": "new"}]}, mode="report", prunePolicy="Delete")
-    status = await engine.reconcile()
-    assert status["phase"] == "Drifted"
-    assert list_writes(engine) == ["POST team"]
-
-
 async def test_a_deleted_config_removes_its_entries_without_its_source(engine: EngineHarness) -> None:
     engine.simulator.add("team", name="blue")
     await engine.put_config(mode="apply", deletionPolicy="Delete", finalizers=[CLEANUP_FINALIZER])
@@ -283,32 +219,3 @@ async def test_more_entries_than_a_round_are_applied_in_batches_and_stay_owned(e
     await engine.put_config({"members": members[10:]}, mode="apply", prunePolicy="Delete", secretRefs=[])
     await engine.converge(most=1)
     assert list_writes(engine)[size:] == ["DELETE member"] * 10
-
-
-@pytest.mark.quick
-@pytest.mark.parametrize("reason", HOLDS)
-async def test_a_hold_between_two_writes_stops_the_second_and_nothing_is_sent_twice(engine, reason):
-    await engine.put(SYNC, SYNC_NAME, spec=a_sync()["spec"])
-    await engine.put_config({"teams": MANY_TEAMS["teams"][:3]}, mode="apply")
-    await patch_config(engine, build_owner_patch(engine.namespace))
-    config = await engine.admin.get(NETWORK_CONTROLLER_CONFIG.path(engine.namespace, "main"))
-
-    async def grant(state):
-        entry = {"name": "main", "state": state, "specDigest": digest_spec(NetworkControllerConfigSpec, config)}
-        patch = {"status": {"grants": {"generation": 1, "configs": [entry]}}}
-        await engine.admin.patch_merge(NETWORK_CONTROLLER.path(engine.namespace, "campus"), patch, subresource="status")
-
-    async def hold(_request):
-        await engine.admin.patch_merge(SYNC.path(engine.namespace, SYNC_NAME), HOLDS[reason])
-
-    engine.on_mutation = hold
-    for state in ("Granted", "Granted", "Waiting"):  # the manager sees the hold late
-        await grant(state)
-        status = await engine.reconcile()
-        engine.clock.now_s += 60
-        assert (summarize(status), len(list_writes(engine))) == (("Pending", reason), 1)
-    engine.on_mutation = None
-    await grant("Granted")
-    await engine.admin.patch_merge(SYNC.path(engine.namespace, SYNC_NAME), RELEASED)
-    await engine.converge()
-    assert (len(list_writes(engine)), engine.list_repeated_mutations()) == (3, [])

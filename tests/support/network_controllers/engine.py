@@ -15,7 +15,7 @@ from gitops_ctl.api.cisco.network_controller import IntentSecretSource
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.config import load_cluster
+from gitops_ctl.kube.config import ClusterConfig, load_cluster
 from gitops_ctl.kube.resources import LEASE, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, ROLE, ROLE_BINDING, Resource
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator, LoggedRequest
 from gitops_ctl.network_controllers.adapters.registry import Registration
@@ -86,8 +86,9 @@ class EngineHarness:
         self._configs: dict[str, Any] = {}
         self._aliases = {pointer: f"alias-{index}" for index, pointer in enumerate(case.secrets)}
 
-    async def start(self, stack: AsyncExitStack, kubeconfig: Path, spec: Mapping[str, Any]) -> None:
-        self._stack, self._cluster = stack, await load_cluster(kubeconfig, allow_exec=False)
+    async def start(self, stack: AsyncExitStack, cluster: ClusterConfig, spec: Mapping[str, Any]) -> None:
+        self._stack = stack
+        self._cluster = cluster
         await stack.enter_async_context(self.simulator)
         self.mount_credentials()
         self.mount(self.paths.ca, {"ca.crt": self.simulator.ca_path.read_text()})
@@ -102,9 +103,12 @@ class EngineHarness:
             "connection": {"rateLimit": {"requestsPerSecond": 10_000, "burst": 10_000}},
         }
         self.controller = await self.put(NETWORK_CONTROLLER, "campus", spec={**defaults, **spec})
+        await self.restart()
+
+    async def grant_rights(self) -> None:
+        """Give the worker its Roles on a real API server, and wait until they hold."""
         for role in (self.case.registration.descriptor.worker_role, MUTATION_ROLE):
             await self._bind(role)
-        await self.restart()
         await until(self._may_hold_leases)
 
     async def _bind(self, role: str) -> None:
@@ -266,7 +270,9 @@ async def start_engine(
             name = f"{namespace}-{len(harnesses)}"
             await kube_admin.create("/api/v1/namespaces", {"metadata": {"name": name}})
             harnesses.append(harness := EngineHarness(case, kube_admin, name, tmp_path / name))
-            await harness.start(stack, control_plane.kubeconfig_for(name, ()), spec)
+            await harness.grant_rights()
+            cluster = await load_cluster(control_plane.kubeconfig_for(name, ()), allow_exec=False)
+            await harness.start(stack, cluster, spec)
             return harness
 
         yield start

@@ -32,6 +32,7 @@ def test_H22_no_value_of_a_sensitive_member_survives_at_any_depth(value, data):
     assert "§" not in json.dumps(redact_object(obj), ensure_ascii=False)
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(values=st.dictionaries(st.sampled_from(("a", "tls.crt", "note")), VALUES, min_size=1))
 def test_H22_no_value_of_a_secret_survives(values):

@@ -113,6 +113,7 @@ def test_H22_no_generated_secret_survives(name, value, before, after, form):
         assert redact_text(shown) == shown
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(value=st.text(min_size=1, max_size=40), before=LINES, after=LINES)
 def test_H22_a_known_value_does_not_survive_in_any_encoding(value, before, after):

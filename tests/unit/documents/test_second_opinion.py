@@ -12,6 +12,8 @@ from gitops_ctl.documents.schemas.crds import build_custom_schema
 from gitops_ctl.documents.schemas.kind_schema import build_validator
 from tests.support.runner.hypothesis_profiles import examples
 
+pytestmark = pytest.mark.ci
+
 NAMES = st.sampled_from(["a", "b", "c", "name"])
 SCALARS = (
     st.none() | st.booleans() | st.integers(-5, 5) | st.sampled_from(["", "x", "yy", "1"]) | st.sampled_from([0.5, 1.5])
@@ -49,7 +51,6 @@ def grow(inner):
 SCHEMAS = st.recursive(LEAVES, grow, max_leaves=6)
 
 
-@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=examples(200), deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(SCHEMAS, VALUES)

@@ -129,6 +129,7 @@ def test_the_preview_of_an_install_shows_no_url(system, file, monkeypatch, capsy
     assert TOKEN not in capsys.readouterr().out
 
 
+@pytest.mark.ci
 def test_notify_test_fails_for_a_system_that_would_send_nothing(up, system, file):
     assert run(["notify-test", f"--directory={system.path}"]) != 0
     assert up(f"--notifications-file={file}") == 0

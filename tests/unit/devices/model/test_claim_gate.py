@@ -108,6 +108,7 @@ UPGRADES = st.builds(
 )
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=60)
 @given(UPGRADES, st.sampled_from(["", "other"]), st.sampled_from(["", "other"]))

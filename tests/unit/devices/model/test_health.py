@@ -254,6 +254,7 @@ def test_the_time_is_never_younger_than_any_evidence_and_never_after_now(observa
     assert result == min(NOW, ago(max(observation, heartbeat, *seen)))
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=50)
 @given(st.tuples(AGES, AGES, AGES, AGES, AGES), st.integers(0, 4), st.integers(0, 5000))

@@ -119,6 +119,7 @@ def test_an_ordinary_label_that_the_metadata_gives_another_value_blocks():
     assert "example.net/owner=b" in result.message
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=30)
 @given(st.dictionaries(st.text("abc./", min_size=1, max_size=5), st.text("xyz", max_size=3)), st.integers(0, 2**32))

@@ -97,7 +97,7 @@ def test_every_patch_is_bound_to_the_version_that_was_read() -> None:
     assert {"uid": NODE_UID, "resourceVersion": "20"}.items() <= patch["metadata"].items()
 
 
-def test_guards_come_and_go_and_taints_of_others_stay() -> None:
+def test_guarantee_03_guards_come_and_go_and_taints_of_others_stay() -> None:
     obj = made()
     foreign = {"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule", "timeAdded": "2026-02-01T00:00:00Z"}
     obj["spec"]["taints"].append(foreign)

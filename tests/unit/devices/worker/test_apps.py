@@ -27,7 +27,7 @@ FOREIGN = [
 ]
 
 
-@pytest.mark.quick
+@pytest.mark.ci
 @pytest.mark.parametrize("candidate", [False, True], ids=["running", "candidate"])
 def test_a_pod_runs_and_is_removed_beside_foreign_applications(hosting, candidate):
     async def scenario(host):

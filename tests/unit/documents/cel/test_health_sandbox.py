@@ -40,6 +40,7 @@ def test_a_null_character_is_no_end_of_a_text(value: JsonValue) -> None:
         expression.is_true({"object": {"x": value}})
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     "condition",
     [

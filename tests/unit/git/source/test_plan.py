@@ -28,6 +28,7 @@ def test_G20_polls_are_spread_over_a_tenth_of_the_interval(interval_s: float, dr
     assert 0.9 * interval_s <= compute_poll_delay_s(interval_s, rand=draw) <= 1.1 * interval_s
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.integers(1, 1000), DRAWS)
 def test_G04_a_transient_fault_backs_off_and_is_never_final(failures: int, draw: float) -> None:

@@ -24,6 +24,8 @@ from tests.support.clocks import JumpingClock
 from tests.support.kube.informer import CONFIG_MAPS, an_object
 from tests.support.runner.hypothesis_profiles import examples
 
+pytestmark = pytest.mark.ci
+
 NAMES = ("a", "b", "c", "d")
 Step = tuple[str, str]
 

@@ -71,6 +71,7 @@ def test_an_unknown_alias_and_references_beyond_the_limit_are_skipped_in_a_fixed
     assert plan == plan_projections(sources, {"a": [refs[0], unknown], "b": refs[::-1], "c": refs})
 
 
+@pytest.mark.ci
 @given(st.permutations(["a", "b", "c", "older", "slash", "elsewhere"]))
 def test_all_claimants_agree_on_the_oldest_then_the_first_name(order):
     objects = {name: a_stored_controller(name) for name in "abc"} | {

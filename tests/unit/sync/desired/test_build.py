@@ -104,7 +104,7 @@ def test_a_document_of_its_own_git_source_is_held() -> None:
 
 
 @pytest.mark.parametrize("annotation", [{"gitops-ctl.dev/apply": "Sometimes"}, {"gitops-ctl.dev/depends-on": "a"}])
-def test_an_annotation_that_cannot_be_read_holds_the_object(annotation: dict[str, str]) -> None:
+def test_guarantee_06_an_annotation_that_cannot_be_read_holds_the_object(annotation: dict[str, str]) -> None:
     state = state_of(config_map(annotations=annotation))
     assert [item.code for item in state.held] == [ErrorCode.ANNOTATION_INVALID]
 

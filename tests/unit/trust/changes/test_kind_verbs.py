@@ -20,6 +20,8 @@ from gitops_ctl.trust.changes.verbs import (
 )
 from tests.support.runner.hypothesis_profiles import examples
 
+pytestmark = pytest.mark.ci
+
 CONFIRM = "ichor.maesh.dev/confirm-kube-proxy-switch"
 LABEL = "topology.cisco.vk/site"
 
@@ -177,12 +179,14 @@ CASES: dict[str, tuple[JsonObject | None, JsonObject | None, set[str]]] = {
 }
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("name", CASES)
 def test_the_verbs_of_a_change(name: str) -> None:
     old, new, expected = CASES[name]
     assert set(find_verbs(old, new)) == expected
 
 
+@pytest.mark.quick
 def test_a_consent_names_the_field_that_it_speaks_about_so_that_both_are_followed() -> None:
     result = list_tracked_fields(talos(mode="replaced", confirm="replaced", operation={"resume": 1}))
     assert result == (
@@ -235,7 +239,6 @@ def documents(draw: st.DrawFn, kind: GroupKind) -> JsonObject:
     )
 
 
-@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=examples(300), deadline=None)
 @given(st.data())
@@ -254,7 +257,6 @@ def test_every_change_has_a_verb_and_no_authorising_field_hides_in_an_edit(data:
             assert any(pointer == each or pointer.startswith(f"{each}/") for each in covered), (verb, pointer, verbs)
 
 
-@pytest.mark.ci
 @pytest.mark.property
 @settings(max_examples=examples(200), deadline=None)
 @given(st.data())

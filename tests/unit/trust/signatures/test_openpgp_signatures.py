@@ -81,6 +81,7 @@ def test_X04_another_digest_than_sha2_of_256_bits_and_more_is_unsupported(rsa: G
     assert verdict_on(PAYLOAD, signature, ring_of(person("ann", certificate(rsa))), at=now()) == "UnsupportedFormat"
 
 
+@pytest.mark.ci
 def test_X04_a_dsa_signature_is_unsupported(gpg_home: GpgHome, ring: KeyRing) -> None:
     dsa = GpgKey.generate(gpg_home, kind="dsa2048", name="dsa")
     assert verdict_on(PAYLOAD, dsa.sign(PAYLOAD), ring, at=now()) == "UnsupportedFormat"
@@ -189,6 +190,7 @@ def test_any_flipped_bit_of_the_payload_is_rejected(data, key: GpgKey, ring: Key
     assert verdict_on(bytes(changed), signature, ring, at=now()) == "BadSignature"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(deadline=None)
 @given(data=st.data())
@@ -199,6 +201,7 @@ def test_any_flipped_bit_of_the_block_never_names_another_signer(data, key: GpgK
     assert verdict_on(PAYLOAD, bytes(block), ring, at=now()) != "Accepted"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(deadline=None)
 @given(st.binary(max_size=300))
@@ -322,6 +325,7 @@ def test_an_rsa_signature_with_its_length_in_whole_bytes_verifies(rsa: GpgKey) -
     assert verdict_on(PAYLOAD, signature, ring, at=now()) == "BadSignature"
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize("kind", ["ed25519", "rsa3072", "nistp256", "nistp521"])
 def test_padded_numbers_are_read_in_signatures_and_self_signatures(gpg_home: GpgHome, kind: str) -> None:
     key = GpgKey.generate(gpg_home, kind=kind, name=f"padded-{kind}")

@@ -156,6 +156,7 @@ def test_any_flipped_bit_of_a_signature_blob_is_rejected(data, soft_key: SoftKey
     assert verdict_on(PAYLOAD, armor(bytes(blob)), ring) != "Accepted"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @settings(deadline=None)
 @given(data=st.data())
@@ -168,6 +169,7 @@ def test_any_flipped_bit_of_an_armored_block_is_rejected_or_is_white_space(
     assert verdict_on(PAYLOAD, bytes(block), ring) != "Accepted"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.binary(max_size=400))
 def test_any_bytes_give_a_verdict_and_nothing_else(soft_key: SoftKey, ring: KeyRing, junk: bytes) -> None:

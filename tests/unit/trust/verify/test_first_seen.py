@@ -17,6 +17,7 @@ START = datetime(2026, 1, 1, tzinfo=UTC)
 A = "clusters/a.yaml"
 
 
+@pytest.mark.ci
 @pytest.mark.property
 @given(st.lists(st.integers(1, 10_000), min_size=1, max_size=2 * MAX_TIPS))
 def test_the_list_is_bounded_keeps_its_order_and_never_loses_the_newest(gaps: list[int]) -> None:

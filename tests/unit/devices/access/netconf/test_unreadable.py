@@ -56,6 +56,7 @@ def test_an_entry_goes_with_its_key_and_the_rest_of_an_edit_stays():
     assert etree.tostring(drop_unreadable(edit)) == b"<n><l><k>b</k><w>2</w></l></n>"
 
 
+@pytest.mark.ci
 def test_an_import_names_such_a_value_and_leaves_it_out(tmp_path):
     xml = f'<native xmlns="{NATIVE}"><interface>{build_loopback(3, "Büro")}{build_loopback(4, "lab")}</interface></native>'
     (tmp_path / "saved.xml").write_bytes(xml.encode("latin-1"))

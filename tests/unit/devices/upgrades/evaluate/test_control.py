@@ -103,6 +103,7 @@ def test_before_a_revision_was_checked_a_stop_counts_and_a_resume_waits():
 controls = st.builds(RolloutControl, st.integers(0, 3), st.booleans(), st.booleans())
 
 
+@pytest.mark.ci
 @settings(max_examples=examples(300), deadline=None)
 @pytest.mark.property
 @given(controls, controls)
