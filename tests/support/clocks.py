@@ -73,21 +73,26 @@ class SteppedClock(JumpingClock):
 
 
 class GatedClock(JumpingClock):
-    """Starts at the time of `like`, and skips sleeps below `poll_s`. A longer one lasts until the test sets `look`."""
+    """Starts at the time of `like`, and skips sleeps below `poll_s`. A longer one lasts until the test sets `look`.
 
-    def __init__(self, like: JumpingClock, *, poll_s: float) -> None:
+    Without `look` it never ends. A simulation needs that: it outlives its event loops, and an event belongs to one.
+    """
+
+    def __init__(self, like: JumpingClock, *, poll_s: float, look: asyncio.Event | None = None) -> None:
         super().__init__()
         self.now_s = like.now_s
         self.wall_offset = like.wall_offset
-        self.look = asyncio.Event()
+        self.look = look
         self._poll_s = poll_s
 
     async def sleep(self, seconds: float) -> None:
         if seconds < self._poll_s:
             await super().sleep(seconds)
             return
-        await self.look.wait()
-        self.look.clear()
+
+        look = self.look or asyncio.Event()
+        await look.wait()
+        look.clear()
 
 
 class TickingClock(JumpingClock):

@@ -78,7 +78,7 @@ class UpgradeHarness(AdmissionHarness):
             "sources": [{"name": "north", "priority": 10, "url": f"https://images.example.net/cat9k.{NEW[:8]}.bin"}],
         }
         super().__init__(count, **{"image": image, **(plan or {})})
-        self.clock: GatedClock = GatedClock(self.clock, poll_s=POLL_S)
+        self.clock: GatedClock = GatedClock(self.clock, poll_s=POLL_S, look=asyncio.Event())
         self.directory = directory
         self.switches: dict[str, MemorySwitch] = {}
         for number in range(1, count + 1):
