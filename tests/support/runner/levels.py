@@ -17,7 +17,7 @@ LEVELS = (QUICK, CI, SLOW)
 
 _NOT_FETCHED_FOR_QUICK = ("gitea", "github_interface", "enterprise_interface")
 _SERVER_MARKS = ("cluster", "e2e", "peers")
-_MODULE_LEVEL = re.compile(r"^pytestmark = (\[[^\]]*)?pytest\.mark\.(quick|ci|slow)\b", re.MULTILINE)
+_MODULE_LEVEL = re.compile(r"^pytestmark = (?:\[[^\]]*)?pytest\.mark\.(quick|ci|slow)\b", re.MULTILINE)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -37,7 +37,13 @@ def may_have_level(source: str, level: str) -> bool:
     if re.search(rf"\bmark\.{level}\b", source):
         return True
     # The mark of a parameter may come from a fixture in another file, but then it is `slow`.
-    return level == SLOW or (level == QUICK and not _MODULE_LEVEL.search(source))
+    return level == SLOW or (level == QUICK and find_module_level(source) == QUICK)
+
+
+def find_module_level(source: str) -> str:
+    """Return the level that a test file gives to its tests without a mark."""
+    found = _MODULE_LEVEL.search(source)
+    return found[1] if found else QUICK
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.support.runner.levels import LEVELS, may_have_level
+from tests.support.runner.levels import LEVELS, find_module_level, may_have_level
 
 pytestmark = pytest.mark.ci
 
@@ -123,13 +123,13 @@ def read_test_files():
 
 def list_quick_guarantees(source):
     """Return the numbers of the guarantees that have a quick case in this file."""
-    module_level = re.search(r"(?m)^pytestmark = (?:\[[^\]]*)?pytest\.mark\.(quick|ci|slow)\b", source)
+    module_level = find_module_level(source)
     numbers = set()
     for node in ast.parse(source).body:
         if found := re.match(r"test_guarantee_(\d+)", getattr(node, "name", "")):
             decorators = " ".join(map(ast.unparse, node.decorator_list))
             levels = re.findall(r"mark\.(quick|ci|slow)\b", decorators)
-            if "quick" in (levels or [module_level[1] if module_level else "quick"]):
+            if "quick" in (levels or [module_level]):
                 numbers.add(int(found[1]))
     return numbers
 
