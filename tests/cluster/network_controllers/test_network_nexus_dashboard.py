@@ -5,11 +5,11 @@ from typing import Any
 import pytest
 
 from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import VERSION
 from gitops_ctl.lab.simulators.controllers.server import Fault
 from gitops_ctl.network_controllers.adapters.nexus_dashboard import REGISTRATION
 from tests.support.network_controllers.engine import AdapterCase, EngineHarness, StartEngine, start_engine, summarize
 from tests.support.network_controllers.nexus_dashboard import make_simulator
-from tests.support.network_controllers.nexus_dashboard_simulator.server import VERSION
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.exclusive("device nodes")]

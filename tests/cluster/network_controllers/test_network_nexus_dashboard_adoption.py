@@ -14,6 +14,7 @@ from gitops_ctl.devices.worker.secret_reader import ObservedSecret
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import build_switch
 from gitops_ctl.network_controllers.adapters.model import ControllerInventory
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.adapter import NexusDashboardAdapter
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.plan import OWNER_LABEL
@@ -22,7 +23,6 @@ from tests.support.api.rollouts import a_device
 from tests.support.cluster.chart_install import installed_chart
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.plain_api import PlainApi, install_crds
-from tests.support.network_controllers.nexus_dashboard_simulator.server import build_switch
 from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.exclusive("device nodes")]

@@ -8,6 +8,8 @@ import pytest
 from msgspec.structs import replace
 
 from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.lab.simulators.controllers.sdwan.server import VERSION
+from gitops_ctl.lab.simulators.controllers.sdwan.state import Group, Parcel, Router
 from gitops_ctl.lab.simulators.controllers.server import Fault
 from gitops_ctl.network_controllers.worker.plan.journal import decode_journal, encode_journal
 from tests.support.network_controllers.conformance import ApplyConformance
@@ -20,8 +22,6 @@ from tests.support.network_controllers.sdwan import (
     build_empty,
     read_with_catalystwan,
 )
-from tests.support.network_controllers.sdwan_simulator.server import VERSION
-from tests.support.network_controllers.sdwan_simulator.state import Group, Parcel, Router
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]

@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.lab.simulators.controllers.sdwan.state import Router
 from gitops_ctl.lab.simulators.controllers.server import Fault
 from tests.support.network_controllers.engine import EngineHarness, StartEngine, start_engine, summarize
 from tests.support.network_controllers.sdwan import NORTH, SOUTH, TEMPLATES, WEST, build_empty
-from tests.support.network_controllers.sdwan_simulator.state import Router
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]

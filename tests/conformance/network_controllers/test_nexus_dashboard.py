@@ -5,12 +5,12 @@ from functools import partial
 import pytest
 
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import NexusDashboardSimulator, build_switch
 from gitops_ctl.network_controllers.adapters.nexus_dashboard import REGISTRATION
 from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry
 from gitops_ctl.network_controllers.validation.project import load_controller_project
 from tests.support.network_controllers.engine import AdapterCase, start_engine, summarize
 from tests.support.network_controllers.examples import list_examples
-from tests.support.network_controllers.nexus_dashboard_simulator.server import NexusDashboardSimulator, build_switch
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(600), pytest.mark.usefixtures("controller_examples")]

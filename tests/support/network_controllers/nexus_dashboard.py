@@ -6,7 +6,7 @@ from typing import Any
 
 import yaml
 
-from tests.support.network_controllers.nexus_dashboard_simulator.server import NexusDashboardSimulator, build_switch
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import NexusDashboardSimulator, build_switch
 
 _SECTIONS = """
 fabric: {name: east, type: VXLAN_EVPN}

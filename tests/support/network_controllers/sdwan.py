@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Any
 
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.lab.simulators.controllers.sdwan.server import SdwanSimulator
 from gitops_ctl.network_controllers.adapters import sdwan
 from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry
 from gitops_ctl.network_controllers.validation.project import load_controller_project
 from tests.support.network_controllers.engine import AdapterCase
-from tests.support.network_controllers.sdwan_simulator.server import SdwanSimulator
 from tools.peers.environments import CATALYSTWAN, install_environment
 
 NORTH, SOUTH, WEST = "C8K-NORTH", "C8K-SOUTH", "C8K-WEST"

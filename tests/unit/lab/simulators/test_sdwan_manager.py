@@ -6,8 +6,8 @@ import ssl
 import aiohttp
 import pytest
 
+from gitops_ctl.lab.simulators.controllers.sdwan.server import SdwanSimulator
 from tests.support.network_controllers.sdwan import read_with_catalystwan
-from tests.support.network_controllers.sdwan_simulator.server import SdwanSimulator
 
 ADDRESS = "/0/GigabitEthernet1/interface/ip/address"
 NEXT_HOP = "/0/vpn-instance/ip/route/0.0.0.0/0/next-hop/gateway/address"

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import build_switch
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.plan import OWNER_LABEL, build_device_name, plan_adoption
-from tests.support.network_controllers.nexus_dashboard_simulator.server import build_switch
 
 CONTROLLER: dict[str, Any] = {
     "metadata": {"uid": "ours"},

@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import build_switch
 from gitops_ctl.network_controllers.adapters.model import ControllerInventory
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.plan import MISSING_ANNOTATION, plan_adoption, plan_pruning
-from tests.support.network_controllers.nexus_dashboard_simulator.server import build_switch
 
 NOW = datetime(2026, 3, 1, tzinfo=UTC)
 PRUNE = {"removal": {"policy": "Prune"}}

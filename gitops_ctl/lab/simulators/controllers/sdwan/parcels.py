@@ -123,7 +123,8 @@ def store_payload(rules: ParcelType, payload: dict[str, Any]) -> dict[str, Any]:
     if rules.required == "config":
         return payload
     for path, leaf in list_leaves(data, is_strict=rules.has_only_options):
-        option, value = leaf["optionType"], leaf.get("value")
+        option = leaf["optionType"]
+        value = leaf.get("value")
         is_valid = {"default": True, "global": value is not None, "variable": bool(_VARIABLE.fullmatch(str(value)))}
         if not is_valid.get(option, option == "network-settings") or set(leaf) - {"optionType", "value"}:
             raise build_refusal("SCHEMA", f"{path} is not a valid option: {leaf}")

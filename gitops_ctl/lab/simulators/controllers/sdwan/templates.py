@@ -6,10 +6,10 @@ from typing import Any, Final
 
 from aiohttp import web
 
-from tests.support.network_controllers.sdwan_simulator.classic import ClassicState
-from tests.support.network_controllers.sdwan_simulator.library import Item
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
-from tests.support.network_controllers.sdwan_simulator.state import ManagerState
+from gitops_ctl.lab.simulators.controllers.sdwan.classic import ClassicState
+from gitops_ctl.lab.simulators.controllers.sdwan.library import Item
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal
+from gitops_ctl.lab.simulators.controllers.sdwan.state import ManagerState
 
 _ROOT: Final = "/dataservice/template"
 _ID: Final = "{id:[0-9a-f-]{36}}"
@@ -22,7 +22,9 @@ class TemplateRoutes:
     """Serves feature templates, device templates, lists, definitions and policies."""
 
     def __init__(self, state: ManagerState, classic: ClassicState) -> None:
-        self._state, self._classic, self._library = state, classic, classic.library
+        self._state = state
+        self._classic = classic
+        self._library = classic.library
 
     def add_to(self, router: web.UrlDispatcher) -> None:
         for collection, reader in (
@@ -65,7 +67,8 @@ class TemplateRoutes:
         return web.json_response(body | self._describe_use(item, attached))
 
     async def _create(self, request: web.Request) -> web.Response:
-        kind, body = _get_kind(request), await request.json()
+        kind = _get_kind(request)
+        body = await request.json()
         form = request.match_info.get("form", "").rstrip("/")
         if kind == "device" and form != {"template": "feature", "file": "cli"}[body["configType"]]:
             raise build_refusal("INVALID_TYPE", "configType does not fit the path")
@@ -110,7 +113,8 @@ class TemplateRoutes:
     def _describe_use(self, item: Item, attached: Counter[str]) -> dict[str, Any]:
         """Return what the Manager adds to a body."""
         owner = "system" if item.is_factory else "admin"
-        users, dependents = self._library.list_users(item), self._library.list_dependents(item)
+        users = self._library.list_users(item)
+        dependents = self._library.list_dependents(item)
         is_active = self._classic.active_policy in dependents
         if item.family in ("list", "definition"):
             references = [{"id": user.id, "type": user.body.get("type", ""), "property": ""} for user in users]

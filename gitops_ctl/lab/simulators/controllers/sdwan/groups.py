@@ -4,9 +4,9 @@ from typing import Any, Final
 
 from aiohttp import web
 
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal, check_envelope
-from tests.support.network_controllers.sdwan_simulator.profiles import AUDIT
-from tests.support.network_controllers.sdwan_simulator.state import Group, ManagerState, Router
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal, check_envelope
+from gitops_ctl.lab.simulators.controllers.sdwan.profiles import AUDIT
+from gitops_ctl.lab.simulators.controllers.sdwan.state import Group, ManagerState, Router
 
 _ROOT: Final = "/dataservice/v1/{sort:config|policy}-group"
 
@@ -23,7 +23,8 @@ class GroupRoutes:
         self.task_polls = 0
 
     def add_to(self, router: web.UrlDispatcher) -> None:
-        group, device = _ROOT + "/{group}", _ROOT + "/{group}/device"
+        group = _ROOT + "/{group}"
+        device = _ROOT + "/{group}/device"
         router.add_get(_ROOT, self._list_groups)
         router.add_post(_ROOT, self._create_group)
         router.add_get(group, self._get_group)
@@ -103,7 +104,8 @@ class GroupRoutes:
         return web.json_response({"family": "sdwan", "groups": groups, "devices": devices})
 
     async def _set_variables(self, request: web.Request) -> web.Response:
-        group, body = self._find_group(request), await request.json()
+        group = self._find_group(request)
+        body = await request.json()
         if body.get("solution") != "sdwan":
             raise build_refusal("INVALID_SOLUTION", "solution must be sdwan")
         for device in body["devices"]:
@@ -145,8 +147,11 @@ class GroupRoutes:
             raise build_refusal("INVALID_GROUP", "solution or description is missing, or a profile does not exist")
         if any(item.name == body["name"] and item is not group for item in groups.values()):
             raise build_refusal("DUPLICATE_NAME", f"a group is already named {body['name']}")
-        group.name, group.description, group.solution = body["name"], body["description"], body["solution"]
-        group.profile_ids, group.topology = ids, body.get("topology")
+        group.name = body["name"]
+        group.description = body["description"]
+        group.solution = body["solution"]
+        group.profile_ids = ids
+        group.topology = body.get("topology")
         groups[group.id] = group
         self._state.mark_out_of_date(group)
         return web.json_response({"id": group.id, "profiles": [{"profileId": item} for item in ids]})

@@ -11,10 +11,10 @@ import uuid
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from tests.support.network_controllers.sdwan_simulator.library import Item, build_factory_library
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
-from tests.support.network_controllers.sdwan_simulator.state import ManagerState, Router
-from tests.support.network_controllers.sdwan_simulator.variables import (
+from gitops_ctl.lab.simulators.controllers.sdwan.library import Item, build_factory_library
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal
+from gitops_ctl.lab.simulators.controllers.sdwan.state import ManagerState, Router
+from gitops_ctl.lab.simulators.controllers.sdwan.variables import (
     Column,
     list_policy_columns,
     list_template_columns,
@@ -102,7 +102,8 @@ class ClassicState:
 
     def update(self, item: Item, body: dict[str, Any]) -> Edit | None:
         """Store a body, or open an edit if devices use the item."""
-        body, users = self.library.check(item, body), self.library.list_dependents(item)
+        body = self.library.check(item, body)
+        users = self.library.list_dependents(item)
         ids = {user.id for user in users}
         if self.active_policy in users:
             ids |= {vsmart.template_id for vsmart in self._state.vsmarts.values()}

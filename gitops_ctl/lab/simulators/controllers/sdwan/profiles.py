@@ -5,7 +5,7 @@ from typing import Any, Final
 
 from aiohttp import web
 
-from tests.support.network_controllers.sdwan_simulator.parcels import (
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import (
     ASSOCIATIONS,
     PARCEL_TYPES,
     build_refusal,
@@ -13,7 +13,7 @@ from tests.support.network_controllers.sdwan_simulator.parcels import (
     list_references,
     store_payload,
 )
-from tests.support.network_controllers.sdwan_simulator.state import ManagerState, Parcel, Profile
+from gitops_ctl.lab.simulators.controllers.sdwan.state import ManagerState, Parcel, Profile
 
 AUDIT: Final = {
     "createdBy": "admin",
@@ -42,7 +42,8 @@ class ProfileRoutes:
 
     async def _list_profiles(self, request: web.Request) -> web.Response:
         profiles = [item for item in self._state.profiles.values() if item.type == request.match_info["type"]]
-        offset, limit = int(request.query.get("offset", 0)), int(request.query.get("limit", 0))
+        offset = int(request.query.get("offset", 0))
+        limit = int(request.query.get("limit", 0))
         return web.json_response([_describe_profile(item) for item in profiles[offset:][: limit or None]])
 
     async def _create_profile(self, request: web.Request) -> web.Response:
@@ -73,7 +74,8 @@ class ProfileRoutes:
 
     async def _handle_parcel(self, request: web.Request) -> web.Response:
         """Serve a path of names and ids in turn, such as `wan/vpn/<id>/interface/gre/<id>/tracker`."""
-        profile, steps = self._find_profile(request), _ID.split(request.match_info["path"].rstrip("/"))
+        profile = self._find_profile(request)
+        steps = _ID.split(request.match_info["path"].rstrip("/"))
         *parents, (name, parcel_id) = zip(steps[::2], [*steps[1::2], ""], strict=True)
         if not name:
             name, parcel_id = parents.pop()
@@ -132,7 +134,8 @@ class ProfileRoutes:
         check_envelope(body)
         if any(item.name == body["name"] and item is not profile for item in self._state.profiles.values()):
             raise build_refusal("DUPLICATE_NAME", f"a profile is already named {body['name']}")
-        profile.name, profile.description = body["name"], body.get("description", "")
+        profile.name = body["name"]
+        profile.description = body.get("description", "")
 
     def _store_parcel(self, profile: Profile, parcel: Parcel, body: dict[str, Any]) -> web.Response:
         rules = PARCEL_TYPES[f"{profile.type}/{parcel.type}"]
@@ -145,7 +148,8 @@ class ProfileRoutes:
             is_sibling = other is not parcel and (other.type, other.parent_id) == (parcel.type, parcel.parent_id)
             if is_sibling and (rules.is_single or other.payload["name"] == payload["name"]):
                 raise build_refusal("DUPLICATE_PARCEL", f"the profile already has this {parcel.type}")
-        parcel.payload, parcel.references = payload, references
+        parcel.payload = payload
+        parcel.references = references
         profile.parcels[parcel.id] = parcel
         self._state.mark_out_of_date(*self._state.list_groups(profile))
         return web.json_response({"parcelId": parcel.id})

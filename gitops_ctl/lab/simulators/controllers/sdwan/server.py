@@ -12,15 +12,15 @@ from typing import Final
 from aiohttp import web
 from aiohttp.typedefs import Handler
 
+from gitops_ctl.lab.simulators.controllers.sdwan.attachments import AttachmentRoutes
+from gitops_ctl.lab.simulators.controllers.sdwan.classic import ClassicState
+from gitops_ctl.lab.simulators.controllers.sdwan.groups import GroupRoutes
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal
+from gitops_ctl.lab.simulators.controllers.sdwan.profiles import ProfileRoutes
+from gitops_ctl.lab.simulators.controllers.sdwan.state import ManagerState, Router
+from gitops_ctl.lab.simulators.controllers.sdwan.tags import TagRoutes
+from gitops_ctl.lab.simulators.controllers.sdwan.templates import TemplateRoutes
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator
-from tests.support.network_controllers.sdwan_simulator.attachments import AttachmentRoutes
-from tests.support.network_controllers.sdwan_simulator.classic import ClassicState
-from tests.support.network_controllers.sdwan_simulator.groups import GroupRoutes
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
-from tests.support.network_controllers.sdwan_simulator.profiles import ProfileRoutes
-from tests.support.network_controllers.sdwan_simulator.state import ManagerState, Router
-from tests.support.network_controllers.sdwan_simulator.tags import TagRoutes
-from tests.support.network_controllers.sdwan_simulator.templates import TemplateRoutes
 
 VERSION: Final = "20.15.1"
 _LOGIN_PAGE: Final = '<html><body><form method="post" action="j_security_check"></form></body></html>'

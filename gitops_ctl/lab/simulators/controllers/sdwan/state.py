@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from tests.support.network_controllers.sdwan_simulator.parcels import (
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import (
     PARCEL_TYPES,
     build_refusal,
     encrypt,
@@ -183,9 +183,12 @@ class ManagerState:
                 group.get_membership(router).is_up_to_date = False
 
     def associate(self, group: Group, router: Router) -> None:
-        member, defaults = group.get_membership(router), {} if group.is_policy else _VARIABLE_DEFAULTS
+        member = group.get_membership(router)
+        defaults = {} if group.is_policy else _VARIABLE_DEFAULTS
         if member.group_id != group.id:
-            member.group_id, member.variables, member.is_up_to_date = group.id, dict(defaults), False
+            member.group_id = group.id
+            member.variables = dict(defaults)
+            member.is_up_to_date = False
 
     def get_variable_types(self, group: Group) -> dict[str, str]:
         """Return the type of each variable of a group; empty for those of features, whose schemas are not simulated.
@@ -201,7 +204,8 @@ class ManagerState:
 
         A secret one reads back encrypted: https://github.com/CiscoDevNet/terraform-provider-sdwan/commit/5f4d5e423a91
         """
-        types, encrypted = self.get_variable_types(group), dict(self._list_variables(group))
+        types = self.get_variable_types(group)
+        encrypted = dict(self._list_variables(group))
         for name, value in values.items():
             if name not in types or (types[name] and type(value) is not _PYTHON_TYPES[types[name]]):
                 raise build_refusal("INVALID_VARIABLE", f"{name} is unknown, or {value!r} has the wrong type")
@@ -217,7 +221,9 @@ class ManagerState:
 
         def disassociate(router: Router) -> str:
             member = group.get_membership(router)
-            member.group_id, member.variables, member.is_up_to_date = "", {}, False
+            member.group_id = ""
+            member.variables = {}
+            member.is_up_to_date = False
             return "success"
 
         if not is_deploy:

@@ -5,8 +5,8 @@ from typing import Final
 
 from aiohttp import web
 
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
-from tests.support.network_controllers.sdwan_simulator.state import ManagerState
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal
+from gitops_ctl.lab.simulators.controllers.sdwan.state import ManagerState
 
 _ROOT: Final = "/dataservice/v1/tags"
 
@@ -46,7 +46,8 @@ class TagRoutes:
 
     async def _associate(self, request: web.Request) -> web.Response:
         for item in (await request.json())["data"]:
-            tag, ids = self._state.tags[item["tagId"]], {device["id"] for device in item["objects"]}
+            tag = self._state.tags[item["tagId"]]
+            ids = {device["id"] for device in item["objects"]}
             if ids - self._state.routers.keys():
                 raise build_refusal("INVALID_DEVICE", "a device is not in the inventory")
             kept = [device for device in tag["tagAssociation"] if device["id"] not in ids]

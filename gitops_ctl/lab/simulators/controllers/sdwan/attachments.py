@@ -5,10 +5,10 @@ from typing import Any, Final
 
 from aiohttp import web
 
-from tests.support.network_controllers.sdwan_simulator.classic import ClassicState
-from tests.support.network_controllers.sdwan_simulator.library import Item
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
-from tests.support.network_controllers.sdwan_simulator.state import ManagerState, Router, Task, push
+from gitops_ctl.lab.simulators.controllers.sdwan.classic import ClassicState
+from gitops_ctl.lab.simulators.controllers.sdwan.library import Item
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal
+from gitops_ctl.lab.simulators.controllers.sdwan.state import ManagerState, Router, Task, push
 
 _ROOT: Final = "/dataservice/template"
 _FIXED_COLUMNS: Final = {
@@ -24,10 +24,13 @@ class AttachmentRoutes:
     """Serves attachment and activation. `get_polls` tells how often a new task must be polled before it ends."""
 
     def __init__(self, state: ManagerState, classic: ClassicState, get_polls: Callable[[], int]) -> None:
-        self._state, self._classic, self._get_polls = state, classic, get_polls
+        self._state = state
+        self._classic = classic
+        self._get_polls = get_polls
 
     def add_to(self, router: web.UrlDispatcher) -> None:
-        config, policy = f"{_ROOT}/device/config", f"{_ROOT}/policy/vsmart"
+        config = f"{_ROOT}/device/config"
+        policy = f"{_ROOT}/policy/vsmart"
         router.add_post(config + "/{name:input/?}", self._get_input)
         router.add_post(config + "/{name:config/?}", self._get_intended_config)
         router.add_post(config + "/{name:attach(?:feature|cli|ment)/?}", self._attach)
@@ -55,7 +58,8 @@ class AttachmentRoutes:
 
     async def _get_intended_config(self, request: web.Request) -> web.Response:
         body = await request.json()
-        template, is_edited = self._find(body["templateId"], "device"), bool(body.get("isEdited"))
+        template = self._find(body["templateId"], "device")
+        is_edited = bool(body.get("isEdited"))
         values, _ = self._read_values(template, body["device"], is_edited=is_edited)
         return web.Response(text=self._classic.render(template, values, is_edited=is_edited))
 
@@ -69,7 +73,8 @@ class AttachmentRoutes:
         edits = [edit for edit in self._classic.edits if set(edit.templates) & set(templates)]
         if is_edited and not edits:
             raise build_refusal("EXPIRED", "no edit is open", "Template edit request has expired")
-        desired, is_valid = {}, True
+        desired = {}
+        is_valid = True
         for template, entry in zip(templates, entries, strict=True):
             is_valid &= template.body["configType"] in _CONFIG_TYPES[request.match_info["name"].rstrip("/")]
             for row in entry["device"]:
@@ -84,7 +89,8 @@ class AttachmentRoutes:
             template, values = desired[device.chassis_id]
             result = push(device)
             if result != "failure":
-                device.template_id, device.values = template.id, values
+                device.template_id = template.id
+                device.values = values
             if result == "success":
                 device.running = self._classic.render(template, values, is_edited=is_edited)
             return result
@@ -103,8 +109,10 @@ class AttachmentRoutes:
         return self._start(Task("detach", devices, release))
 
     async def _activate(self, request: web.Request) -> web.Response:
-        classic, action = self._classic, request.match_info["action"]
-        policy, before = self._find(request.match_info["id"], "policy/vsmart"), classic.active_policy
+        classic = self._classic
+        action = request.match_info["action"]
+        policy = self._find(request.match_info["id"], "policy/vsmart")
+        before = classic.active_policy
         vsmarts = list(self._state.vsmarts.values())
         if not vsmarts or not all(vsmart.template_id for vsmart in vsmarts):
             raise build_refusal("NOT_MANAGED", "vSmarts are not in vManage mode", "Failed to activate policy")

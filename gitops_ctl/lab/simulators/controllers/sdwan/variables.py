@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, Final
 
-from tests.support.network_controllers.sdwan_simulator.parcels import encrypt
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import encrypt
 
 _CLI_VARIABLE: Final = re.compile(r"\{\{\s*([^{}\s]+)\s*\}\}")
 _SECRETS: Final = {"cedge_aaa": ("key",), "cisco_ntp": ("md5",), "cisco_snmp": ("auth-password", "priv-password")}
@@ -41,8 +41,10 @@ def list_template_columns(
 ) -> Iterator[Column]:
     """Yield the columns of the feature templates in `generalTemplates`."""
     for slot in slots:
-        kind, definition = slot["templateType"], get_body(slot["templateId"])["templateDefinition"]
-        own_vpn, own_interface = _name(definition.get("vpn-id")) or vpn, _name(definition.get("if-name")) or interface
+        kind = slot["templateType"]
+        definition = get_body(slot["templateId"])["templateDefinition"]
+        own_vpn = _name(definition.get("vpn-id")) or vpn
+        own_interface = _name(definition.get("if-name")) or interface
         feature = re.sub("^(cisco|cedge)_|-vsmart$", "", kind).replace("_", "-")
         if "if-name" in definition:
             prefix = f"/{own_vpn}/{own_interface}/interface"

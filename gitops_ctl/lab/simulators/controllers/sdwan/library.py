@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from tests.support.network_controllers.sdwan_simulator.parcels import build_refusal
-from tests.support.network_controllers.sdwan_simulator.variables import encrypt_secrets
+from gitops_ctl.lab.simulators.controllers.sdwan.parcels import build_refusal
+from gitops_ctl.lab.simulators.controllers.sdwan.variables import encrypt_secrets
 
 _ID: Final = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 _MAX_LIST_NAME: Final = 32
@@ -107,7 +107,8 @@ class Library:
         return body
 
     def store(self, item: Item, body: dict[str, Any], edited: dict[str, Any] | None = None) -> None:
-        item.body, item.edited = body, edited
+        item.body = body
+        item.edited = edited
         self.items[item.id] = item
         self._link(item, set(_list_references([body, edited])))
 
@@ -162,7 +163,8 @@ def build_factory_library() -> Library:
 
 
 def _follow(start: Item, list_next: Callable[[Item], list[Item]]) -> list[Item]:
-    found, waiting = {start.id: start}, [start]
+    found = {start.id: start}
+    waiting = [start]
     while waiting:
         new = {item.id: item for item in list_next(waiting.pop()) if item.id not in found}
         found |= new

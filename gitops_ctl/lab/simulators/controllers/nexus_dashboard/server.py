@@ -6,8 +6,8 @@ from typing import Any, Final
 
 from aiohttp import web
 
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard.fabrics import FabricControllerApi
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator
-from tests.support.network_controllers.nexus_dashboard_simulator.fabrics import FabricControllerApi
 
 VERSION: Final = "4.2.1"
 
@@ -96,7 +96,8 @@ class NexusDashboardSimulator(ControllerSimulator):
     def _build_page(self, request: web.Request, member: str, items: Sequence[dict[str, Any]]) -> web.Response:
         if not self.has_manage_api:
             return _build_error(404, "Not found")
-        offset, size = request.query.get("offset", "0"), request.query.get("max", str(self.page_limit))
+        offset = request.query.get("offset", "0")
+        size = request.query.get("max", str(self.page_limit))
         if not offset.isdecimal() or not size.isdecimal():
             return _build_error(400, "max and offset must be numbers")
         rest = items[int(offset) :]

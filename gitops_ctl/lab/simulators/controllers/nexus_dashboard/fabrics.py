@@ -143,7 +143,8 @@ class FabricControllerApi:
         )
 
     async def _list_interfaces(self, request: web.Request) -> web.Response:
-        serial, groups = request.query["serialNumber"], dict[str, list[Any]]()
+        serial = request.query["serialNumber"]
+        groups = dict[str, list[Any]]()
         for item in self._find_fabric_of(serial).interfaces:
             if item["serialNumber"].split("~")[0] == serial:
                 groups.setdefault(item["policy"], []).append({key: item[key] for key in item if key != "policy"})
@@ -183,8 +184,10 @@ class FabricControllerApi:
         )
 
     async def _put_definition(self, request: web.Request) -> web.Response:
-        (fabric, kind), body = self._open(request), await request.json()
-        name, vni = body[f"{kind}Name"], body[f"{kind}Id"]
+        (fabric, kind) = self._open(request)
+        body = await request.json()
+        name = body[f"{kind}Name"]
+        vni = body[f"{kind}Id"]
         before = fabric.definitions.get((kind, name))
         if (before is None) != (request.method == "POST"):
             raise _refuse(f"{name} exists already" if before else f"{name} does not exist")
@@ -204,14 +207,16 @@ class FabricControllerApi:
         return web.json_response({f"{kind}Name": name, f"{kind}Id": vni})
 
     async def _delete_definition(self, request: web.Request) -> web.Response:
-        (fabric, kind), name = self._open(request), request.match_info["name"]
+        (fabric, kind) = self._open(request)
+        name = request.match_info["name"]
         is_used = kind == "vrf" and any(record.get("vrf") == name for record in fabric.definitions.values())
         if is_used or fabric.list_attachments(kind, name) or fabric.definitions.pop((kind, name), None) is None:
             raise _refuse(f"{name} cannot be deleted")
         return web.Response()
 
     async def _list_attachments(self, request: web.Request) -> web.Response:
-        (fabric, kind), listed = self._open(request), []
+        (fabric, kind) = self._open(request)
+        listed = []
         for name in request.query[f"{kind}-names"].split(","):
             rows = []
             for switch in self._get_switches()[request.match_info["fabric"]]:
@@ -224,7 +229,8 @@ class FabricControllerApi:
         return web.json_response(listed)
 
     async def _list_details(self, request: web.Request) -> web.Response:
-        (fabric, kind), name = self._open(request), request.query["vrf-names"]
+        (fabric, kind) = self._open(request)
+        name = request.query["vrf-names"]
         rows = [
             {"serialNumber": serial, **fabric.attachments.get((kind, name, serial), Attachment()).details}
             for serial in request.query["serial-numbers"].split(",")
@@ -233,9 +239,11 @@ class FabricControllerApi:
 
     async def _attach(self, request: web.Request) -> web.Response:
         # A refusal has the status 200: https://github.com/CiscoDevNet/ansible-dcnm/issues/388
-        (fabric, kind), results = self._open(request), {}
+        (fabric, kind) = self._open(request)
+        results = {}
         for group in await request.json():
-            name, serials = group[f"{kind}Name"], [item["serialNumber"] for item in group["lanAttachList"]]
+            name = group[f"{kind}Name"]
+            serials = [item["serialNumber"] for item in group["lanAttachList"]]
             for item in group["lanAttachList"]:
                 peer = fabric.find_peer(item["serialNumber"])
                 results[f"{name}-[{item['serialNumber']}]"] = (
@@ -246,7 +254,8 @@ class FabricControllerApi:
         return web.json_response(results)
 
     async def _deploy(self, request: web.Request) -> web.Response:
-        kind, body = request.match_info["kind"], await request.json()
+        kind = request.match_info["kind"]
+        body = await request.json()
         self.deployments.append((kind, *sorted(set(body.values())), *sorted(body)))
         items = [
             self._find_fabric_of(serial).attachments.get((kind, name, serial), Attachment())
@@ -255,7 +264,9 @@ class FabricControllerApi:
         ]
         pending = [item for item in items if item.state in ("PENDING", "OUT-OF-SYNC", "FAILED")]
         for item in pending:
-            item.state, item.reads_left, item.was_deployed = "IN PROGRESS", 1, True
+            item.state = "IN PROGRESS"
+            item.reads_left = 1
+            item.was_deployed = True
         return web.json_response({"status": ""}) if pending else web.Response(text="No switches PENDING for deployment")
 
 
@@ -263,7 +274,8 @@ def _change_attachment(fabric: SimulatedFabric, kind: str, name: str, item: dict
     serial = item["serialNumber"]
     current = fabric.attachments.setdefault((kind, name, serial), Attachment())
     if not item["deployment"]:
-        current.is_attached, current.state = False, "PENDING" if current.was_deployed else "NA"
+        current.is_attached = False
+        current.state = "PENDING" if current.was_deployed else "NA"
         return "SUCCESS"
     vlan = item["vlan"] or int(fabric.definitions[kind, name][f"{kind}TemplateConfig"].get(_VLAN_MEMBERS[kind]) or 0)
     others = (other for key, other in fabric.attachments.items() if key[2] == serial and other is not current)
@@ -272,7 +284,9 @@ def _change_attachment(fabric: SimulatedFabric, kind: str, name: str, item: dict
     added, removed = (set(filter(None, item.get(key, "").split(","))) for key in ("switchPorts", "detachSwitchPorts"))
     current.ports = sorted({*current.ports, *added} - removed)
     current.details = {key: item[key] for key in _DETAILS}
-    current.is_attached, current.state, current.vlan = True, "PENDING", vlan
+    current.is_attached = True
+    current.state = "PENDING"
+    current.vlan = vlan
     return "SUCCESS"
 
 
@@ -286,7 +300,10 @@ def _advance_deployment(item: Attachment, *, is_failing: bool) -> None:
     elif item.is_attached:
         item.state = "DEPLOYED"
     else:
-        item.state, item.vlan, item.ports, item.was_deployed = "NA", 0, [], False
+        item.state = "NA"
+        item.vlan = 0
+        item.ports = []
+        item.was_deployed = False
 
 
 def _refuse(message: str, error: type[web.HTTPClientError] = web.HTTPBadRequest) -> web.HTTPClientError:
