@@ -12,9 +12,9 @@ from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_bool, get_str
-from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_policy_limit, read_device_changes
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube import resources
 from gitops_ctl.web.cabling_layout import SMALL_WIDTH, Box, add_uplinks, assign_columns, draw_cabling
 from gitops_ctl.web.commit_progress import CommitDevice

@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube import resources
 from gitops_ctl.web.changes import group_changes
 from gitops_ctl.web.commit_progress import CommitDevice, TrackedCommit, count_stages

@@ -18,7 +18,7 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.history import is_ancestor
-from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal, list_waiting_proposals
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster

@@ -17,7 +17,7 @@ from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.core.json_value import JsonValue, get_str
 from gitops_ctl.core.repository.commit_builder import write_tree
 from gitops_ctl.core.repository.git_cli import run_git
-from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import find_draft_refusal, sign_tree

@@ -30,10 +30,11 @@ from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
-from gitops_ctl.devices.config.explain.progress import CommitStage, assess_secret_progress
+from gitops_ctl.devices.config.explain.progress import assess_secret_progress
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_changes
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube.reconcile_requests import make_request_token
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC, Resource
 from gitops_ctl.trust.checkout import Checkout

@@ -20,9 +20,10 @@ from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import is_present
-from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress
+from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
 from gitops_ctl.workflows.follow.overtaken import list_replaced
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, list_removed_rollouts, list_requested_rollouts

@@ -10,7 +10,6 @@ from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.config.explain.commit_specs import load_rollouts
-from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
@@ -20,6 +19,7 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     describe_next_step,
     is_from_command,
 )
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
 from gitops_ctl.workflows.follow.scope import get_target_namespace
 from gitops_ctl.workflows.follow.steps import FollowStep, reads_file

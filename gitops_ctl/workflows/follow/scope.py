@@ -14,8 +14,9 @@ from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import is_present
-from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress
+from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.objects import view_config
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.steps import FollowReason, FollowStep, describe_device, reads_file
 from gitops_ctl.workflows.upgrade.labels import drop_upgrade_labels
 

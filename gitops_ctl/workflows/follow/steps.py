@@ -16,11 +16,12 @@ from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
-from gitops_ctl.devices.config.explain.progress import CommitStage, ConfigProgress
+from gitops_ctl.devices.config.explain.progress import ConfigProgress
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import UPGRADE_KIND
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.checkout.sources import describe_ref
 
 _SETTLE_S: Final = 5.0

@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
-from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.web.commit_progress import CommitTracker
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.snapshot import Snapshot

@@ -18,6 +18,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, WARNING_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.jobs.state import CommitStage
 
 
 class DerivedReason(enum.StrEnum):
@@ -28,42 +29,6 @@ class DerivedReason(enum.StrEnum):
     STALE = "Stale"
     NOT_SAVED = "NotSaved"
     PARTLY_COMPARED = "PartlyCompared"
-
-
-class CommitStage(enum.StrEnum):
-    """How far a commit got on one device, worst first."""
-
-    FAILED = "Failed"
-    ROLLED_BACK = "RolledBack"
-    UNVERIFIED = "Unverified"
-    """It was written, and the device does not show all of it."""
-    HALTED = "Halted"
-    """It was not written, because it failed on another device."""
-    BLOCKED = "Blocked"
-    """A person has to act first, for example to give a consent or to restore access."""
-    WRITING = "Writing"
-    WAITING = "Waiting"
-    PAUSED = "Paused"
-    COMPARED = "Compared"
-    """The drift policy is `report`: the device was read, and not written to."""
-    SUPERSEDED = "Superseded"
-    APPLIED = "Applied"
-    UNCHANGED = "Unchanged"
-
-    @property
-    def is_final(self) -> bool:
-        """True if nothing more happens without a person."""
-        return self not in (CommitStage.WRITING, CommitStage.WAITING)
-
-    @property
-    def is_failure(self) -> bool:
-        return self in (
-            CommitStage.FAILED,
-            CommitStage.ROLLED_BACK,
-            CommitStage.UNVERIFIED,
-            CommitStage.HALTED,
-            CommitStage.BLOCKED,
-        )
 
 
 _BY_RESULT: Final = {

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.devices.config.explain.progress import CommitStage
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.overtaken import keeps_change
 from gitops_ctl.workflows.follow.report import build_condition, build_delivery
 from gitops_ctl.workflows.follow.steps import FollowStep

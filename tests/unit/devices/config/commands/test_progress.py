@@ -4,7 +4,8 @@ import pytest
 import yaml
 
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
-from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress, list_commits
+from gitops_ctl.devices.config.explain.progress import assess_progress, list_commits
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import open_checkout
 from tests.support.api.documents import a_condition
 from tests.support.core.repository.repositories import RepoBuilder

@@ -12,7 +12,6 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden, Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.devices.config.explain.waves import (
     PacedFleet,
     PendingChange,
@@ -24,6 +23,7 @@ from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME, ZONE
 from gitops_ctl.devices.model.neighbors import Announcement
 from gitops_ctl.devices.model.policy.local_default import build_local_policy, is_default_policy
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.server.managed_topology import load_topology_objects
 from gitops_ctl.workflows.follow.follower import ProgressEstimator
 from gitops_ctl.workflows.follow.steps import FollowStep
