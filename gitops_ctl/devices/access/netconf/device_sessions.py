@@ -6,8 +6,8 @@
 | 2 | Whoever holds the device's lock: a comparison, a write, a sample or an upgrade |
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 
-A guest does not hold the lock. It never waits for a write, and gives its place up to one. So two neighbors that are
-written together cannot block each other. Guests take turns. An *urgent* one checks a change that is live. It goes
+A guest does not hold the lock, and never waits for a write. A ping gives its place up to one. A check opens a fourth
+session instead, so two neighbors that are written together can still ask each other. Guests take turns. An *urgent* one checks a change that is live. It goes
 first, and a slow guest that is not urgent gives its place up to it.
 """
 
@@ -73,6 +73,7 @@ class _DevicePlaces:
     guest_turn: asyncio.Lock = field(default_factory=asyncio.Lock)
     guest_deadline: asyncio.Timeout | None = None
     is_guest_urgent: bool = False
+    is_guest_check: bool = False
     urgent: int = 0
     kept: _OpenSession | None = None
     keeping: asyncio.Task[None] | None = None
@@ -126,7 +127,7 @@ class DeviceSessions:
         places.own += 1
         try:
             places.released.set()
-            if places.own >= _PLACES:
+            if places.own >= _PLACES and not places.is_guest_check:
                 places.dismiss_guest(GUEST_GRACE_S)
 
             opened = await self._log_in(places, endpoint)
@@ -147,6 +148,7 @@ class DeviceSessions:
         *,
         reuses_kept: bool = False,
         is_urgent: bool = False,
+        is_check: bool = False,
         keep_while: Callable[[], bool] = lambda: False,
         on_turn: Callable[[float], None] = lambda _waited_s: None,
     ) -> NetconfSessionFactory:
@@ -155,7 +157,7 @@ class DeviceSessions:
         Each session is a new login. With `reuses_kept` it is the kept session, and Unavailable is raised without one.
         `on_turn` gets the seconds that a session has waited for other guests.
         """
-        return _GuestSessions(self, reuses_kept, is_urgent, keep_while, on_turn)
+        return _GuestSessions(self, reuses_kept, is_urgent, is_check, keep_while, on_turn)
 
     def has_kept(self, endpoint: SshEndpoint) -> bool:
         """Return True if a session with this address and login is kept, and is not known to have ended."""
@@ -171,13 +173,13 @@ class DeviceSessions:
     async def _open_for_guest(self, endpoint: SshEndpoint, guest: "_GuestSessions") -> AsyncIterator[NetconfSession]:
         places = self._get_places(endpoint)
         asked_s = self._clock.boot_s()
-        async with _admit_guest(places, endpoint.name, is_urgent=guest.is_urgent):
+        async with _admit_guest(places, endpoint.name, is_urgent=guest.is_urgent, is_check=guest.is_check):
             guest.on_turn(self._clock.boot_s() - asked_s)
             if guest.reuses_kept:
                 opened = self._take_kept(places, endpoint)
             else:
                 await places.end_keeping()
-                opened = await self._log_in(places, endpoint)
+                opened = await self._log_in(places, endpoint, needs_place=not guest.is_check)
 
             async with opened.closer:
                 await places.end_keeping()
@@ -188,9 +190,10 @@ class DeviceSessions:
     def _get_places(self, endpoint: SshEndpoint) -> _DevicePlaces:
         return self._devices.setdefault(endpoint.name, _DevicePlaces())
 
-    async def _log_in(self, places: _DevicePlaces, endpoint: SshEndpoint) -> _OpenSession:
+    async def _log_in(self, places: _DevicePlaces, endpoint: SshEndpoint, *, needs_place: bool = True) -> _OpenSession:
         async with AsyncExitStack() as closer:
-            await closer.enter_async_context(places.free)
+            if needs_place:
+                await closer.enter_async_context(places.free)
             session = await closer.enter_async_context(self._client.session(endpoint))
             return _OpenSession(session, endpoint, closer.pop_all(), self._clock.boot_s() + KEEP_S)
 
@@ -233,6 +236,7 @@ class _GuestSessions:
     sessions: DeviceSessions
     reuses_kept: bool
     is_urgent: bool
+    is_check: bool
     keep_while: Callable[[], bool]
     on_turn: Callable[[float], None]
 
@@ -241,11 +245,12 @@ class _GuestSessions:
 
 
 @asynccontextmanager
-async def _admit_guest(places: _DevicePlaces, name: str, *, is_urgent: bool) -> AsyncIterator[None]:
+async def _admit_guest(places: _DevicePlaces, name: str, *, is_urgent: bool, is_check: bool) -> AsyncIterator[None]:
     """Run the block after the earlier guests. Raise SessionsTaken if a write has both places, or comes to need them."""
     message = "a write of its configuration needs the worker's sessions"
     async with places.take_guest_turn(is_urgent=is_urgent):
-        if places.own >= _PLACES:
+        places.is_guest_check = is_check
+        if places.own >= _PLACES and not is_check:
             raise SessionsTaken(message, subject=name)
 
         deadline = asyncio.timeout(None)
@@ -256,7 +261,7 @@ async def _admit_guest(places: _DevicePlaces, name: str, *, is_urgent: bool) -> 
         except TimeoutError:
             if not deadline.expired():
                 raise
-            if not is_urgent and places.own < _PLACES:
+            if not is_urgent and (is_check or places.own < _PLACES):
                 raise GuestInterrupted("the check of a change needs the worker's session", subject=name) from None
             raise SessionsTaken(message, subject=name) from None
         finally:

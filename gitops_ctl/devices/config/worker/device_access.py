@@ -104,7 +104,7 @@ class DeviceAccess:
         sessions = self.deps.netconf
         is_needed = partial(_awaits_neighbor, self.deps, self.context, self.endpoint, besides=changed)
         if not needs_login and sessions.has_kept(self.endpoint):
-            kept = sessions.for_guests(reuses_kept=True, keep_while=is_needed)
+            kept = sessions.for_guests(reuses_kept=True, is_check=True, keep_while=is_needed)
             with log_and_suppress(
                 GitopsError, TimeoutError, action="read in the kept session", device=self.endpoint.name
             ):
@@ -116,7 +116,7 @@ class DeviceAccess:
         def extend_retries(waited_s: float) -> None:
             retries.until_s += waited_s  # the wait for other readers must not use up the tries
 
-        guest = sessions.for_guests(is_urgent=needs_login, keep_while=is_needed, on_turn=extend_retries)
+        guest = sessions.for_guests(is_urgent=needs_login, is_check=True, keep_while=is_needed, on_turn=extend_retries)
 
         async def read_to_end() -> T:
             # Without its state from before the change, the neighbor would be left out of the check.

@@ -73,7 +73,7 @@ class ManagedNeighbors:
         """Read the managed neighbors before the change, keep their state, and return their live routing sessions.
 
         `own` is the changed device's state, and `ignore` is `checks.ignore`. A neighbor that does not answer, or is
-        being changed itself, is left out.
+        being upgraded, is left out.
         """
         self._own = own
         self._ignore = ignore
@@ -84,7 +84,7 @@ class ManagedNeighbors:
             context.neighbor_checks += 1
             context.check_due_s = math.inf
 
-        names = sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS]
+        names = sorted(filter(self._can_ask, found))[:MAX_NEIGHBORS]
         readings = await self._read_all(dict.fromkeys(names, NeighborQuery.STATE))
         self._before = {name: reading.value for name, reading in readings.items() if reading.is_complete}
         return [entry for state in self._before.values() for entry in state.entries if self._is_watched(entry)]
@@ -127,7 +127,7 @@ class ManagedNeighbors:
         self._share_until_s = -math.inf  # the change may be broken, so it waits for no other check
         self._set_due(math.inf)
 
-        shared = {name: self._select_shared(name, lost) for name in filter(self._is_untouched, self._before)}
+        shared = {name: self._select_shared(name, lost) for name in filter(self._can_ask, self._before)}
         readings: Mapping[str, DeviceReading[NetworkState]] = {}
         try:
             # The loss may be the way to that neighbor, and a broken change must not stay live for the answer.
@@ -174,18 +174,16 @@ class ManagedNeighbors:
         A neighbor that no longer answers is reported too. Call it once the device's own check, `own`, has passed. What
         the device itself lacks was then meant to go.
         """
-        names = sorted(filter(self._is_untouched, self._find_devices(own.after.entries) & self._before.keys()))
+        names = sorted(filter(self._can_ask, self._find_devices(own.after.entries) & self._before.keys()))
         queries = {name: _choose_query(self._before[name]) for name in names}
         self._set_due(math.inf)
         readings = await self._read_all(queries)
 
         losses: list[str] = []
         for name, reading in readings.items():
-            if not self._is_untouched(name):
-                continue
             if not reading.is_complete:
                 losses.append(f"on {name}, {reading.gap_summary}")
-            elif queries[name] is NeighborQuery.LOGIN_AND_STATE:
+            elif queries[name] is NeighborQuery.LOGIN_AND_STATE and not self._is_busy(name):
                 losses += (f"on {name}, {text}" for text in self._compare(self._before[name], reading.value, own))
         return losses
 
@@ -264,14 +262,15 @@ class ManagedNeighbors:
         return self._deps.devices.find_context(NamespacedName(self._device.namespace, name))
 
     def _is_busy(self, name: str) -> bool:
-        """Return True for a device that is written or upgraded during this check, and so has a check of its own."""
+        """Return True for a device that is written or upgraded during this check."""
         if (context := self._find_context(name)) is None or context.device is None:
             return False
         upgrade = context.device.session
         return context.written_until_s >= self._started_s or (upgrade is not None and upgrade.phase != "Settled")
 
-    def _is_untouched(self, name: str) -> bool:
-        return self._find_context(name) is not None and not self._is_busy(name)
+    def _can_ask(self, name: str) -> bool:
+        """Return True for a device of this worker, even a written one: its write does not prove that it stays reachable."""
+        return self._find_context(name) is not None
 
     async def _read_all(self, queries: Mapping[str, NeighborQuery]) -> dict[str, DeviceReading[NetworkState]]:
         """Ask these neighbors at the same time, sharing each read with the other checks that wait for it."""

@@ -126,6 +126,23 @@ def test_a_neighbor_that_the_cluster_keeps_the_worker_from_asking_is_left_out(tm
     run_with_worker(tmp_path, scenario)
 
 
+@pytest.mark.quick
+def test_a_neighbor_that_gets_a_harmless_change_must_still_answer(tmp_path):
+    async def scenario(rig):
+        core = await connect(rig)
+        rig.delays["commit"] = 5
+        await rig.declare(build_vlans(30), name=CORE, deviceRef={"name": CORE})
+        await rig.clock.sleep(1)
+
+        async def cut_off():
+            await rig.wait_for_reason("InSync", name=CORE)
+            core.is_reachable = lambda: False
+
+        assert (await change(rig, SOUND, cut_off))[0] == "RolledBack"
+
+    run_with_worker(tmp_path, scenario)
+
+
 @pytest.mark.parametrize("changed", [CORE, "access-2"])
 def test_a_neighbor_or_its_neighbor_that_is_changed_meanwhile_is_left_to_its_own_check(tmp_path, changed):
     async def scenario(rig):

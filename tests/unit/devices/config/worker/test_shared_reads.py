@@ -158,7 +158,7 @@ def test_a_written_device_keeps_its_session_for_the_check_of_its_neighbor(tmp_pa
 
 
 @pytest.mark.ci
-def test_neighbors_that_are_written_together_have_three_sessions_at_most(tmp_path):
+def test_neighbors_that_are_written_together_have_four_sessions_at_most(tmp_path):
     async def scenario(rig):
         names = ["a", "b", "c", "d"]
         counts = await declare_star(rig, names)
@@ -167,7 +167,7 @@ def test_neighbors_that_are_written_together_have_three_sessions_at_most(tmp_pat
         rig.on_point = lambda _point: rig.delays.update(get=2)
 
         results = await asyncio.gather(*(write(rig, name) for name in (*names, DEVICE)))
-        assert (set(results), counts.peak) == ({"Applied"}, 3)
+        assert (set(results), counts.peak) == ({"Applied"}, 4)
 
     run_with_worker(tmp_path, scenario, history_sessions=10)
 
