@@ -176,6 +176,12 @@ spec:
                 - format
                 - modelVersion
                 type: object
+              moduleArguments:
+                x-kubernetes-preserve-unknown-fields: true
+                type: object
+                x-kubernetes-map-type: atomic
+                description: Arguments of the project's Terraform module, such as `managed_sites`. An unknown one forbids
+                  apply mode.
               secretRefs:
                 description: Values of the document that come from Secrets.
                 items:
@@ -230,7 +236,7 @@ spec:
                 type: string
               prunePolicy:
                 default: Retain
-                description: In apply mode, `Delete` removes entries that this object created and that the document no longer
+                description: In apply mode, `Delete` removes entries that this object owns and that the document no longer
                   has.
                 enum:
                 - Retain
@@ -238,11 +244,25 @@ spec:
                 type: string
               deletionPolicy:
                 default: Retain
-                description: In apply mode, `Delete` removes the entries that this object created when the object is deleted.
+                description: In apply mode, `Delete` removes the entries that this object owns when the object is deleted.
                 enum:
                 - Retain
                 - Delete
                 type: string
+              ownershipPolicy:
+                enum:
+                - Created
+                - Declared
+                type: string
+                description: This object owns the entries that it created. With `Declared`, also those that it found in apply
+                  mode.
+              writeOnlyPolicy:
+                enum:
+                - OnChange
+                - Send
+                type: string
+                description: Passwords and day-N templates of existing entries are sent when they change. `Send` also sends
+                  them once.
               taskTimeout:
                 default: 30m
                 description: Time limit of an asynchronous task on the controller.
@@ -455,12 +475,32 @@ spec:
                   type: object
                 maxItems: 50
                 type: array
+              uncomparedCount:
+                description: Number of entries whose passwords or day-N templates could not be compared, and have not been
+                  sent.
+                maximum: 2147483647
+                minimum: 0
+                type: integer
+              uncompared:
+                description: The kind and name of the first 50 of them.
+                items:
+                  maxLength: 512
+                  type: string
+                maxItems: 50
+                type: array
+              retained:
+                description: Up to 50 entries that the last change removed from the document, and that were not deleted.
+                items:
+                  maxLength: 512
+                  type: string
+                maxItems: 50
+                type: array
               lastHandledReconcileAt:
                 description: The `gitops-ctl.dev/requested-at` annotation that the last finished reconcile saw.
                 maxLength: 256
                 type: string
               journal:
-                description: Packed record of the entries that this object created and of its unfinished changes. Do not edit
+                description: Packed record of the entries that this object manages and of its unfinished changes. Do not edit
                   it.
                 maxLength: 786432
                 type: string

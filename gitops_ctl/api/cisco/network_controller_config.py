@@ -95,6 +95,8 @@ class NetworkControllerConfigSpec(Model):
     """Sections of the document that are compared and, in apply mode, written. Others are ignored."""
     source: IntentSource
     model_source: IntentModelSource
+    module_arguments: Annotated[Mapping[str, object], ATOMIC] | None = None
+    """Arguments of the project's Terraform module, such as `managed_sites`. An unknown one forbids apply mode."""
     secret_refs: Annotated[tuple[IntentSecretRef, ...], Field(max_length=128), KeyedList("section", also="path")] = ()
     """Values of the document that come from Secrets."""
     drift_detect_interval: Annotated[Duration, duration_within("30s", "720h")] = "5m"
@@ -102,9 +104,13 @@ class NetworkControllerConfigSpec(Model):
     mode: Literal["report", "apply"] = "report"
     """`report` only reads. `apply` also writes, and is refused if the adapter is not qualified for it."""
     prune_policy: RetentionPolicy = "Retain"
-    """In apply mode, `Delete` removes entries that this object created and that the document no longer has."""
+    """In apply mode, `Delete` removes entries that this object owns and that the document no longer has."""
     deletion_policy: RetentionPolicy = "Retain"
-    """In apply mode, `Delete` removes the entries that this object created when the object is deleted."""
+    """In apply mode, `Delete` removes the entries that this object owns when the object is deleted."""
+    ownership_policy: Literal["Created", "Declared"] | None = None
+    """This object owns the entries that it created. With `Declared`, also those that it found in apply mode."""
+    write_only_policy: Literal["OnChange", "Send"] | None = None
+    """Passwords and day-N templates of existing entries are sent when they change. `Send` also sends them once."""
     task_timeout: Annotated[Duration, duration_within("1ms", "720h")] = "30m"
     """Time limit of an asynchronous task on the controller."""
 

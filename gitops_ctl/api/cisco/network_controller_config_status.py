@@ -12,10 +12,12 @@ from gitops_ctl.api.fields import Count, Digest, Generation, KeyedList, ShortTex
 MAX_SECTIONS: Final = 64
 MAX_TASKS: Final = 32
 MAX_DRIFT_ENTRIES: Final = 50
+MAX_LISTED_ENTRIES: Final = 50
 MAX_MESSAGE_LENGTH: Final = 1024
 MAX_JOURNAL_LENGTH: Final = 768 * 1024
 
 StatusMessage = Annotated[str, Field(max_length=MAX_MESSAGE_LENGTH)]
+EntryNames = Annotated[tuple[Annotated[str, Field(max_length=512)], ...], Field(max_length=MAX_LISTED_ENTRIES)]
 
 ConfigPhase = Literal[
     "Pending",
@@ -64,6 +66,7 @@ class ConfigReason(StrEnum):
     SEMANTIC_INVALID = "SemanticInvalid"
     SECRET_ALIAS_NOT_AUTHORIZED = "SecretAliasNotAuthorized"  # noqa: S105
     RESERVED_POLICY = "ReservedPolicy"
+    MODULE_ARGUMENT_UNKNOWN = "ModuleArgumentUnknown"
     # IntentSecretsReady
     PROJECTED = "Projected"
     NO_SECRET_REFS = "NoSecretRefs"  # noqa: S105
@@ -175,10 +178,16 @@ class NetworkControllerConfigStatus(Model):
     """Number of differences, including those that `drift` leaves out."""
     drift: Annotated[tuple[ControllerDrift, ...], Field(max_length=MAX_DRIFT_ENTRIES)] = ()
     """The first 50 differences."""
+    uncompared_count: Count = 0
+    """Number of entries whose passwords or day-N templates could not be compared, and have not been sent."""
+    uncompared: EntryNames = ()
+    """The kind and name of the first 50 of them."""
+    retained: EntryNames = ()
+    """Up to 50 entries that the last change removed from the document, and that were not deleted."""
     last_handled_reconcile_at: ShortText = ""
     """The `gitops-ctl.dev/requested-at` annotation that the last finished reconcile saw."""
     journal: Annotated[str, Field(max_length=MAX_JOURNAL_LENGTH)] = ""
-    """Packed record of the entries that this object created and of its unfinished changes. Do not edit it."""
+    """Packed record of the entries that this object manages and of its unfinished changes. Do not edit it."""
     checkpoint: Annotated[str, Field(max_length=MAX_JOURNAL_LENGTH)] = ""
     """Packed progress of a long comparison that has not ended, from which a restarted worker resumes."""
     conditions: ControllerConditions = ()

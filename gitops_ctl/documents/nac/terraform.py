@@ -2,9 +2,10 @@
 
 import posixpath
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass
-from typing import Any, Final
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any, Final, NamedTuple
 
 from gitops_ctl.documents.nac.files import ProjectFiles, join_path, list_files, read_text
 from gitops_ctl.documents.nac.hcl.expressions import Expression, Literal, Scope
@@ -20,8 +21,19 @@ DATA_SUFFIXES: Final = (".yaml", ".yml")
 _MAY_BE_DATA: Final = re.compile(
     r"(?!\.[_#]|.*(?:~|\.(?:bak|orig|sw.))$)(?:.*\.(?:nac|y[aml]{1,4}|txt$)|[^.]*$)", re.IGNORECASE
 )
+# The arguments that say where the code and the data are, and those that change nothing on a controller.
+_INPUT_ARGUMENTS: Final = frozenset(
+    ("source", "version", "providers", "depends_on", "write_default_values_file", "write_model_file")
+) | {"yaml_directories", "yaml_files", "model", "templates_directories"}
 _MAX_STEPS: Final = 2_000_000
 _VERSION: Final = re.compile(r"(?:^\s*(=|~>)?\s*v?|[?&]ref=v?)([0-9]+\.[0-9]+(?:\.[0-9]+)?(?:-[\w.]+)?)\s*$")
+
+
+class ModuleArgument(NamedTuple):
+    """An argument of a module block. `evaluate` returns its value, or raises NacError."""
+
+    origin: Origin
+    evaluate: Callable[[], Any]
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +50,7 @@ class ProjectInputs:
         is_unpinned: Terraform downloads the module, and nothing says which release.
         skipped_files: files among the data that are not read, although their name suggests data.
         cli_template_directories: where the module for Catalyst Center finds the texts of its templates.
+        arguments: the module block's arguments that do not name inputs, by name.
     """
 
     base: str
@@ -51,6 +64,7 @@ class ProjectInputs:
     is_unpinned: bool = False
     cli_template_directories: tuple[str, ...] = ()
     allows_newer: bool = False
+    arguments: Mapping[str, ModuleArgument] = field(default_factory=dict, compare=False, repr=False)
 
 
 def find_inputs(files: ProjectFiles, root: str, *, product: str = "iosxe") -> ProjectInputs:
@@ -257,4 +271,9 @@ class _TerraformRoot:
             is_unpinned=not pinned and not self._read_text(source, block, "source").startswith((".", "/")),
             skipped_files=tuple(path for path in skipped if path not in data_files),
             cli_template_directories=tuple(self._read_paths(source, block, "templates_directories")),
+            arguments={
+                name: ModuleArgument(source.find_origin(value.offset), partial(self._evaluate, source, value))
+                for name, value in block.attributes.items()
+                if name not in _INPUT_ARGUMENTS
+            },
         )

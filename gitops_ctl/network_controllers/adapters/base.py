@@ -14,10 +14,10 @@ AttributeError. The engine reports the last four as ReplyInvalid, without their 
 
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, ClassVar
 
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.network_controllers.adapters.api import ControllerApi, ControllerError, OpenEdit, Reply, Request, Send
 from gitops_ctl.network_controllers.adapters.model import (
     ControllerHealth,
@@ -107,12 +107,15 @@ class ConfigAdapter(Adapter):
         schema_digests: by model version, the digest that `modelSource.schemaDigest` must equal if both are set.
         private_keys: keys of the document that may contain secrets which are not write-only values, such as CLI text. A
             diff hides everything below them.
+        module_arguments: the arguments of the product's Terraform module that the adapter understands. The function
+            of each returns the value normalized, or raises ValueError with what is expected.
     """
 
     kinds: ClassVar[Sequence[EntryKind]]
     defaults: ClassVar[JsonObject] = {}
     schema_digests: ClassVar[Mapping[str, str]] = {}
     private_keys: ClassVar[frozenset[str]] = frozenset()
+    module_arguments: ClassVar[Mapping[str, Callable[[JsonValue], JsonValue]]] = {}
 
     @abstractmethod
     def parse(self, sections: JsonObject, managed: Collection[str]) -> Intent:
@@ -123,6 +126,12 @@ class ConfigAdapter(Adapter):
                 `documents.nac.secrets.contains_secret` is true; copy it unchanged into the values of an entry.
             managed: the sections to parse. Read others only to resolve references. The caller drops their entries and
                 unsupported keys, but not their problems. It also finds repeated keys and cycles.
+        """
+
+    def apply_arguments(self, intent: Intent, sections: JsonObject, arguments: JsonObject) -> None:
+        """Move the entries that the module's arguments leave to others to `intent.excluded`. By default none is.
+
+        `arguments` has only those of `module_arguments`, normalized. The pointer of a problem with one is empty.
         """
 
     @abstractmethod

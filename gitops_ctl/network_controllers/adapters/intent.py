@@ -6,10 +6,11 @@ The worker and the document checks share this code.
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from graphlib import CycleError, TopologicalSorter
+from typing import Any
 
-from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.documents.nac.secrets import build_env_marker, contains_secret
 from gitops_ctl.documents.parsing.json_parser import parse_json
@@ -37,7 +38,12 @@ def parse_source_text(text: str) -> JsonValue:
 
 
 def parse_intent(
-    adapter: ConfigAdapter, stripe: str, document: JsonValue, managed: Collection[str], secrets: Mapping[str, str]
+    adapter: ConfigAdapter,
+    stripe: str,
+    document: JsonValue,
+    managed: Collection[str],
+    secrets: Mapping[str, str],
+    arguments: Mapping[str, Any] = EMPTY,
 ) -> Intent:
     """Parse a Network as Code document into the entries of its managed sections, and its problems and warnings.
 
@@ -47,6 +53,7 @@ def parse_intent(
         document: the resolved document; it is not modified.
         managed: `spec.managedSections`.
         secrets: aliases by pointer: `/` + section + path for each item of `spec.secretRefs`.
+        arguments: `spec.moduleArguments`. Those that the adapter does not know are ignored here.
     """
     sections = document.get(stripe) if isinstance(document, Mapping) and len(document) == 1 else None
     if not isinstance(sections, Mapping):
@@ -76,7 +83,29 @@ def parse_intent(
         for items in (parsed.warnings, parsed.unused)
     )
     problems = parsed.problems or list(_check_entries(entries))
-    return Intent(entries, problems, list(dict.fromkeys(unsupported)), warnings, unused)
+    intent = Intent(entries, problems, list(dict.fromkeys(unsupported)), warnings, unused)
+    known = _normalize_arguments(adapter, arguments, problems)
+    if known and not problems:
+        adapter.apply_arguments(intent, sections, known)
+    return intent
+
+
+def _normalize_arguments(adapter: ConfigAdapter, arguments: JsonObject, problems: list[IntentProblem]) -> JsonObject:
+    known = {}
+    for name in sorted(arguments.keys() & adapter.module_arguments.keys()):
+        try:
+            known[name] = adapter.module_arguments[name](arguments[name])
+        except ValueError as error:
+            problems.append(IntentProblem("", f"the module's argument {name} must be {error}"))
+    return known
+
+
+def describe_unknown_arguments(adapter: ConfigAdapter, names: Iterable[str]) -> str:
+    """Return a sentence that names the module's arguments that the adapter does not understand; empty if none."""
+    unknown = [name[:60] for name in sorted(names) if name not in adapter.module_arguments]
+    if not unknown:
+        return ""
+    return f"the module's argument {format_list(unknown)} is not understood, and may limit what the project manages"
 
 
 def describe_unused(unused: Iterable[IntentProblem]) -> Iterator[IntentProblem]:

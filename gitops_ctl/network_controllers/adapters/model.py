@@ -149,6 +149,7 @@ class Intent:
         unsupported: the pointers of the keys that the adapter does not cover.
         warnings: what the controller may refuse, depending on its state.
         unused: the keys that are valid but have no effect, each with the cause.
+        excluded: the entries that the module's arguments leave to another project. They are not in `entries`.
     """
 
     entries: list[Entry] = field(default_factory=list)
@@ -156,6 +157,7 @@ class Intent:
     unsupported: list[str] = field(default_factory=list)
     warnings: list[IntentProblem] = field(default_factory=list)
     unused: list[IntentProblem] = field(default_factory=list)
+    excluded: list[Key] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)

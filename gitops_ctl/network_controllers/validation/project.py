@@ -20,8 +20,9 @@ from gitops_ctl.documents.nac.controllers.resolve import (
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import build_problem
 from gitops_ctl.network_controllers.adapters.base import ConfigAdapter
-from gitops_ctl.network_controllers.adapters.intent import describe_unused, parse_intent
+from gitops_ctl.network_controllers.adapters.intent import describe_unknown_arguments, describe_unused, parse_intent
 from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry, Descriptor
+from gitops_ctl.network_controllers.worker.gate import UNKNOWN_ARGUMENT_HINT
 
 _NOT_SECRET: Final = (
     "credential",
@@ -53,13 +54,14 @@ def load_controller_project(
     adapter = registration.factory() if registration else None
     if registration is None or not isinstance(adapter, ConfigAdapter):
         return ControllerProject(resolve_document(files, root, product))
-    document = resolve_document(files, root, product, defaults=adapter.defaults)
+    document = resolve_document(files, root, product, defaults=adapter.defaults, arguments=adapter.module_arguments)
     model = _choose_model(registration.descriptor, document.module_version)
     if document.has_errors:
         return ControllerProject(document, model)
     problems = [
         *document.problems,
         *_check_version(document, model),
+        *_check_arguments(document, adapter),
         *_check_sections(document, model, adapter, left_out),
         *_find_literal_secrets(document),
     ]
@@ -94,6 +96,13 @@ def _check_version(document: ResolvedDocument, model: ControllerModel) -> Iterat
         yield _report(document, "", message, hint, "warning")
 
 
+def _check_arguments(document: ResolvedDocument, adapter: ConfigAdapter) -> Iterator[Diagnostic]:
+    for name, node in document.arguments.items():
+        if message := describe_unknown_arguments(adapter, [name]):
+            code = ErrorCode.CONFIGURATION_INVALID
+            yield build_problem(message, node.origin, code=code, hint=UNKNOWN_ARGUMENT_HINT, severity="warning")
+
+
 def _check_sections(
     document: ResolvedDocument, model: ControllerModel, adapter: ConfigAdapter, left_out: Collection[str]
 ) -> Iterator[Diagnostic]:
@@ -104,7 +113,8 @@ def _check_sections(
         yield _report(document, f"/{name}", message, hint, "warning" if managed else "error")
     managed = list_managed_sections(document, model, left_out)
     secrets = {secret.pointer: secret.key for secret in document.secrets}
-    intent = parse_intent(adapter, document.product, {document.product: document.sections}, managed, secrets)
+    data = {document.product: document.sections}
+    intent = parse_intent(adapter, document.product, data, managed, secrets, document.argument_values)
     for pointer, message in intent.problems:
         yield _report(document, pointer, message)
     # Nobody can remove a default of the module from the data.

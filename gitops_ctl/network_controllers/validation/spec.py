@@ -26,6 +26,7 @@ _FIELDS_BY_REASON: Final[Mapping[str, str]] = {
     ConfigReason.MODEL_VERSION_NOT_QUALIFIED: "modelSource/modelVersion",
     ConfigReason.SCHEMA_DIGEST_MISMATCH: "modelSource/schemaDigest",
     ConfigReason.SECTION_NOT_SUPPORTED: "managedSections",
+    ConfigReason.MODULE_ARGUMENT_UNKNOWN: "moduleArguments",
 }
 
 
@@ -92,7 +93,9 @@ def check_intent(
     if not isinstance(adapter, ConfigAdapter):
         return  # `check_config` reports it
     secrets = {f"/{ref.section}{ref.path}": ref.source for ref in spec.secret_refs}
-    parsed = parse_intent(adapter, descriptor.stripe, intent, spec.managed_sections, secrets)
+    parsed = parse_intent(
+        adapter, descriptor.stripe, intent, spec.managed_sections, secrets, spec.module_arguments or {}
+    )
     root = f"{prefix}/{descriptor.stripe}" if isinstance(intent, Mapping) and descriptor.stripe in intent else prefix
     for pointer, message in parsed.problems:
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, root + pointer)

@@ -2,6 +2,7 @@
 
 import stat
 from pathlib import Path
+from typing import Final
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkController
@@ -11,9 +12,12 @@ from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.network_controllers.adapters.base import Adapter, ConfigAdapter
+from gitops_ctl.network_controllers.adapters.intent import describe_unknown_arguments
 from gitops_ctl.network_controllers.adapters.registry import Descriptor
 from gitops_ctl.network_controllers.plan.projection import build_intent_secret_path
 from gitops_ctl.network_controllers.worker.material import read_secret_file
+
+UNKNOWN_ARGUMENT_HINT: Final = "apply mode is refused until you remove it from the module block and resolve again"
 
 
 class ConfigRefused(Exception):
@@ -81,6 +85,8 @@ def _validate_policy(spec: NetworkControllerConfigSpec, descriptor: Descriptor, 
             ConfigReason.RESERVED_POLICY,
             f"the {descriptor.display_name} adapter only reports; set mode: report and both policies to Retain",
         )
+    if spec.mode == "apply" and (unknown := describe_unknown_arguments(adapter, spec.module_arguments or ())):
+        raise ConfigRefused(ConfigReason.MODULE_ARGUMENT_UNKNOWN, f"{unknown}; {UNKNOWN_ARGUMENT_HINT}")
     expected = adapter.schema_digests.get(spec.model_source.model_version)
     if expected and spec.model_source.schema_digest not in (None, expected):
         raise ConfigRefused(

@@ -1,13 +1,13 @@
 """Loads the document of a config and turns it into the desired state."""
 
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 from graphlib import TopologicalSorter
 from typing import Final, cast
 
 from gitops_ctl.api.cisco.network_controller import ConfigMapKeyRef
-from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
+from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig, NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.api.names import ANNOTATION_FIRST_UID
 from gitops_ctl.core.canonical import canonical_json, digest
@@ -56,7 +56,7 @@ def build_desired_state(
     spec = config.spec
     document = _parse_text(text) if spec.source.inline is None else cast("JsonObject", spec.source.inline)
     aliases = {f"/{ref.section}{ref.path}": ref.source for ref in spec.secret_refs}
-    intent = _parse_valid_intent(adapter, stripe, document, spec.managed_sections, aliases)
+    intent = _parse_valid_intent(adapter, stripe, document, spec, aliases)
     if spec.mode == "apply" and len(intent.entries) > MAX_APPLIED_ENTRIES:
         raise ConfigRefused(
             ConfigReason.SEMANTIC_INVALID,
@@ -87,11 +87,17 @@ def build_desired_state(
 
 
 def _parse_valid_intent(
-    adapter: ConfigAdapter, stripe: str, document: JsonValue, managed: Sequence[str], aliases: Mapping[str, str]
+    adapter: ConfigAdapter,
+    stripe: str,
+    document: JsonValue,
+    spec: NetworkControllerConfigSpec,
+    aliases: Mapping[str, str],
 ) -> Intent:
     try:
         with translate_adapter_errors("parse the document"):
-            intent = parse_intent(adapter, stripe, document, managed, aliases)
+            intent = parse_intent(
+                adapter, stripe, document, spec.managed_sections, aliases, spec.module_arguments or {}
+            )
     except ControllerError:
         message = "the adapter cannot parse the document; run gitops-ctl check to see where"
         raise ConfigRefused(ConfigReason.SCHEMA_INVALID, message) from None

@@ -22,8 +22,15 @@ _SECTIONS: Final = "/spec/managedSections"
 _CONFIG_MAP: Final = "/spec/source/configMapRef"
 _DELETION_POLICY: Final = "/spec/deletionPolicy"
 _SECRET_REFS: Final = "/spec/secretRefs"  # noqa: S105  a JSON pointer
-_SAFE_VALUES: Final = {"/spec/mode": "report", "/spec/prunePolicy": "Retain", _DELETION_POLICY: "Retain"}
-_OPT_INS: Final = {"enforce": ("/spec/mode",), "prune": ("/spec/prunePolicy", _DELETION_POLICY)}
+_OWNERSHIP_POLICY: Final = "/spec/ownershipPolicy"
+_MODULE_ARGUMENTS: Final = "/spec/moduleArguments"
+_SAFE_VALUES: Final = {
+    "/spec/mode": "report",
+    "/spec/prunePolicy": "Retain",
+    _DELETION_POLICY: "Retain",
+    _OWNERSHIP_POLICY: "Created",
+}
+_OPT_INS: Final = {"enforce": ("/spec/mode",), "prune": ("/spec/prunePolicy", _DELETION_POLICY, _OWNERSHIP_POLICY)}
 
 
 def find_controller_config_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
@@ -54,11 +61,11 @@ def _is_set(obj: JsonObject | None, field: str) -> bool:
 
 
 def _list_widened_fields(old: JsonObject | None, new: JsonObject) -> list[str]:
-    """Return the pointers of the fields that extend a config's control: a new section or another ConfigMap.
+    """Return the pointers of the fields that may extend a config's control: its sections, sites or ConfigMap.
 
     A ConfigMap is another document, possibly under other rules, so a change of source hands the content to other
     people.
     """
     sections = [_SECTIONS] if adds_items(old, new, _SECTIONS, identify=canonical_json) else []
-    is_same_source = is_same_json(get_value(old, _CONFIG_MAP), get_value(new, _CONFIG_MAP))
-    return sections if is_same_source else [*sections, _CONFIG_MAP]
+    others = (_CONFIG_MAP, _MODULE_ARGUMENTS)
+    return [*sections, *(field for field in others if not is_same_json(get_value(old, field), get_value(new, field)))]

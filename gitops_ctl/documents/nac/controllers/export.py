@@ -29,7 +29,15 @@ from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 KIND: Final = "NetworkControllerConfig"
 MAX_SECRET_REFS: Final = 128
 _HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source or secretRefs.\n"
-_GENERATED_FIELDS: Final = ("controllerRef", "mode", "modelSource", "managedSections", "secretRefs", "source")
+_GENERATED_FIELDS: Final = (
+    "controllerRef",
+    "mode",
+    "modelSource",
+    "moduleArguments",
+    "managedSections",
+    "secretRefs",
+    "source",
+)
 _SPLIT_HINT: Final = "split the project, and give each part's NetworkControllerConfig its own spec.scope"
 
 
@@ -101,6 +109,8 @@ def build_config(
     spec = {
         "controllerRef": {"name": controller},
         "mode": get_str(existing, "spec", "mode", default="report"),
+        # The roots that share a controller's sites manage the same sections, so each needs a scope of its own.
+        **({"scope": name} if not existing and _is_one_of_several_roots(document) else {}),
         **{key: value for key, value in get_object(existing, "spec").items() if key not in _GENERATED_FIELDS},
         "modelSource": {
             "format": model.format,
@@ -108,12 +118,17 @@ def build_config(
             "resolved": True,
             "exporter": "gitops-ctl",
         },
+        **({"moduleArguments": document.argument_values} if document.arguments else {}),
         "managedSections": managed,
         **({"secretRefs": references} if references else {}),
         "source": {"inline": {document.product: sort_keys(document.sections)}},
     }
     metadata = build_metadata(name, namespace=target.namespace, source=target.source, existing=existing)
     return {"apiVersion": CONFIG_API_VERSION, "kind": KIND, "metadata": metadata, "spec": spec}
+
+
+def _is_one_of_several_roots(document: ResolvedDocument) -> bool:
+    return bool(document.argument_values.get("managed_sites"))
 
 
 def plan_config_export(

@@ -1,7 +1,7 @@
 """Merges the Network as Code data of a network controller into one document, with defaults and secret placeholders."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
@@ -21,10 +21,12 @@ from gitops_ctl.documents.nac.scalars import DataModel, ScalarReader
 from gitops_ctl.documents.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
 from gitops_ctl.documents.nac.skipped_files import report_file_names
 from gitops_ctl.documents.nac.templates import build_node
-from gitops_ctl.documents.nac.terraform import find_inputs
+from gitops_ctl.documents.nac.terraform import ProjectInputs, find_inputs
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 
 MODULE_DEFAULTS: Final = Origin("(module default)")
+UNKNOWN_ARGUMENT: Final = "(not read)"
+"""Stands for the value of a module argument that the adapter does not know. The value may be a secret."""
 _DEFAULTS_LAYER: Final = "defaults"
 _ROOT_KEYS: Final = dict.fromkeys((*PRODUCTS, "defaults"), dict)
 _EARLIER_SECTIONS: Final = {"vxlan": {"overlay_services": "overlay"}}
@@ -45,6 +47,7 @@ class ResolvedDocument:
         input_files: every file that was read, relative to the checkout.
         module_version: the version of the upstream module, or empty if the project does not pin one.
         is_unpinned: the project downloads the module without naming a release.
+        arguments: the module block's arguments that do not name inputs, such as `managed_sites`.
     """
 
     root: str
@@ -56,10 +59,16 @@ class ResolvedDocument:
     input_files: tuple[str, ...] = ()
     module_version: str = ""
     is_unpinned: bool = False
+    arguments: Mapping[str, Node] = field(default_factory=dict)
 
     @property
     def has_errors(self) -> bool:
         return any(problem.is_error for problem in self.problems)
+
+    @property
+    def argument_values(self) -> dict[str, Any]:
+        """The module's arguments as plain data, for `spec.moduleArguments`."""
+        return {name: _extract(node, [name], [], []) for name, node in sorted(self.arguments.items())}
 
     def find_origin(self, pointer: str) -> Origin:
         """Return the file position of the value at a JSON pointer, or of its nearest ancestor that a file sets."""
@@ -72,11 +81,14 @@ class ResolvedDocument:
         return node.origin
 
 
-def resolve_document(files: ProjectFiles, root: str, product: str, *, defaults: JsonObject = EMPTY) -> ResolvedDocument:
+def resolve_document(
+    files: ProjectFiles, root: str, product: str, *, defaults: JsonObject = EMPTY, arguments: Collection[str] = ()
+) -> ResolvedDocument:
     """Merge the data below the top-level key `product` in the project at `root`, and apply defaults.
 
     A value in the data takes precedence over the project's own defaults, and those over the argument `defaults`, which
-    holds the Terraform module's. Invalid input is reported in the result's `problems`, not raised.
+    holds the Terraform module's. Of the module's arguments, only those named in `arguments` are evaluated. Invalid input
+    is reported in the result's `problems`, not raised.
     """
     recorded = RecordingFiles(files)
     problems: list[Diagnostic] = []
@@ -99,11 +111,22 @@ def resolve_document(files: ProjectFiles, root: str, product: str, *, defaults: 
             document = ResolvedDocument(
                 root, product, sections, tree, aliases, module_version=inputs.version, is_unpinned=inputs.is_unpinned
             )
+            document = replace(document, arguments=_read_arguments(inputs, arguments))
     except NacError as error:
         problems.append(error.problem)
     # A default or an anchor repeats its problem wherever it is used.
     unique = sort_diagnostics(dict.fromkeys(problems))
     return replace(document, problems=unique, input_files=tuple(sorted(recorded.contents)))
+
+
+def _read_arguments(inputs: ProjectInputs, known: Collection[str]) -> dict[str, Node]:
+    """Return the module's arguments that are not null. Raises NacError if a known one cannot be evaluated."""
+    arguments = {}
+    for name, argument in inputs.arguments.items():
+        value = argument.evaluate() if name in known else UNKNOWN_ARGUMENT
+        if value is not None:
+            arguments[name] = build_node(value, Node(None, argument.origin))
+    return arguments
 
 
 def _report_empty_files(files: RecordingFiles, paths: Iterable[str]) -> Iterator[Diagnostic]:

@@ -17,6 +17,7 @@ from gitops_ctl.network_controllers.adapters.catalyst_center import (
     fabric_devices,
     fabric_options,
     lan_automation,
+    managed_sites,
     pools,
     profiles,
     settings,
@@ -77,6 +78,7 @@ class CatalystCenterAdapter(ConfigAdapter):
     least_release = "2.3.7.9"
     kinds = (*sites.KINDS, *pools.KINDS, *(handler.kind for handler in HANDLERS.values()))
     private_keys = frozenset({CONTENT, "value", "default_value", "isis_domain_password"})
+    module_arguments = managed_sites.ARGUMENTS
     defaults: ClassVar[JsonObject] = {
         "sites": sites.DEFAULTS,
         "network_settings": {"ip_pools": pools.DEFAULTS, "telemetry": settings.TELEMETRY_DEFAULTS},
@@ -137,6 +139,9 @@ class CatalystCenterAdapter(ConfigAdapter):
                 parse_section(found)
         found.resolve_needs()
         return found.intent
+
+    def apply_arguments(self, intent: Intent, sections: JsonObject, arguments: JsonObject) -> None:
+        managed_sites.exclude_other_sites(intent, sections, arguments)
 
     async def observe(self, api: ControllerApi, scope: ObserveScope) -> Mapping[Key, Observed]:
         observed = await sites.observe_sites(api, scope.entries)

@@ -34,6 +34,13 @@ CASES = {
     "a prune policy": (APPLY, config(**PRUNING), {"prune"}),
     "a policy that waits for apply mode": (config(), config(deletionPolicy="Delete"), {"prune"}),
     "a second policy": (config(**PRUNING), config(**PRUNING, deletionPolicy="Delete"), {"prune"}),
+    "owning what is declared": (config(**PRUNING), config(**PRUNING, ownershipPolicy="Declared"), {"prune"}),
+    "owning what was created": (config(**PRUNING), config(**PRUNING, ownershipPolicy="Created"), {"edit"}),
+    "all sites instead of some": (
+        config(mode="apply", moduleArguments={"managed_sites": ["Global/Lab"]}),
+        APPLY,
+        {"enforce"},
+    ),
     "a deletion that retains": (config(**PRUNING), None, {"delete"}),
     "a deletion that deletes": (config(mode="apply", deletionPolicy="Delete"), None, {"delete", "prune"}),
     "a new Secret": (config(), config(secretRefs=[SECRET_REF]), {"secret"}),
