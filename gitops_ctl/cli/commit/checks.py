@@ -61,11 +61,12 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
 def check_draft(draft: CommitDraft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:
     """Run `gitops-ctl check` on the files of the unsigned commit `draft`, and exit with code 1 if it fails.
 
-    The check is skipped if only Network as Code data and the files generated from it change, since `updates` has
-    validated those.
+    The check is skipped if only Network as Code data and the devices' files generated from it change, since `updates`
+    has validated those.
     """
     validated = {path for update in updates for path in update.project.input_files}
-    validated.update(path for update in updates for path in update.plan.changed if path not in draft.edited)
+    for_devices = (update for update in updates if not update.is_for_controller)
+    validated.update(path for update in for_devices for path in update.plan.changed if path not in draft.edited)
     if all(change.path in validated for change in changes):
         return
     from gitops_ctl.cli.commands.check import check  # noqa: PLC0415 - it loads the rules of all domains

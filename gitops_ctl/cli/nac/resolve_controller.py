@@ -21,6 +21,7 @@ from gitops_ctl.network_controllers.validation.project import (
     ControllerProject,
     load_controller_project,
 )
+from gitops_ctl.workflows.projects.controllers import add_documents
 from gitops_ctl.workflows.projects.on_disk import OutputFiles, find_checkout, find_root
 
 
@@ -90,4 +91,6 @@ def plan_export(
         controller=controller,
         name=name,
     )
-    return plan_config_export(project.document, project.model, OutputFiles(checkout, directory), target)
+    plan = plan_config_export(project.document, project.model, OutputFiles(checkout, directory), target)
+    add_documents(plan)
+    return plan

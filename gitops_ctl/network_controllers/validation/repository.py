@@ -59,14 +59,19 @@ def check_resolved_file(
     """
     if lost := report_lost_source(files, resolved.file, root):
         return ProjectReport((resolved.file,), (lost,)), ""
-    inline = get_object(resolved.tree, "spec", "source", "inline")
-    product = next((key for key in inline if key in CONTROLLER_PRODUCTS), None)
-    product = product or next(
-        (key for key in list_products(files, root) if key in CONTROLLER_PRODUCTS), CONTROLLER_PRODUCTS[0]
-    )
+    product = find_product(files, resolved, root)
     project = load_controller_project(files, root, product, adapters, list_left_out_sections(resolved.tree, product))
     problems = (*project.document.problems, *_find_stale_file(files, project, resolved))
     return ProjectReport((*project.document.input_files, resolved.file), problems), product
+
+
+def find_product(files: ProjectFiles, resolved: Document, root: str) -> str:
+    """Return the top-level key of the data that the config `resolved` has, or else that of the project at `root`."""
+    inline = get_object(resolved.tree, "spec", "source", "inline")
+    product = next((key for key in inline if key in CONTROLLER_PRODUCTS), None)
+    return product or next(
+        (key for key in list_products(files, root) if key in CONTROLLER_PRODUCTS), CONTROLLER_PRODUCTS[0]
+    )
 
 
 def _find_stale_file(files: ProjectFiles, project: ControllerProject, resolved: Document) -> Iterator[Diagnostic]:
@@ -99,7 +104,8 @@ def _check_unresolved_data(
         hint = "deploy it with its own tool"
     else:
         message = f"no resolved file was written from the {product} data in this file, so it reaches no controller"
-        hint = f"run `{_format_command(root, product, 'DIR')}`, with a DIR that a Sync reads"
+        command = _format_command(root, product, "DIR")
+        hint = f"run `gitops-ctl onboard NAME=URL`, or `{command}` with a DIR that a Sync reads"
     is_error = is_error and project.model is not None and not is_beside_devices
     missing = Diagnostic(
         ErrorCode.NAC_RESOLVED_STALE, message, path, hint=hint, severity="error" if is_error else "warning"

@@ -26,7 +26,7 @@ from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, plan_update
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
-from gitops_ctl.workflows.projects.trees import ResolveTarget, find_resolved_files, open_commit_tree
+from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
 
 
 def require_authorized_data(store: ObjectStore, request: RangeRequest, updates: Sequence[DirectoryUpdate]) -> None:
@@ -93,7 +93,7 @@ def _find_foreign_changes(
     A change is unauthorized if its authors may not edit that resolved file. All `files` fall under one policy rule. The
     search goes back from the commit `since` for as long as one of them was out of date.
     """
-    resolve = cache(partial(_resolve, store, update.target, ResolveCache()))
+    resolve = cache(partial(_resolve, store, update, ResolveCache()))
     stale = resolve(since).keys() & files
     if not stale:
         return
@@ -129,6 +129,14 @@ def _list_input_changes(history: InputHistoryReader, update: DirectoryUpdate) ->
     return sorted(((step, path) for path in paths for step, _ in history.list_new(path)), reverse=True)
 
 
-def _resolve(store: ObjectStore, target: ResolveTarget, known: ResolveCache, commit: str) -> dict[str, bytes]:
+def _resolve(store: ObjectStore, update: DirectoryUpdate, known: ResolveCache, commit: str) -> dict[str, bytes]:
     """Return the new content of each resolved file that is out of date in a commit, by path."""
-    return dict(plan_update(open_commit_tree(store, commit).files, target, known).plan.changed)
+    tree = open_commit_tree(store, commit)
+    if not update.is_for_controller:
+        return dict(plan_update(tree.files, update.target, known).plan.changed)
+
+    from gitops_ctl.workflows.projects.controllers import plan_controller_updates  # noqa: PLC0415 - loads the adapters
+
+    configs = [config for config in find_resolved_files(tree).controllers if config.file in update.plan.changed]
+    earlier = plan_controller_updates(tree.files, configs)
+    return {path: data for item in earlier for path, data in item.plan.changed.items()}

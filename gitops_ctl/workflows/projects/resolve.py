@@ -62,6 +62,11 @@ class DirectoryUpdate:
     files: tuple[KnownFile, ...] = ()
     overrides: tuple[Override, ...] = ()
 
+    @property
+    def is_for_controller(self) -> bool:
+        """True for the resolved file of a network controller. Its `project` has only the input files."""
+        return any(file.kind == "NetworkControllerConfig" for file in self.files)
+
 
 def plan_update(
     files: ProjectFiles, target: ResolveTarget, cache: ResolveCache, options: ExportOptions = ExportOptions()

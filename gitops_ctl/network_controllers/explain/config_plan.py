@@ -1,0 +1,204 @@
+"""Plans what a commit does to each network controller, from both revisions of its config and the live status."""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
+from gitops_ctl.api.view import view_as
+from gitops_ctl.core.conditions import format_list, pluralize
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.jobs.change import DeclaredChange, Documents, ObjectPlan
+from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.network_controllers.adapters.model import Key, Observed
+from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry
+from gitops_ctl.network_controllers.explain.declared import DeclaredConfig, parse_declared
+from gitops_ctl.network_controllers.explain.entry_changes import ADDED, CHANGED, EntryChange, EntryComparer
+from gitops_ctl.network_controllers.explain.removals import DELETED, STAYS, UNKNOWN, predict_removal
+from gitops_ctl.network_controllers.explain.values import ValueFormatter, format_text
+from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
+from gitops_ctl.network_controllers.worker.plan.journal import decode_journal
+
+_COUNTED: Final = {ADDED: "to add", CHANGED: "to change", DELETED: "to delete", STAYS: "left as they are"}
+_NOT_SETTINGS: Final = frozenset({"source", "secretRefs", "modelSource", "controllerRef"})
+"""The fields of the spec whose changes show in the entries, or change nothing on the controller."""
+
+
+@dataclass(frozen=True, slots=True)
+class ConfigRevisions:
+    """A config before and after a commit. None stands for a revision that lacks it.
+
+    Attributes:
+        live: the config in the cluster; empty if it is not there or was not read.
+        observed: the objects of the controller, if they were read for this plan.
+    """
+
+    name: str
+    old: DeclaredConfig | None
+    new: DeclaredConfig | None
+    live: JsonObject
+    observed: Mapping[Key, Observed] | None = None
+
+    @property
+    def starts_enforcing(self) -> bool:
+        return bool(self.new and self.new.applies and not (self.old and self.old.applies))
+
+
+def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -> Iterator[ObjectPlan]:
+    """Yield the plan of each NetworkControllerConfig that a commit changes, also through its ConfigMap."""
+    for name, old, new in _list_changed_configs(change):
+        live = change.live.get_object(NETWORK_CONTROLLER_CONFIG, name.namespace or change.namespace, name.name)
+        try:
+            declared = _parse_revision(name, new, change.read_after, adapters)
+        except Refused as error:
+            yield ObjectPlan(f"Network controller config {name.name}", risks=(f"Not planned: {error.message}.",))
+            continue
+        try:
+            earlier = _parse_revision(name, old, change.read_before, adapters)
+        except Refused as error:
+            # The commit may be the one that repairs it. Every entry then counts as new.
+            earlier = None
+            if declared is None:
+                yield ObjectPlan(f"Network controller config {name.name}", risks=(f"Not planned: {error.message}.",))
+                continue
+        yield plan_config(ConfigRevisions(name.name, earlier, declared, live))
+
+
+def _list_changed_configs(change: DeclaredChange) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:
+    yield from change.list_changed(NETWORK_CONTROLLER_CONFIG)
+    config_maps = {name for name, _, _ in change.list_changed(CONFIG_MAP)}
+    for name, config in change.read_after().items() if config_maps else ():
+        is_config = name.group_kind == NETWORK_CONTROLLER_CONFIG.gvk.group_kind
+        if is_config and name not in change.new and _name_source(name, config) in config_maps:
+            yield name, config, config
+
+
+def _name_source(name: ObjectId, config: JsonObject) -> ObjectId:
+    return ObjectId("", "ConfigMap", name.namespace, get_str(config, "spec", "source", "configMapRef", "name"))
+
+
+def _parse_revision(
+    name: ObjectId, config: JsonObject, read_documents: Callable[[], Documents], adapters: AdapterRegistry
+) -> DeclaredConfig | None:
+    if not config:
+        return None
+    text = None
+    if key := get_str(config, "spec", "source", "configMapRef", "key"):
+        text = get_object(read_documents().get(_name_source(name, config), EMPTY), "data").get(key)
+    return parse_declared(config, adapters, source_text=text if isinstance(text, str) else None)
+
+
+def plan_config(revisions: ConfigRevisions) -> ObjectPlan:
+    """Return what one config will add, change and delete on its controller, with the old and the new values."""
+    config = revisions.new or revisions.old
+    assert config is not None
+    changes = [*_list_writes(revisions), *_list_removals(revisions)]
+    lines = [line for change in changes for line in change.format_lines()]
+    effects = (*_describe_settings(revisions), *lines, _summarize(revisions, changes))
+    subject = f"{config.descriptor.display_name} {revisions.name}"
+    return ObjectPlan(subject, effects, tuple(_list_risks(revisions, changes)))
+
+
+def _list_writes(revisions: ConfigRevisions) -> list[EntryChange]:
+    old = revisions.old
+    new = revisions.new
+    if new is None:
+        return []
+    comparer = EntryComparer(new, ValueFormatter.build([new] if old is None else [old, new]))
+    if revisions.observed is not None:
+        changes = {change.key: change for change in comparer.compare_observed(revisions.observed)}
+    else:
+        changes = {change.key: change for change in comparer.compare_revisions(old.entries if old else {})}
+
+    # What differed while the config was only compared is written too.
+    if revisions.starts_enforcing and revisions.observed is None:
+        for change in comparer.compare_drift(view_as(NetworkControllerConfig, revisions.live).status.drift):
+            edited = changes.setdefault(change.key, change)
+            if change.sign == ADDED or edited.sign == STAYS:
+                changes[change.key] = change
+            elif edited is not change and edited.sign == CHANGED:
+                labels = {line.partition(": ")[0] for line in edited.values}
+                edited.values += (line for line in change.values if line.partition(": ")[0] not in labels)
+
+    changes |= {change.key: change for change in comparer.list_pushes(changes)}
+    return [changes[key] for key in new.entries if key in changes]
+
+
+def _list_removals(revisions: ConfigRevisions) -> Iterator[EntryChange]:
+    old = revisions.old
+    new = revisions.new
+    journal = decode_journal(get_str(revisions.live, "status", "journal")) if revisions.live else None
+    for key in reversed(list(old.entries)) if old else ():
+        assert old is not None
+        if new is not None and key in new.entries:
+            continue
+        # An entry that cannot be deleted but serves another is a step or a state, such as a router's status.
+        kind = old.kinds[key.kind]
+        if kind.changes - {"Update"} or not old.entries[key].needs:
+            sign, note = predict_removal(key, old, new, journal)
+            yield EntryChange(sign, key, note=note)
+
+
+def _describe_settings(revisions: ConfigRevisions) -> Iterator[str]:
+    if revisions.old is None or revisions.new is None:
+        yield "The config is new." if revisions.new else "The config is removed."
+        return
+    old = revisions.old.spec.to_dict()
+    new = revisions.new.spec.to_dict()
+    for name in sorted((old.keys() | new.keys()) - _NOT_SETTINGS):
+        if old.get(name) != new.get(name):
+            yield f"{CHANGED} {name}: {_format_setting(old.get(name))} -> {_format_setting(new.get(name))}"
+
+
+def _format_setting(value: object) -> str:
+    if isinstance(value, Mapping):
+        return f"{{{', '.join(f'{format_text(key)}: {_format_setting(item)}' for key, item in value.items())}}}"
+    if isinstance(value, (list, tuple)):
+        return f"[{', '.join(map(_format_setting, value))}]"
+    return "(default)" if value is None else format_text(str(value))
+
+
+def _summarize(revisions: ConfigRevisions, changes: list[EntryChange]) -> str:
+    counts = Counter(STAYS if change.obstacle else change.sign for change in changes)
+    summary = ", ".join(f"{counts[sign]} {words}" for sign, words in _COUNTED.items() if counts[sign])
+    if revisions.new is not None and not revisions.new.applies:
+        command = f"gitops-ctl commit --enforce {revisions.name}"
+        return f"Not enforced, so nothing is written to the controller. To write it, run `{command}`."
+    if not changes:
+        return "No change of an object is known." if revisions.starts_enforcing else "No object changes."
+    return f"Objects: {summary or 'none is known to change'}."
+
+
+def _list_risks(revisions: ConfigRevisions, changes: list[EntryChange]) -> Iterator[str]:
+    new = revisions.new
+    if deleted := [format_text(str(change.key)) for change in changes if change.sign == DELETED]:
+        yield f"Deletes {format_list(deleted)}."
+    if unknown := [format_text(str(change.key)) for change in changes if change.sign == UNKNOWN]:
+        yield f"May delete {format_list(unknown)}."
+    if new is None:
+        return
+
+    if unsupported := [format_text(pointer) for pointer in new.intent.unsupported]:
+        yield f"Not supported, so neither compared nor written: {format_list(unsupported)}."
+    if not new.applies:
+        return
+    written = (change for change in changes if change.is_written)
+    if pushes := [format_text(str(change.key)) for change in written if _reaches_devices(new, change.key)]:
+        yield f"Sends configuration to devices: {format_list(pushes)}."
+    if revisions.starts_enforcing and revisions.observed is None:
+        yield from _describe_unlisted_drift(view_as(NetworkControllerConfig, revisions.live))
+
+
+def _reaches_devices(config: DeclaredConfig, key: Key) -> bool:
+    return config.kinds[key.kind].is_staged or config.entries[key].push is not None
+
+
+def _describe_unlisted_drift(live: NetworkControllerConfig) -> Iterator[str]:
+    status = live.status
+    if status.last_controller_check is None or status.observed_generation != live.metadata.generation:
+        yield "Enforcing also corrects whatever differs on the controller, and no current comparison tells what that is."
+    elif (more := status.drift_count - len(status.drift)) > 0:
+        yield f"Enforcing also corrects {pluralize(more, 'more difference')}, which the status does not list."
