@@ -14,7 +14,7 @@ from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.trust.checkout import open_checkout
 
 enforce_option = click.option(
-    "--enforce", is_flag=True, help="From now on, write to each DEVICE. Default: all that are not paused."
+    "--enforce", is_flag=True, help="From now on, write to each DEVICE or controller. Default: all that are not paused."
 )
 unconfirmed_option = click.option(
     "--allow-unconfirmed",

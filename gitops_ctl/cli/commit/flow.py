@@ -68,7 +68,6 @@ from gitops_ctl.workflows.changes.forecast import (
 from gitops_ctl.workflows.changes.migrations import describe_changed_migrations, find_changed_migrations
 from gitops_ctl.workflows.changes.preview import build_preview, list_wanted
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
-from gitops_ctl.workflows.projects.stale import check_controllers
 from gitops_ctl.workflows.projects.trees import (
     RepositoryTree,
     ResolvedFiles,
@@ -168,7 +167,8 @@ def _open_draft(
     tree = apply_edits(tree, edits)
     resolved = find_resolved_files(tree)
     updates = resolve_data(checkout, tree, resolved, enforced=enforced)
-    paths = [path for update in updates for path in resolved.devices[update.target]]
+    paths = [path for update in updates for path in resolved.devices.get(update.target, ())]
+    paths += (file.path for update in updates if update.is_for_controller for file in update.files)
     with build_draft(checkout, parent, updates, resolved=paths, rewritten=edits) as draft:
         require_no_lost_edits(tree.files, updates, draft)
         yield draft, updates
@@ -177,20 +177,22 @@ def _open_draft(
 def resolve_data(
     checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles, *, enforced: Collection[str] | None
 ) -> list[DirectoryUpdate]:
-    """Resolve the Network as Code data into per-device files, print its problems, and return each directory's update.
+    """Resolve the data of devices and network controllers, print its problems, and return the updates of their files.
 
-    Nothing is written. `enforced` names the devices to write to from now on: empty means all, and None no further one.
-    The command ends if the data has an error, a network controller's resolved file is stale, or a device in `enforced`
-    is unknown.
+    Nothing is written. `enforced` names those to write to from now on: empty means all, and None no further one. The
+    command ends if the data has an error, or a name in `enforced` is unknown.
     """
     updates = plan_resolved_files(checkout, tree, resolved, enforced=enforced)
+    if resolved.controllers:
+        from gitops_ctl.workflows.projects.controllers import plan_controller_updates  # noqa: PLC0415 - loads the adapters
+
+        configs = None if enforced is None else [build_object_name(name) for name in enforced]
+        updates += plan_controller_updates(tree.files, resolved.controllers, enforced=configs)
     report_problems(dict.fromkeys(problem for update in updates for problem in update.problems), checkout.path)
-    for stale in check_controllers(tree.files, resolved.controllers):
-        raise Refused(stale.message, code=ErrorCode.NAC_RESOLVED_STALE, hint="then run this command again")
     known = sorted({file.name for update in updates for file in update.files})
     if enforced is not None and not known:
         hint = "start with `gitops-ctl onboard`, or run `gitops-ctl nac resolve PATH --write DIR` once"
-        raise NotFound("there is no device with a resolved file to enforce", hint=hint)
+        raise NotFound("there is no device or network controller with a resolved file to enforce", hint=hint)
     names = {build_object_name(name): name for name in enforced or ()}
     if unknown := [given for name, given in names.items() if name not in known]:
         raise NotFound(f"the data has no device {format_list(unknown)}", hint=f"the devices are {format_list(known)}")

@@ -56,7 +56,9 @@ def parse_declared(config: JsonObject, adapters: AdapterRegistry, *, source_text
     aliases = {f"/{ref.section}{ref.path}": ref.source for ref in spec.secret_refs}
     try:
         with translate_adapter_errors("parse the document"):
-            intent = parse_intent(adapter, stripe, document, spec.managed_sections, aliases)
+            intent = parse_intent(
+                adapter, stripe, document, spec.managed_sections, aliases, spec.module_arguments or {}
+            )
     except ControllerError:
         raise Refused("the adapter cannot parse its data") from None
     if intent.problems:

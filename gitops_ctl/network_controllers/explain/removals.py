@@ -45,6 +45,8 @@ def _find_policy_cause(key: Key, old: DeclaredConfig, new: DeclaredConfig | None
         return "the config is not enforced"
     if new is None:
         return "" if old.spec.deletion_policy == "Delete" else "deletionPolicy is Retain"
+    if key in new.intent.excluded:
+        return "the module's arguments leave it to another project"
     if old.kinds[key.kind].section not in new.spec.managed_sections:
         return "its section is no longer managed; to delete entries, keep the section and leave it empty"
     if new.spec.prune_policy != "Delete":

@@ -85,7 +85,7 @@ def find_stale_in_tree(tree: RepositoryTree, cache: ResolveCache) -> list[StaleD
         for target, paths in sorted(resolved.devices.items())
         if is_in_repository(target.root)
     )
-    return [*filter(None, devices), *check_controllers(tree.files, resolved.controllers)]
+    return [*filter(None, devices), *_check_controllers(tree.files, resolved.controllers)]
 
 
 def is_in_repository(root: str) -> bool:
@@ -106,7 +106,7 @@ def _check_devices(
     return StaleDirectory(target.root, target.directory, changed, command) if changed else None
 
 
-def check_controllers(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[StaleDirectory]:
+def _check_controllers(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[StaleDirectory]:
     """Yield an entry for each resolved NetworkControllerConfig that does not match its data, or has errors."""
     for document in documents:
         root = find_source(document.file, document.tree, kinds=(document.id.kind,))

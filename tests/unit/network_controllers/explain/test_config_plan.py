@@ -130,7 +130,9 @@ def test_enforcing_without_a_comparison_is_a_risk():
 def test_values_that_were_read_from_the_controller_are_the_old_ones():
     declared = parse_declared(pools(STAFF, GUESTS), ADAPTERS)
     key = Key("ip_pool", "staff")
-    observed = {key: Observed("1", {**declared.entries[key].values, "dns_servers": ["192.0.2.7"], "gateway": "10.8.0.1"})}
+    observed = {
+        key: Observed("1", {**declared.entries[key].values, "dns_servers": ["192.0.2.7"], "gateway": "10.8.0.1"})
+    }
 
     result = plan_config(ConfigRevisions("main", None, declared, {}, observed))
 
