@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.onboarding.chassis_diff import ChassisSettings, compare_settings, read_settings
+from gitops_ctl.devices.yang.partial.groups import find_partial_groups
 from gitops_ctl.devices.yang.profile import DeviceProfile
 
 
@@ -12,7 +13,11 @@ def describe_differences(last: StoredState, new: ChassisSettings, profile: Devic
     """Compare the new chassis, which has `profile`, with the last state that the history has of the old one."""
     diff = compare_settings(read_settings(last.content, last.entry.origin.driver, last.profile, profile), new)
     when = to_rfc3339(last.entry.at)
-    verdict = "differs from" if diff.lost or diff.added or diff.changed else "shows no difference from"
+    hidden = list(_list_hidden(last))
+    verdict = "may differ from" if hidden else "shows no difference from"
+    if diff.lost or diff.added or diff.changed:
+        verdict = "differs from"
+
     yield ""
     yield f"With the data of Git, the new switch {verdict} the old one as recorded at {when}."
     if last.profile != profile:
@@ -20,9 +25,17 @@ def describe_differences(last: StoredState, new: ChassisSettings, profile: Devic
     if diff.lost and new.listing is not None:
         yield "The first list can be pasted after `configure terminal`. Complete and enter its lines with ! yourself."
     yield from _format_section("Only on the old switch. Enter what you need by hand:", diff.lost)
+    yield from _format_section("Not known, because NETCONF hides it. Take it from a backup:", hidden)
     yield from _format_section("Only on the new switch. Remove what you do not want:", diff.added)
     yield from _format_section("Another value on the new switch:", diff.changed)
     yield from _format_section("On both, with hidden values that may differ:", diff.hidden)
+
+
+def _list_hidden(last: StoredState) -> Iterator[str]:
+    old = last.parse()
+    for group in find_partial_groups(old, old, last.profile.dialect.modes.groups):
+        if group.hidden:
+            yield f"`{group.hidden}`, the exceptions to {group.path}"
 
 
 def describe_leftovers(declared: ChassisSettings, new: ChassisSettings, cause: str) -> Iterator[str]:

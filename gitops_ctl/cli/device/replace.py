@@ -32,6 +32,7 @@ from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.device.change import DeviceEdit, device_command
 from gitops_ctl.cli.device.differences import describe_differences, describe_gaps, describe_leftovers
 from gitops_ctl.cli.device.missing_secrets import describe_secrets, give_values
+from gitops_ctl.cli.device.partial_lines import PartialLines
 from gitops_ctl.cli.nac.history_source import HistorySource, location_option, open_history
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import login_options, prepare_access, require_usable_access
@@ -64,7 +65,6 @@ from gitops_ctl.devices.onboarding.replacement import (
     list_missing_ports,
 )
 from gitops_ctl.devices.yang.data.tree import build_data_tree, format_key
-from gitops_ctl.devices.yang.partial.losses import find_replacement_losses
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.kube.client import KubeClient
@@ -88,6 +88,7 @@ class ReplaceRequest:
     access: AccessOptions
     enforce: bool
     allow_unconfirmed: bool
+    allow_partial: bool
     history: str
 
 
@@ -96,6 +97,7 @@ class ReplaceRequest:
 @click.option("--address", default="", metavar="HOST[:PORT]", help="Where the new switch answers. Default: as before.")
 @click.option("--enforce", is_flag=True, help="Write the configuration, although the old switch was only compared.")
 @click.option("--allow-unconfirmed", is_flag=True, help="From now on, write to it even though it cannot roll back.")
+@click.option("--allow-partial", is_flag=True, help="Write lines without others that the old switch had with them.")
 @login_options
 @location_option
 @device_command
@@ -107,6 +109,7 @@ def replace_device(  # noqa: PLR0913 - one parameter per option
     access: AccessOptions,
     enforce: bool,
     allow_unconfirmed: bool,
+    allow_partial: bool,
     location: str,
 ) -> None:
     """Put a new chassis in the place of a switch, and give it the whole configuration.
@@ -119,7 +122,7 @@ def replace_device(  # noqa: PLR0913 - one parameter per option
     """
     access = replace(access, confirmed=change.request.yes, is_replacement=True)
     require_usable_access(access)
-    request = ReplaceRequest(address, access, enforce, allow_unconfirmed, location)
+    request = ReplaceRequest(address, access, enforce, allow_unconfirmed, allow_partial, location)
 
     device = change.require_device(name)
     (live,) = change.fetch_live([device])
@@ -178,11 +181,15 @@ class ChassisReplacement:
         self._require_lasting_login()
 
         last = self._fetch_last_state()
-        self._require_whole_entries(plan, last)
+        partial = self._find_partial_lines(plan, last)
+        partial.require_whole_commands()
 
         differences = self._describe_differences(declared, plan, last, self._fetch_secret_values(configs))
         echo("", *self._compare_chassis(), *differences, *describe_secrets(kept), "")
-        echo(*adopted, *self._describe_effects())
+        if not self._request.allow_partial:
+            partial.require_whole_groups()  # after the differences, which have the lines to paste
+
+        echo(*adopted, *partial.describe_groups(), *self._describe_effects())
         values_secret, values = give_values(self._change, self._device, self._resolved, needed, self._resolve_configs)
         login = self._edit_inventory()
         self._edit_configs()
@@ -277,24 +284,10 @@ class ChassisReplacement:
             hint = f"upgrade the new switch to {self._facts.profile.releases[0]} or newer, and run this again"
             raise Refused(message, code=ErrorCode.USAGE, subject=self._name, hint=hint)
 
-    def _require_whole_entries(self, plan: ConfigPlan, last: StoredState | GitopsError) -> None:
-        """Refuse to give the new chassis a command without words that the old one had.
-
-        A switch that is not enforced is refused too, because the replacement makes the worker forget those words.
-        """
-        dialect = self._facts.profile.dialect
+    def _find_partial_lines(self, plan: ConfigPlan, last: StoredState | GitopsError) -> PartialLines:
         old = last.parse() if isinstance(last, StoredState) else None
         records = [view_as(IOSXEConfig, config).status.ownership or "" for config in self._live.configs.values()]
-        lines = [
-            str(loss)
-            for record in records or [""]
-            for loss in find_replacement_losses(plan, old, dialect.read_ownership(record), dialect.modes)
-        ]
-        if lines:
-            title = "the data has only a part of these commands of the old switch; nothing was changed"
-            hint = "enter them on the new switch by hand, or take them out of the data; then run this command again"
-            message = "\n".join((title, *dict.fromkeys(lines)))
-            raise Refused(message, code=ErrorCode.USAGE, subject=self._name, hint=hint)
+        return PartialLines(self._name, plan, old, records, self._facts.profile.dialect)
 
     def _require_lasting_login(self) -> None:
         """Refuse if the first write would change the password that was used to log in to the new chassis.

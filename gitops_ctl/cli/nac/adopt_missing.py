@@ -57,6 +57,8 @@ def _compare_devices(
         except GitopsError as error:
             unread[device.name] = error
             continue
+        for note in missing.notes:
+            echo(f"note: {device.name}: {note}", err=True)
         if missing.groups or missing.left_out:
             compared.append(missing)
 

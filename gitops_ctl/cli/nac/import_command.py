@@ -116,6 +116,7 @@ def command(
             "release": profile.release,
             "platform": profile.platform,
             "unmapped": list(imported.unmapped),
+            "notes": list(imported.partial_groups.values()),
             "coverage": {"leaves": coverage.leaves, "imported": coverage.imported, "leftOut": list(coverage.lines)},
         }
         write_result(CommandResult("NacImport", data, Table((), ())), form=OutputFormat.JSON)
@@ -195,6 +196,7 @@ def _describe(imported: ImportResult, coverage: ImportCoverage, keys: dict[str, 
     if coverage.lines:
         lines.append("Not imported, and left alone on the device:")
         lines += [f"  {line}" for line in coverage.lines]
+    lines += [f"Note: {note}." for note in imported.partial_groups.values()]
     if imported.kept_pointers:
         names = ", ".join(dict.fromkeys(map(describe_pointer, imported.kept_pointers)))
         lines.append(f"Secrets stay as the device has them until you replace {KEPT_SECRET} with !env KEY: {names}")

@@ -112,6 +112,8 @@ def _describe_problems(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
             yield "it reports no serial number; before enforcing, set physicalIdentity in its CiscoDevice"
         if device.facts is not None and device.facts.profile.release_note:
             yield device.facts.profile.release_note
+        if device.facts is not None and device.is_imported:
+            yield from device.facts.imported.partial_groups.values()
         if device.comparison is not None:
             yield from filter(None, (device.comparison.problem, *device.comparison.notes))
 

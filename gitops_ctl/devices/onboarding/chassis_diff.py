@@ -32,6 +32,7 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask, redact_masked
 from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER, is_secret_type_key
 
@@ -93,12 +94,13 @@ def read_settings(masked: bytes, driver: str, profile: DeviceProfile, new_profil
         listing = codec.build_listing(build_xml(observed, redact=False), profile, defaults=new_profile.schema)
 
     _remove_defaults(observed, new_profile.schema)
+    # A group of lines that is not imported still defines its name.
+    problems = profile.dialect.check_data(import_configuration(observed, profile).configuration, profile, ())
+    undefined = (redact_masked(problem.message) for problem in problems if problem.code is ErrorCode.REFERENCE)
+
     imported = import_resolvable(observed, profile)
     data = build_data_tree(profile.dialect.tables, imported.configuration)
     left_out = importer.measure_coverage(running, imported.unmapped, profile).left_out
-
-    problems = profile.dialect.check_data(imported.configuration, profile, ())
-    undefined = (redact_masked(problem.message) for problem in problems if problem.code is ErrorCode.REFERENCE)
     return ChassisSettings(data, left_out, tuple(dict.fromkeys(undefined)), listing, keyed_secrets)
 
 

@@ -10,6 +10,8 @@ from gitops_ctl.devices.onboarding.command_sets import select_pasted
 from gitops_ctl.devices.yang.listing import LinePath, ListedLine
 from gitops_ctl.devices.yang.secret_mask import has_masked, redact_masked
 
+_PASSIVE_DEFAULT: Final = "passive-interface default"
+_NO_PASSIVE: Final = "no passive-interface"
 _SECRET_TYPE: Final = re.compile(rf"\b(key|key-string|secret|password|md5) [0-9](?= {re.escape(REDACTED)})")
 """A device hashes or encrypts what it is sent as clear text, so another type is no difference."""
 
@@ -67,6 +69,19 @@ def _hide_secrets(line: ListedLine) -> LinePath:
     return tuple(_SECRET_TYPE.sub(r"\1", redact_masked(text)) for text in line.path)
 
 
+def _lacks_exceptions(line: ListedLine, listing: Sequence[ListedLine]) -> bool:
+    """Return True for a default whose exceptions NETCONF hides. Entered alone, it would end every adjacency."""
+    if line.path[-1] == _PASSIVE_DEFAULT:
+        process = line.path[:-1]
+        exception = _NO_PASSIVE
+    elif line.path[-2:] in (("af-interface default", "passive-interface"), ("af-interface default", "shutdown")):
+        process = line.path[:-2]
+        exception = f"no {line.path[-1]}"
+    else:
+        return False
+    return not any(other.path[: len(process)] == process and other.path[-1].startswith(exception) for other in listing)
+
+
 def _format_lines(
     listing: Sequence[ListedLine], chosen: Collection[ListedLine], replacements: Mapping[ListedLine, ListedLine]
 ) -> tuple[str, ...]:
@@ -85,7 +100,7 @@ def _format_lines(
         indent = " " * len(mode)
         for line in children.pop(mode, ()):
             text = redact_masked(line.path[-1])
-            is_typed = is_entered and line in pasted
+            is_typed = is_entered and line in pasted and not _lacks_exceptions(line, listing)
             if line in replacements:
                 yield f"{indent}! new: {redact_masked(replacements[line].path[-1])}"
             yield indent + ("\n".join(line.typed) if is_typed else f"! {text}")

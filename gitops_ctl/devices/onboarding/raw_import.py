@@ -1,6 +1,7 @@
 """Turns the configuration of one device into raw data for `nac import`, and reads one that was saved as XML."""
 
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -34,7 +35,9 @@ def convert_read(
     mask = origins.build_mask(b"", read.running, read.driver, profile) if origins.places else None
     imported = import_resolvable(importer.parse(read.running, profile), profile, env_secrets=env_secrets, mask=mask)
     if mask is not None and read.running is not None:
-        imported = replace(imported, unmapped=tuple(hide_referenced_keys(path, mask) for path in imported.unmapped))
+        hide = partial(hide_referenced_keys, mask=mask)
+        notes = {hide(path): hide(note) for path, note in imported.partial_groups.items()}
+        imported = replace(imported, unmapped=tuple(map(hide, imported.unmapped)), partial_groups=notes)
         for element in read.running.iter("*"):
             element.text = element.text and mask.redact_referenced(element.text)
     return imported, importer.measure_coverage(read.running, imported.unmapped, profile)

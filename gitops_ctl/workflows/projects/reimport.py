@@ -7,7 +7,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.config.explain.device_spec import read_device_specs
 from gitops_ctl.devices.drivers.importing import DeviceRead, load_importer
-from gitops_ctl.devices.yang.partial.entries import list_incomplete_commands
+from gitops_ctl.devices.yang.partial.entries import list_incomplete_nodes
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import validate_and_render
 from gitops_ctl.devices.yang.tables.importer import ImportResult
@@ -29,7 +29,7 @@ def require_no_deletion(
     for spec in read_device_specs(load_documents(root)):
         if spec.device == device and spec.settings["driftPolicy"] == "revert":
             desired, _ = validate_and_render(spec.configuration, profile, secret_pointers=spec.secrets)
-            paths += map(format_path, list_incomplete_commands(desired, observed, profile.dialect.modes))
+            paths += map(format_path, list_incomplete_nodes(desired, observed, profile.dialect.modes))
 
     if left_out := [path for path in paths if path.startswith(imported.unmapped)]:
         raise Refused(

@@ -1,5 +1,6 @@
 """`device replace` with a spare that has a configuration, an identity and a release of its own."""
 
+import json
 import re
 
 import pytest
@@ -57,3 +58,23 @@ def test_half_of_a_command_is_refused_until_it_leaves_the_data(network, tmp_path
 
     network.checkout.edit(OWN_FILE, f"        {half}\n", "")
     assert re.search("ntp peer 192.0.2.77 .*minpoll 4", network.run(*command).out)
+
+
+def test_a_default_with_hidden_exceptions_is_refused_unless_it_is_allowed(network, tmp_path):
+    passive = {"routing": {"eigrp_processes": [{"autonomous_system": 7, "passive_interface_default": True}]}}
+    declare(network, f"routing: {json.dumps(passive['routing'])}")
+    record_state(tmp_path / "history.git", passive, device="network/access-2")
+    command = (*REPLACE, *serve_spare(network, "17.15"), "--history", str(tmp_path / "history.git"))
+
+    assert "no passive-interface" in refuse(network, *command).err
+    assert re.search("warning: .*no passive-interface", network.run(*command, "--allow-partial").out)
+
+
+def test_a_default_with_hidden_exceptions_is_not_offered_for_pasting(network, tmp_path):
+    passive = {"routing": {"eigrp_processes": [{"autonomous_system": 7, "passive_interface_default": True}]}}
+    record_state(tmp_path / "history.git", passive, device="network/access-2")
+
+    done = network.run(*REPLACE, *serve_spare(network, "17.15"), "--history", str(tmp_path / "history.git"))
+
+    assert "! passive-interface default" in done.out
+    assert "no passive-interface" in done.out

@@ -47,7 +47,8 @@ def import_resolvable(
     if env_secrets:
         return imported
     configuration = _keep_secrets(imported.configuration, "", frozenset(imported.secret_pointers))
-    return ImportResult(configuration, (), (*imported.unmapped, *named), imported.secret_pointers)
+    unmapped = (*imported.unmapped, *named)
+    return ImportResult(configuration, (), unmapped, imported.secret_pointers, imported.partial_groups)
 
 
 def _declare_unset_flags(value: Any, defaults: JsonObject) -> None:
@@ -84,7 +85,7 @@ def _import_readable(observed: ConfigNode, profile: DeviceProfile, mask: SecretM
     def is_left_out(text: str) -> bool:
         return is_unresolved(text) or _is_unfit_for_git(text) or (mask is not None and mask.has_referenced(text))
 
-    imported = import_configuration(observed, profile)
+    imported = import_configuration(observed, profile, whole_groups=True)
     data = imported.configuration
     if not (mask or any(find_unresolved_values(data)) or _is_unfit_for_git(str(data))):
         return imported
@@ -92,7 +93,7 @@ def _import_readable(observed: ConfigNode, profile: DeviceProfile, mask: SecretM
     configuration = import_configuration(observed, profile, keep_secrets=True).configuration
     desired = render_configuration(configuration, profile)
     removed = tuple(_remove_nodes(observed, desired, "", is_left_out, profile.dialect.modes))
-    imported = import_configuration(observed, profile)
+    imported = import_configuration(observed, profile, whole_groups=True)
     return replace(imported, unmapped=(*imported.unmapped, *removed))
 
 

@@ -17,7 +17,8 @@ from gitops_ctl.devices.config.explain.raw_data import build_raw_value
 from gitops_ctl.devices.config.history.states import StoredState, list_differences_without_data, list_masked_lists
 from gitops_ctl.devices.yang.data.diff import diff_data
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree, format_key
-from gitops_ctl.devices.yang.partial.entries import list_incomplete_commands, list_pointers
+from gitops_ctl.devices.yang.partial.entries import list_incomplete_nodes, list_pointers
+from gitops_ctl.devices.yang.partial.groups import find_lost_groups
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import Dialect
@@ -74,6 +75,7 @@ class DataEditor:
         self._declared = self._build_tree(device)
         self._edit = DataEdit()
         self._accepted: list[DataKey] = []
+        self._latest: StoredState | None = None
 
     def plan_adoption(self, before: StoredState) -> DataEdit:
         """Return the edit that writes into the data what changed on the device from `before` to the target state."""
@@ -86,7 +88,8 @@ class DataEditor:
         differently.
         """
         target = self._target
-        changes = compute_plan(self._render(), target.parse(), Ownership()).changes
+        self._latest = latest
+        changes = compute_plan(self._render(self._device), target.parse(), Ownership()).changes
         # A masked value or name differs from every declared one, and what was not imported has no key to compare.
         unknown = (*list_masked_lists(target.parse(), ""), *(f"{path}/" for path in target.imported.unmapped))
         known = (
@@ -101,13 +104,12 @@ class DataEditor:
                 edit.left_out[format_key(key)] = _NOT_DECLARED
         return edit
 
-    def _render(self) -> DesiredConfig:
-        device = self._device
+    def _render(self, device: ResolvedDevice) -> DesiredConfig:
         return render_configuration(device.configuration, self._target.profile, secret_pointers=device.secret_pointers)
 
     def _list_unimported_keys(self) -> list[DataKey]:
         """Return the keys of the declared commands that the target state has, and that its import leaves out."""
-        commands = list_incomplete_commands(self._render(), self._target.parse(), self._dialect.modes)
+        commands = list_incomplete_nodes(self._render(self._device), self._target.parse(), self._dialect.modes)
         left_out = (trail[-1] for trail in commands if format_path(trail).startswith(self._target.imported.unmapped))
         return [self._declared.find_by_pointer(place).key for command in left_out for place in list_pointers(command)]
 
@@ -119,7 +121,9 @@ class DataEditor:
         )
 
     def _plan(self, before: StoredState, further: Sequence[DataKey]) -> DataEdit:
-        self._edit.left_out.update(list_differences_without_data(before, self._target))
+        notes = {**before.imported.partial_groups, **self._target.imported.partial_groups}
+        for path, cause in list_differences_without_data(before, self._target):
+            self._edit.left_out[path] = notes.get(path, cause).removeprefix(f"{path} ")
         unimported = self._list_unimported_keys()
         keys = []
         for key in dict.fromkeys((*_list_differences(before.data, self._target.data, self._declared), *further)):
@@ -186,10 +190,21 @@ class DataEditor:
             _is_met(data, key, self._target.data.find(key), before=self._declared) for key in accepted
         ):
             return self._explain_failure(keys[0])
+        if device and (lost := self._describe_lost_groups(device) - self._describe_lost_groups(self._device)):
+            return min(lost)
+
         self._accepted = accepted
         self._edit.files = files
         self._edit.changes = changes
         return ""
+
+    def _describe_lost_groups(self, device: ResolvedDevice) -> set[str]:
+        """Describe each group of lines that a restore of this data would bring back in part, such as an access list."""
+        if self._latest is None or not self._target.imported.partial_groups:
+            return set()
+        latest = self._latest.parse()
+        groups = find_lost_groups(self._render(device), self._target.parse(), latest, self._dialect.modes)
+        return {group.describe_write() for group in groups}
 
     def _explain_failure(self, key: DataKey) -> str:
         if (declared := self._declared.find(key)) is None:

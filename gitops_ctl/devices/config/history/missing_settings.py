@@ -8,7 +8,7 @@ from gitops_ctl.devices.config.explain.raw_data import build_raw_value
 from gitops_ctl.devices.config.history.data_edit import build_device_tree, get_value
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, DataStep, format_key
-from gitops_ctl.devices.yang.partial.entries import list_incomplete_commands
+from gitops_ctl.devices.yang.partial.entries import list_incomplete_nodes
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import has_masked
@@ -32,6 +32,7 @@ class MissingSettings:
     Attributes:
         groups: what the data lacks. The values of one mapping are one group, since they can be words of one command.
         left_out: the cause for each key that cannot be added.
+        notes: on the groups of lines that the device has, and that the data cannot hold whole.
     """
 
     def __init__(self, device: ResolvedDevice, state: StoredState) -> None:
@@ -39,6 +40,7 @@ class MissingSettings:
         self.dialect = state.profile.dialect
         self.declared = build_device_tree(device, self.dialect.tables)
         self.left_out: dict[str, str] = {}
+        self.notes = list(state.imported.partial_groups.values())
         self._state = state
 
         self._desired, self._known_problems = self._inspect(device)
@@ -74,7 +76,7 @@ class MissingSettings:
         for change in compute_plan(desired, observed, Ownership()).changes:
             if not (change.is_secret and change.observed):
                 problems.add(f"it would {change.operation} {change.path} on the device")
-        for trail in list_incomplete_commands(desired, observed, self.dialect.modes):
+        for trail in list_incomplete_nodes(desired, observed, self.dialect.modes):
             problems.add(f"it is only a part of {format_path(trail)}")
         return desired, problems
 

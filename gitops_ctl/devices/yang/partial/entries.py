@@ -6,10 +6,12 @@ from typing import Final
 
 import msgspec
 
+from gitops_ctl.devices.yang.partial.groups import find_partial_groups
 from gitops_ctl.devices.yang.partial.modes import CommandModes, has_list, is_command_start, is_filter, is_sequence
 from gitops_ctl.devices.yang.partial.words import format_words, is_whole, list_unmapped_words
+from gitops_ctl.devices.yang.plan.changes import hide_referenced_keys
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
-from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_node
+from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_node, find_trail_record
 from gitops_ctl.devices.yang.plan.ownership import Ownership, PartialEntry, find_record, hash_content
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionCache
@@ -36,6 +38,14 @@ def list_incomplete_commands(
                 yield (*above, declared)
         else:
             yield from list_incomplete_commands(declared, present, modes, (*above, declared))
+
+
+def list_incomplete_nodes(desired: ConfigNode, observed: ConfigNode, modes: CommandModes) -> Iterator[Trail]:
+    """Yield the trail of each node of `desired` that an import leaves out, because it is a part of a command or group."""
+    yield from list_incomplete_commands(desired, observed, modes)
+    for partial in find_partial_groups(desired, observed, modes.groups):
+        if not partial.group.is_imported_in_part:
+            yield from partial.members
 
 
 def list_pointers(desired: ConfigNode) -> Iterator[str]:
@@ -109,10 +119,29 @@ class _EntryFinder:
             key = desired.digests.build_key(desired.children.get(node_id), node, find_record(node, owned, self.mask)[0])
             if _COMPLETE.find(key):
                 continue
-            entries = list(self.visit(desired, ConfigNode(observed.schema, children={node_id: node}), owned, ()))
+            section = ConfigNode(observed.schema, children={node_id: node})
+            entries = {entry.path: entry for entry in self._visit_groups(desired, section, owned)}
+            entries |= {entry.path: entry for entry in self.visit(desired, section, owned, ())}
             if not entries:
                 _COMPLETE.keep(key, True)
-            yield from entries
+            yield from entries.values()
+
+    def _visit_groups(self, desired: DesiredConfig, section: ConfigNode, owned: Ownership) -> Iterator[PartialEntry]:
+        """Yield the record of each member of a group that Git found on the device, with lines that no table names."""
+        for partial in find_partial_groups(section, section, self.modes.groups):
+            for trail in partial.members:
+                parent = (section, *trail)[-2]
+                member = trail[-1]
+                if is_filter(member.schema) or self.modes.is_command(parent.schema, member.schema):
+                    continue  # `visit` records these
+
+                path = build_path(trail, self.mask)
+                declared = find_node(desired, path, self.mask)
+                record = find_trail_record(trail, owned, self.mask)
+                is_found = record.preexisting if record else declared is not None and declared.exists
+                if is_found and partial.is_incomplete_without(trail):
+                    content = hash_content(self._keep_managed(member, declared, record))
+                    yield PartialEntry(path, "filter", content, hide_referenced_keys(partial.words, self.mask))
 
     def visit(
         self, desired: ConfigNode | None, observed: ConfigNode, owned: Ownership, above: Trail

@@ -6,12 +6,13 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.yang.partial.entries import find_partial_entries, has_left, remember_entries
+from gitops_ctl.devices.yang.partial.groups import find_lost_groups, list_lost_definitions
 from gitops_ctl.devices.yang.partial.modes import CommandModes, is_sequence
 from gitops_ctl.devices.yang.partial.moves import find_edited_moves
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan, is_change
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode, WordLoss
-from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_trail, find_trail_record
+from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_node, find_trail, find_trail_record
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, PartialEntry, find_record, hash_content
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.tree import ConfigNode, format_path
@@ -66,6 +67,29 @@ def find_replacement_losses(
     return [loss for loss in losses.values() if any(path.startswith(f"{loss.path}/") for path in sent)]
 
 
+def describe_lost_lines(
+    first_write: ConfigPlan, old: ConfigNode | None, owned: Ownership, modes: CommandModes
+) -> list[str]:
+    """Describe each group of lines that a new chassis would get in part. See `find_replacement_losses`."""
+    desired = first_write.desired
+    new = first_write.observed
+    if old is None:
+        # Only the data and the worker's record tell what the old chassis had.
+        lost = {group.path: group.describe_write() for group in find_lost_groups(desired, desired, new, modes)}
+        for entry in (entry for entry in owned.partial if entry.kind == "filter" and not has_left(entry, desired)):
+            path = format_path(find_trail(desired, entry.path, desired.mask))
+            if find_node(new, entry.path, desired.mask) is None:
+                lost.setdefault(path, str(WordLoss(path, "", entry.words)))
+        return list(lost.values())
+
+    # What Git has deleted is not missed, even if the old chassis never got that commit.
+    kept = compute_plan(desired, old, owned).edit.build_result()
+    return [
+        *(group.describe_write() for group in find_lost_groups(desired, kept, new, modes)),
+        *(f"{path} would be used, and not defined" for path in list_lost_definitions(desired, kept, new, modes)),
+    ]
+
+
 class _LossFinder:
     """Matches the entries that a plan creates or replaces with the partial entries that they stand for."""
 
@@ -83,7 +107,9 @@ class _LossFinder:
         edited = find_edited_moves(edit) if vacated else {}
         for child in edit.children:
             desired = child.desired
-            if desired is None or desired.restored or child.operation == "remove" or desired.schema.kind == "leaf":
+            if desired is None or desired.restored or child.operation == "remove":
+                continue
+            if desired.schema.kind == "leaf" and desired.value == "false":
                 continue
             trail = (*above, desired)
             below = list(self.visit(child, trail))

@@ -1,16 +1,61 @@
 """Tells the YANG nodes that are one command from those that hold several, such as an interface."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from typing import Final
 
+from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.schema import YangNode
 
 _SEQUENCE_KEY: Final = re.compile(r"seq.*|no")
 _ROUTE_PREFIX: Final = "ip-route-interface-forwarding-list"
 """It has a setting of its own, `dhcp`, but that stands for a next hop."""
+
+
+def identify_by_entry(trail: Trail) -> Hashable:
+    """Put the nodes of one list entry, such as a process or a port, into one group."""
+    return tuple(node.node_id for node in trail if node.keys)
+
+
+def identify_by_name(trail: Trail) -> Hashable:
+    """Put the list entries with the same first key into one group, such as those of one prefix list."""
+    return trail[-1].keys[0]
+
+
+def identify_by_device(_trail: Trail) -> Hashable:
+    """Put all nodes into one group."""
+    return ()
+
+
+@dataclass(frozen=True, slots=True)
+class LineGroup:
+    """A kind of lines that only make sense together, such as the clauses of a route map.
+
+    Attributes:
+        members: the paths of the nodes that must not be written alone. A step is a name, `a|b` or `*`.
+        others: the paths of further nodes that can hold a line which the members need.
+        needs: a pattern for the needed lines. It is searched in their paths, which start at one of those nodes.
+        identify: tells the groups of this kind apart.
+        find_hidden: returns the command that NETCONF may hide, or "". It gets a member on the device, and in the data.
+        used_by: a pattern for the paths of the nodes that refer to a group by its name.
+        is_imported_in_part: an import keeps what it can, because a device without the whole group would be worse off.
+    """
+
+    members: tuple[str, ...]
+    others: tuple[str, ...] = ()
+    needs: str = "/"
+    identify: Callable[[Trail], Hashable] = identify_by_entry
+    find_hidden: Callable[[Trail, Trail], str] = lambda _observed, _desired: ""
+    used_by: str = ""
+    is_imported_in_part: bool = False
+
+    def is_needed(self, path: str) -> bool:
+        return re.search(self.needs, path) is not None
+
+    def is_use(self, path: str) -> bool:
+        return re.search(self.used_by, path) is not None
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,10 +69,12 @@ class CommandModes:
         modes: further nodes that hold several commands, as `parent/name`. Either part may be `*`.
             Where two nodes have those names, `parent/name/child` selects the one that has that child.
         commands: further nodes that are one command, such as containers without presence. They are named like modes.
+        groups: the kinds of commands that only make sense together.
     """
 
     modes: frozenset[str] = frozenset()
     commands: frozenset[str] = frozenset()
+    groups: tuple[LineGroup, ...] = ()
 
     def is_command(self, parent: YangNode, node: YangNode) -> bool:
         patterns = list_patterns(parent, node)

@@ -1,18 +1,20 @@
 """Turns the configuration of a device into Network as Code data."""
 
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.partial.entries import list_incomplete_commands, list_pointers
+from gitops_ctl.devices.yang.partial.groups import PartialGroup, find_partial_groups
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
+from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_and_render
 from gitops_ctl.devices.yang.tables.reverse import TableReader
 from gitops_ctl.devices.yang.tables.table import Shape
-from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 
 
@@ -28,40 +30,64 @@ class ImportResult:
     unmapped: tuple[str, ...]
     kept_pointers: tuple[str, ...] = ()
     """The secrets that the data leaves as the device has them."""
+    partial_groups: Mapping[str, str] = field(default_factory=dict)
+    """By YANG path, a note on each group of lines that the data cannot hold whole."""
 
 
-def import_configuration(observed: ConfigNode, profile: DeviceProfile, *, keep_secrets: bool = False) -> ImportResult:
+def import_configuration(
+    observed: ConfigNode, profile: DeviceProfile, *, keep_secrets: bool = False, whole_groups: bool = False
+) -> ImportResult:
     """Convert a device's configuration tree to Network as Code data that is valid and would change nothing on it.
 
-    What cannot be expressed so is listed as unmapped, and a command is imported whole or not at all.
-    Secrets become placeholders, unless `keep_secrets` is set.
+    What cannot be expressed so is listed as unmapped, and a command is imported whole or not at all. With
+    `whole_groups`, so are the lines that only make sense together. Secrets become placeholders, unless `keep_secrets`
+    is set.
     """
     dialect = profile.dialect
     configuration = read_tables(observed, dialect)
+    notes: dict[str, str] = {}
     while True:
-        # Warnings count too: a value that has no effect would only seem to be managed.
         desired, diagnostics = validate_and_render(configuration, profile)
-        wrong = {item.pointer for item in diagnostics if item.severity == "error"} or {
-            item.pointer for item in diagnostics
-        }
-        if not wrong:
-            changes = compute_plan(desired, observed, Ownership()).changes
-            wrong = {
-                change.pointer for change in changes if change.pointer and not (change.is_secret and change.observed)
-            }
-        if not wrong:
-            incomplete = list_incomplete_commands(desired, observed, dialect.modes)
-            wrong = {pointer for trail in incomplete for pointer in list_pointers(trail[-1])}
+        wrong = _find_wrong_pointers(desired, diagnostics, observed, dialect)
+        if whole_groups and not wrong:
+            groups = list(find_partial_groups(desired, observed, dialect.modes.groups))
+            notes |= {group.path: group.describe_import() for group in groups}
+            wrong = {pointer for group in groups for pointer in _list_left_out(group)}
         if not wrong:
             break
         configuration = _drop(configuration, "", wrong)
+
     secrets: list[str] = []
     if not keep_secrets:
         configuration = {
             key: _hide_secrets(value, dialect.tables.load(key).shape, f"/{key}", secrets)
             for key, value in configuration.items()
         }
-    return ImportResult(configuration, tuple(secrets), tuple(_list_unmapped(observed, desired, "", dialect)))
+    unmapped = tuple(_list_unmapped(observed, desired, "", dialect))
+    return ImportResult(configuration, tuple(secrets), unmapped, partial_groups=notes)
+
+
+def _find_wrong_pointers(
+    desired: DesiredConfig, diagnostics: list[MappingDiagnostic], observed: ConfigNode, dialect: Dialect
+) -> set[str]:
+    """Return the next places to drop from imported data: what is invalid, would change the device, or is in part."""
+    # Warnings count too: a value that has no effect would only seem to be managed.
+    if diagnostics:
+        errors = [item for item in diagnostics if item.severity == "error"]
+        return {item.pointer for item in errors or diagnostics}
+
+    changes = compute_plan(desired, observed, Ownership()).changes
+    if wrong := {change.pointer for change in changes if change.pointer and not (change.is_secret and change.observed)}:
+        return wrong
+
+    incomplete = list_incomplete_commands(desired, observed, dialect.modes)
+    return {pointer for trail in incomplete for pointer in list_pointers(trail[-1])}
+
+
+def _list_left_out(partial: PartialGroup) -> Iterator[str]:
+    if not partial.group.is_imported_in_part:
+        for trail in partial.members:
+            yield from list_pointers(trail[-1])
 
 
 def read_tables(observed: ConfigNode, dialect: Dialect) -> dict[str, Any]:

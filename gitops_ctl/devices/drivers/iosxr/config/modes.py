@@ -1,8 +1,8 @@
-"""The nodes of IOS-XR whose kind does not tell whether they are one command or hold several."""
+"""The nodes of IOS-XR whose kind does not tell whether they are one command, and the lines that belong together."""
 
 from typing import Final
 
-from gitops_ctl.devices.yang.partial.modes import CommandModes
+from gitops_ctl.devices.yang.partial.modes import CommandModes, LineGroup
 
 _MODES: Final = (
     # Configuration modes.
@@ -44,4 +44,30 @@ _COMMANDS: Final = (
 )
 """Each is one command, and has a word without a key, such as `entropy` in `tunnel key 5 entropy`."""
 
-MODES: Final = CommandModes(frozenset(_MODES), frozenset(_COMMANDS))
+_BGP_LINES: Final = (
+    r"/(remote-as|local|update-source|ebgp-multihop|ttl-security|password|keychain|ao|shutdown|use|route-policy"
+    r"|maximum-prefix|site-of-origin)(/|$)"
+)
+"""They decide whether a session comes up, and which routes pass."""
+_NO_COMMENT: Final = r"^(?!.*/(description|remark)$)[^/]+/"
+_OSPF: Final = ("router/ospf/processes/process", "router/ospf/processes/process/vrfs/vrf")
+_GROUPS: Final = (
+    *(
+        LineGroup((f"{place}/passive/enable",), others=(place,), needs="/passive/disable$")
+        for process in _OSPF
+        for place in (process, f"{process}/areas/area")
+    ),
+    LineGroup(("class-map/type/*",), needs=_NO_COMMENT, used_by="/class$"),
+    LineGroup(("policy-map/type/*",), needs=_NO_COMMENT, used_by="/service-policy"),
+    LineGroup(("router/bgp/as/neighbors/neighbor", "router/bgp/as/vrfs/vrf/neighbors/neighbor"), needs=_BGP_LINES),
+    # What refers to these could not be written without them.
+    LineGroup(
+        ("router/bgp/as/af-groups|session-groups|neighbor-groups/*",), needs=_BGP_LINES, is_imported_in_part=True
+    ),
+    LineGroup(("ipv4|ipv6/access-lists|prefix-lists/*",), needs=_NO_COMMENT, is_imported_in_part=True),
+    LineGroup(("aaa/authentication|authorization",), needs="-list(/|$)", is_imported_in_part=True),
+    LineGroup(("aaa/group/server/*/server-groups/*",), needs="/(servers?|vrf)(-|/|$)", is_imported_in_part=True),
+)
+"""The lines that only make sense together."""
+
+MODES: Final = CommandModes(frozenset(_MODES), frozenset(_COMMANDS), _GROUPS)

@@ -165,6 +165,33 @@ def test_a_command_that_got_a_word_without_a_key_stays_in_the_data(site):
     assert "ntp.servers[ip=192.0.2.1]" in list_left_out(done)
 
 
+def test_a_default_whose_exceptions_are_hidden_is_not_adopted(site):
+    eigrp = {"eigrp_processes": [{"autonomous_system": 7, "passive_interface_default": True}]}
+    record_state(site.history, build_state(routing=eigrp))
+
+    done = site.run("nac", "adopt", "sw1")
+
+    assert done.code == 1
+    assert read_data(site)["routing"] == {"eigrp_processes": [{"autonomous_system": 7}]}
+    assert "no passive-interface" in done.out
+
+
+def test_a_list_that_the_device_has_lost_is_not_restored_without_one_of_its_entries(site):
+    entries = (
+        '<ip xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-native"><prefix-lists>'
+        "<prefixes><name>IN</name><no>10</no><action>deny</action><ip>10.1.0.0/16</ip><eq>24</eq></prefixes>"
+        "<prefixes><name>IN</name><no>20</no><action>permit</action><ip>10.0.0.0/8</ip></prefixes></prefix-lists></ip>"
+    )
+    whole = record_state(site.history, build_state(), unknown=entries)
+    record_state(site.history, build_state())
+
+    done = site.run("nac", "restore", "sw1", "--to", whole)
+
+    assert done.code == 1
+    assert "prefix_lists" not in read_data(site)
+    assert "prefix_lists[name=IN]" in list_left_out(done)
+
+
 def test_a_device_without_a_configuration_of_its_own_gets_one(site):
     for hostname in ("old", "new"):
         record_state(site.history, {"system": {"hostname": hostname}}, device="net/sw2")
