@@ -26,7 +26,7 @@ from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalLocked
 from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient, LabShell
 from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
-from gitops_ctl.devices.access.netconf.device_sessions import MAX_KEPT_SESSIONS, DeviceSessions
+from gitops_ctl.devices.access.netconf.device_sessions import MAX_CHECK_SESSIONS, DeviceSessions
 from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
@@ -250,7 +250,6 @@ class NetworkPlane:
             await asyncio.gather(*tasks)
         finally:
             await cancel_tasks(*tasks, *background)
-            await self._sessions.close()
 
     async def _share_key(self) -> None:
         """In the first of several network workers, periodically copy the key that masks secrets to a Secret.
@@ -284,7 +283,7 @@ def add_config_controller(
         if settings.history not in ("", HISTORY_OFF_OPTION)
         else None
     )
-    netconf = _build_netconf_client(settings, MAX_SESSIONS + MAX_KEPT_SESSIONS)
+    netconf = _build_netconf_client(settings, MAX_SESSIONS + MAX_CHECK_SESSIONS)
     commands = CommandClient(netconf.route) if isinstance(netconf, LabNetconfClient) else CommandClient()
     return NetworkPlane(
         worker, metrics, netconf=netconf, volume=settings.journal_dir, history=history, commands=commands

@@ -1183,6 +1183,59 @@ spec:
                 - at
                 type: object
                 x-kubernetes-map-type: atomic
+              checkGaps:
+                description: What the check of the last write left out.
+                properties:
+                  generation:
+                    description: Generation of the spec that was written.
+                    maximum: 9007199254740992
+                    minimum: 0
+                    type: integer
+                  entries:
+                    description: One entry for each cause.
+                    items:
+                      description: Something that the check of a write left out.
+                      properties:
+                        cause:
+                          description: Why it was left out.
+                          enum:
+                          - NoAnswer
+                          - NoAccess
+                          - Upgrading
+                          - OtherWorker
+                          - NotManaged
+                          - TooMany
+                          - StateUnreadable
+                          - ChangedNearby
+                          - ProtocolNotRead
+                          - UnmetBefore
+                          - TimerTooLong
+                          - ModeReport
+                          - ModeSkip
+                          - CliBlocks
+                          - Undo
+                          type: string
+                        names:
+                          description: The first 20 devices, sessions or protocols. Empty if the gap is about the whole change.
+                          items:
+                            maxLength: 256
+                            type: string
+                          maxItems: 20
+                          type: array
+                        total:
+                          description: Number of all of them.
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                      required:
+                      - cause
+                      type: object
+                    maxItems: 32
+                    type: array
+                required:
+                - generation
+                type: object
+                x-kubernetes-map-type: atomic
               undo:
                 description: Result of undoing this device's change, after the same commit broke the network at another device.
                 properties:

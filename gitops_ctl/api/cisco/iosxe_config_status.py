@@ -11,7 +11,7 @@ from typing import Annotated, Final, Literal
 from pydantic import Field
 
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.cisco.network_checks import NetworkCheckResult, UndoStatus
+from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkCheckResult, UndoStatus
 from gitops_ctl.api.fields import (
     ATOMIC,
     UNIQUE,
@@ -375,6 +375,7 @@ class IOSXEConfigStatus(Model):
     """The manager's decision on whether the worker may write to the device. Only the manager sets it."""
     outcome: Annotated[Outcome, ATOMIC] | None = None
     network_check: Annotated[NetworkCheckResult, ATOMIC] | None = None
+    check_gaps: Annotated[CheckGaps, ATOMIC] | None = None
     undo: Annotated[UndoStatus, ATOMIC] | None = None
     ownership: Annotated[str, Field(max_length=MAX_OWNERSHIP_LENGTH)] | None = None
     """The leaves and list entries that this object owns on the device, encoded by the worker."""

@@ -14,10 +14,28 @@ MAX_PINGS: Final = 8
 MAX_GROUP_MEMBERS: Final = 8
 MAX_FINDINGS: Final = 20
 MAX_FINDING_LENGTH: Final = 256
+MAX_GAP_NAMES: Final = 20
 
 CheckMode = Literal["undo", "undo-fleet", "report", "skip"]
 EntryType = Literal[
     "BGP", "OSPF", "ISIS", "EIGRP", "BFD", "HSRP", "VRRP", "LACP", "LLDP", "CDP", "Interface", "Route", "Ping"
+]
+GapCause = Literal[
+    "NoAnswer",
+    "NoAccess",
+    "Upgrading",
+    "OtherWorker",
+    "NotManaged",
+    "TooMany",
+    "StateUnreadable",
+    "ChangedNearby",
+    "ProtocolNotRead",
+    "UnmetBefore",
+    "TimerTooLong",
+    "ModeReport",
+    "ModeSkip",
+    "CliBlocks",
+    "Undo",
 ]
 
 _Name = Annotated[str, Field(min_length=1, max_length=100, pattern=patterns.NO_SPACES)]
@@ -93,3 +111,23 @@ class NetworkCheckResult(Model):
     """The first 20 losses. With `Passed`, expectations that were unmet before too, and protocols without state."""
     proven: Annotated[tuple[_Finding, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
     """The expectations that an earlier write has met. If one of them is down before a write, it does not block it."""
+
+
+class CheckGap(Model):
+    """Something that the check of a write left out."""
+
+    cause: GapCause
+    """Why it was left out."""
+    names: Annotated[tuple[_Finding, ...], Field(max_length=MAX_GAP_NAMES)] = ()
+    """The first 20 devices, sessions or protocols. Empty if the gap is about the whole change."""
+    total: Count = 0
+    """Number of all of them."""
+
+
+class CheckGaps(Model):
+    """What the check of the last write left out."""
+
+    generation: Generation
+    """Generation of the spec that was written."""
+    entries: Annotated[tuple[CheckGap, ...], Field(max_length=32)] = ()
+    """One entry for each cause."""

@@ -21,6 +21,7 @@ class ConfigReason(StrEnum):
     GRANT_PENDING = "GrantPending"
     SLOT_PENDING = REASON_SLOT_PENDING
     PROGRESSING = REASON_PROGRESSING
+    NEIGHBOR_CHANGING = "NeighborChanging"
     CHECKING = "Checking"
     VERIFYING = "Verifying"
     SAVING = "Saving"

@@ -7,7 +7,7 @@ credential.
 
 import asyncio
 import math
-from collections.abc import Callable, Collection, Coroutine
+from collections.abc import Callable, Coroutine
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
@@ -158,9 +158,6 @@ class DeviceContext:
         credentials: the loaded credentials; None before the first load.
         write_lease: the mutation Lease as the last configuration write left it, which saves the next one a read.
         written_until_s: when the last configuration write ended; infinite during one.
-        neighbors: the managed devices that it saw at its last read for a network check.
-        neighbor_checks: how many of its own changes have had a check of those.
-        check_due_s: when such a check ends its wait for the timers; infinite once it has asked the neighbors.
     """
 
     def __init__(
@@ -178,9 +175,6 @@ class DeviceContext:
         self.credentials: DeviceCredentials | None = None
         self.write_lease: JsonObject = EMPTY
         self.written_until_s = -math.inf
-        self.neighbors: Collection[str] = ()
-        self.neighbor_checks = 0
-        self.check_due_s = math.inf
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
         self.on_new_login: Callable[[], None] = lambda: None

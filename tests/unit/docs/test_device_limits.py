@@ -11,7 +11,7 @@ from gitops_ctl.devices.access.netconf import ssh
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
 from gitops_ctl.devices.config.history.repository import MIN_FREE_BYTES
 from gitops_ctl.devices.config.worker import model, resends, status, transcript, writer
-from gitops_ctl.devices.config.worker.network import neighbors
+from gitops_ctl.devices.config.worker.network import scope
 from gitops_ctl.devices.config.worker.transaction import recovery, retries, run, sender, state
 from gitops_ctl.devices.config.worker.transaction.model import TransactionOptions
 from gitops_ctl.devices.drivers.iosxe import session as iosxe
@@ -69,7 +69,8 @@ STATED = {
     },
     "howto/history.md": {"less than # MiB": MIN_FREE_BYTES / MIB},
     "howto/network-checks.md": {
-        "LLDP, up to #. ": neighbors.MAX_NEIGHBORS,
+        "behind it, up to # in all": scope.MAX_DEPENDENTS,
+        "all of them if they are at most #. ": scope.MAX_DISTANT,
         "at least 10 and at most #. ": network_checks.MAX_SETTLE_S,
         "A group has up to # ": network_checks.MAX_GROUP_MEMBERS,
     },

@@ -37,12 +37,7 @@ class SessionKeeper:
     ) -> None:
         if isinstance(error, asyncio.CancelledError):
             await self._closer.__aexit__(kind, error, trace)
-        await self._close()
-
-    @property
-    def session(self) -> NetconfSession | None:
-        """The kept session, which has taken no lock."""
-        return self._kept[1] if self._kept else None
+        await self.close()
 
     @property
     def for_locks(self) -> NetconfSessionFactory:
@@ -73,14 +68,14 @@ class SessionKeeper:
                 self._kept = None
                 closer.push_async_exit(self._closer.pop_all())
             else:
-                await self._close()  # first, because a device has few sessions
+                await self.close()  # first, because a device has few sessions
                 session = await closer.enter_async_context(self._client.session(endpoint))
             yield session
             if is_kept:
                 self._kept = (endpoint, session)
                 self._closer = closer.pop_all()
 
-    async def _close(self) -> None:
+    async def close(self) -> None:
         device = self._kept[0].name if self._kept else ""
         self._kept = None
         with log_and_suppress(GitopsError, action="close the kept session", device=device):

@@ -39,13 +39,16 @@ def compute_settle_s(before: Iterable[HealthEntry], impact: ChangeImpact) -> int
     """
     if impact.is_harmless:
         return 0
-    timers = [
-        max(entry.hold_s, impact.hold_s) if entry.type in _TIMER_TYPES else entry.hold_s
-        for entry in before
-        # LACP runs on one cable, so only the settings of that port can silence it.
-        if entry.is_up and (entry.type != "LACP" or entry.interface in impact.interfaces)
-    ]
-    return min(max(max(timers, default=0) + _TIMER_MARGIN_S, LINK_SETTLE_S), MAX_SETTLE_S)
+    longest_s = max((compute_hold_s(entry, impact) for entry in before if entry.is_up), default=0)
+    return min(max(longest_s + _TIMER_MARGIN_S, LINK_SETTLE_S), MAX_SETTLE_S)
+
+
+def compute_hold_s(entry: HealthEntry, impact: ChangeImpact) -> int:
+    """Return how long an entry can stay up after the change has silenced its neighbor."""
+    # LACP runs on one cable, so only the settings of that port can silence it.
+    if entry.type == "LACP" and entry.interface not in impact.interfaces:
+        return 0
+    return max(entry.hold_s, impact.hold_s) if entry.type in _TIMER_TYPES else entry.hold_s
 
 
 @dataclass(frozen=True, slots=True)

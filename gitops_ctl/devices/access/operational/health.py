@@ -105,6 +105,8 @@ class ChangeImpact:
         affects_guards: it changes a global setting that can make the device disable any port.
         hold_s: the longest hold time that it sets.
         affects_isis: it changes a setting of IS-IS, or a key chain.
+        is_global: it changes more than `settings`.
+        unread_protocols: it changes these, and the driver reads no state of them.
     """
 
     is_harmless: bool = False
@@ -113,6 +115,8 @@ class ChangeImpact:
     affects_guards: bool = False
     hold_s: int = 0
     affects_isis: bool = True
+    is_global: bool = True
+    unread_protocols: frozenset[str] = frozenset()
 
     @property
     def interfaces(self) -> frozenset[str]:

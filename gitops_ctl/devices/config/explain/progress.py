@@ -15,6 +15,7 @@ from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.explain.check_gaps import describe_check
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, WARNING_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
@@ -205,7 +206,8 @@ def _assess_outcome(live: LiveConfig, ready: ConditionEntry, phase: Phase | None
         return _quote_ready(CommitStage.UNVERIFIED, ready)
     if live.awaits_save:
         return _quote_ready(CommitStage.BLOCKED, ready)
-    return _Finding(stage, message=_describe_repair(live), at=outcome.at)
+    notes = (_describe_repair(live), *describe_check(live.status, live.generation))
+    return _Finding(stage, message="; ".join(filter(None, notes)), at=outcome.at)
 
 
 def _describe_repair(live: LiveConfig) -> str:
@@ -226,7 +228,8 @@ def _assess_warning(live: LiveConfig, grant: Grant) -> _Finding:
     if grant.reason in (GrantReason.UNDO, GrantReason.UNDO_PENDING):
         return _quote_grant(CommitStage.WAITING, grant)
     if (undo := live.undo).result == "Undone":
-        return _Finding(CommitStage.ROLLED_BACK, ConfigReason.UNDONE.value, undo.message, undo.at)
+        message = "; ".join((undo.message, *describe_check(live.status, live.generation)))
+        return _Finding(CommitStage.ROLLED_BACK, ConfigReason.UNDONE.value, message, undo.at)
     return _quote_grant(CommitStage.HALTED, grant)
 
 

@@ -1,28 +1,30 @@
 """Clients and callbacks of the configuration worker."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Protocol
 
 from gitops_ctl.api.cisco.device_operation import HistoryQuery
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import DeviceSessions
-from gitops_ctl.devices.access.operational.intent import NetworkState
-from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
+from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrites
 from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
+from gitops_ctl.devices.config.worker.network.site_maps import SiteMapBuilder
 from gitops_ctl.devices.config.worker.step_records import StepFiles
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles
 from gitops_ctl.devices.config.worker.undo import UndoFiles
-from gitops_ctl.devices.model.neighbors import DeviceDirectory
+from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.kube.runtime.events import EventRecorder
 
@@ -45,7 +47,16 @@ class DeviceRegistry(Protocol):
 
     @property
     def directory(self) -> DeviceDirectory:
-        """Finds the devices that the worker serves by what they announce."""
+        """Finds the devices of the namespace by what they announce."""
+        ...
+
+    @property
+    def aliases(self) -> Mapping[str, DeviceAliases]:
+        """What each device of the namespace may announce, also those of other workers."""
+        ...
+
+    def list_served(self) -> list[tuple[str, JsonObject]]:
+        """Return the name and the object of each CiscoDevice that the worker serves."""
         ...
 
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
@@ -104,7 +115,9 @@ class ConfigWorkerDependencies:
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
     history: HistoryDependencies | None = None
     takeovers: Takeovers
-    neighbor_reads: SharedReads[DeviceReading[NetworkState] | None] = field(default_factory=SharedReads)
+    neighbor_reads: SharedReads[NeighborAnswer | None] = field(default_factory=SharedReads)
+    writes: LiveWrites = field(default_factory=LiveWrites)
+    site_maps: SiteMapBuilder = field(default_factory=SiteMapBuilder)
 
     @property
     def worker(self) -> NetworkWorkerDependencies:

@@ -36,8 +36,6 @@ T = TypeVar("T")
 
 RECHECK_S: Final = 1800.0
 _STATE_RETRY_S: Final = 10.0
-_KEPT_READ_S: Final = 15.0
-"""A firewall may have dropped a kept session silently. After this time, a new login takes its place."""
 
 
 @dataclass(slots=True)
@@ -95,28 +93,21 @@ class DeviceAccess:
         return await self._retry(partial(self.keeper.read, partial(self._run_in_session, read)), self._plan_retries())
 
     async def read_as_neighbor(
-        self, read: Callable[[ConfigSession], Awaitable[T]], *, changed: str, needs_login: bool
+        self, read: Callable[[ConfigSession], Awaitable[T]], *, is_urgent: bool, limit_s: float | None = None
     ) -> T:
-        """Like `read_state`, but without the device's lock, for the network check of the device `changed`.
+        """Like `read_state`, but in a new session and without the device's lock, for the check of another device.
 
-        A kept session may serve it, unless it `needs_login`. The session is then kept for the other neighbors.
+        `limit_s` counts from the read's turn. The wait for other readers says nothing about the device.
         """
-        sessions = self.deps.netconf
-        is_needed = partial(_awaits_neighbor, self.deps, self.context, self.endpoint, besides=changed)
-        if not needs_login and sessions.has_kept(self.endpoint):
-            kept = sessions.for_guests(reuses_kept=True, is_check=True, keep_while=is_needed)
-            with log_and_suppress(
-                GitopsError, TimeoutError, action="read in the kept session", device=self.endpoint.name
-            ):
-                async with asyncio.timeout(_KEPT_READ_S):
-                    return await self._run_in_session(read, kept)
-
         retries = self._plan_retries()
+        deadline = asyncio.timeout(None)
 
-        def extend_retries(waited_s: float) -> None:
-            retries.until_s += waited_s  # the wait for other readers must not use up the tries
+        def note_turn(waited_s: float) -> None:
+            retries.until_s += waited_s
+            if limit_s is not None and deadline.when() is None:
+                deadline.reschedule(asyncio.get_running_loop().time() + limit_s)
 
-        guest = sessions.for_guests(is_urgent=needs_login, is_check=True, keep_while=is_needed, on_turn=extend_retries)
+        guest = self.deps.netconf.for_guests(is_urgent=is_urgent, is_check=True, on_turn=note_turn)
 
         async def read_to_end() -> T:
             # Without its state from before the change, the neighbor would be left out of the check.
@@ -125,7 +116,11 @@ class DeviceAccess:
                     return await self._run_in_session(read, guest)
                 retries.until_s = self.deps.worker.clock.boot_s() + _STATE_RETRY_S
 
-        return await self._retry(read_to_end, retries)
+        try:
+            async with deadline:
+                return await self._retry(read_to_end, retries)
+        except TimeoutError:
+            raise ConfigBlocked(TransactionReason.UNREACHABLE.value, "timed out") from None
 
     async def _run_in_session(self, read: Callable[[ConfigSession], Awaitable[T]], client: NetconfSessionFactory) -> T:
         async with self.driver.connect(client, self.endpoint) as session:
@@ -218,7 +213,8 @@ async def access_device(
     `driver_name`, the device must have that driver.
 
     Raises:
-        ConfigBlocked: the device is gone, is being upgraded, has an unsuitable driver, or has no usable credentials.
+        ConfigBlocked: the device is gone, has an unsuitable driver or no usable credentials, or, if `is_exclusive`, is
+            being upgraded.
     """
     context = deps.devices.find_context(key)
     missing = ConfigBlocked(
@@ -232,7 +228,7 @@ async def access_device(
         device = context.device
         if device is None or device.deleting or device.retired is not None:
             raise missing
-        if device.session is not None and device.session.phase != "Settled":
+        if is_exclusive and device.session is not None and device.session.phase != "Settled":
             message = f"software upgrade {device.session.operation.name} holds the device"
             raise ConfigBlocked(
                 ConfigReason.UPGRADE_IN_PROGRESS, message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
@@ -244,23 +240,9 @@ async def access_device(
             message = f"{what} cannot configure CiscoDevice {key}, whose driver is {device.driver or 'none'}"
             raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, message, retry_s=CLUSTER_RETRY_S)
 
-        earlier_checks = context.neighbor_checks
         yield DeviceAccess(
             deps, driver.load(CONFIG), context, endpoint, device.physical_identity, device.driver, keeper
         )
-
-        # If this change had a check of the neighbors, theirs will have one too, which reads this device.
-        if keeper.session is not None and context.neighbor_checks > earlier_checks:
-            deps.netconf.keep_while(keeper.session, partial(_awaits_neighbor, deps, context, endpoint))
-
-
-def _awaits_neighbor(
-    deps: ConfigWorkerDependencies, context: DeviceContext, endpoint: SshEndpoint, *, besides: str = ""
-) -> bool:
-    """Return True if a neighbor of the device waits for a change, and the device still has this address and login."""
-    if context.credentials is None or context.credentials.endpoint != endpoint:
-        return False
-    return any(name in deps.worker.changes.pending for name in context.neighbors if name != besides)
 
 
 async def _load_endpoint(context: DeviceContext, device_version: tuple[str, int]) -> SshEndpoint:

@@ -14,12 +14,11 @@ from typing import Final
 import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
-from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.api.names import REQUEST_NOT_COMPARED, REQUEST_WITHOUT_RETRY, RETRY_FOR_SECRET
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.netconf.exchanges import listen_to_exchanges
-from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.change_steps import UndoSteps
 from gitops_ctl.devices.config.worker.decision import (
     describe_failure,
@@ -38,7 +37,7 @@ from gitops_ctl.devices.config.worker.model import (
     encode_record,
 )
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
-from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
+from gitops_ctl.devices.config.worker.network.write_guard import WriteGuard
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.resends import is_retry_postponed, limit_resends
 from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
@@ -68,7 +67,6 @@ from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import (
     fetch_write_step,
 )
-from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 LEASE_MARGIN_S: Final = 600
 """How much longer than the rollback timer the Lease lasts."""
@@ -125,38 +123,31 @@ class DeviceWriter:
         )
         await self._device.verify_chassis()
 
-        # Read the network, to compare it after the change. A check that only reports cannot stop the change.
-        started_s = self._worker.clock.boot_s()
-        check = await self._start_network_check(planned, planner.mask)
-        enforced = None
-        read_s = 0.0
-        if check is not None and check.settings.mode != "report":
-            enforced = check
-            read_s = self._worker.clock.boot_s() - started_s
+        guard = WriteGuard(store, self._device, self._record)
+        async with guard.guard_write(planned, planner.mask):
+            self._require_window(compute_extension_s(guard.enforced, guard.read_s))
+            await self._lease.hold()
 
-        self._require_window(compute_extension_s(enforced, read_s))
-        await self._lease.hold()
-
-        # Lock, plan again, write, prove, confirm and save.
-        context = replace(self._build_context(), planned_from=planned.observation, history=history)
-        prepare = partial(self._plan_under_lock, planner, planned, enforced, read_s)
-        async with self._watch_transaction():
-            outcome = await run_transaction(context, prepare)
+            # Lock, plan again, write, prove, confirm and save.
+            context = replace(self._build_context(), planned_from=planned.observation, history=history)
+            prepare = partial(self._plan_under_lock, planner, planned, guard)
+            async with self._watch_transaction():
+                outcome = await run_transaction(context, prepare)
         await self._report_transaction(outcome)
 
         ownership = None
         if outcome.result is TransactionResult.APPLIED:
             self.last_read = outcome.running
             ownership = await self._settle_applied(planner, outcome, earlier)
-            if enforced is None:
-                self.postponed_check = check
+            self.postponed_check = guard.postponed
+            guard.record_gaps()
 
         finished = FinishedWrite(
             record=self._record,
             outcome=outcome,
             ownership=ownership,
             pointer=self._locate_failure(planner, planned, outcome),
-            checked=enforced.result if enforced else None,
+            checked=guard.enforced.result if guard.enforced else None,
         )
         return await self._record_outcome(finished)
 
@@ -164,8 +155,7 @@ class DeviceWriter:
         self,
         planner: ConfigPlanner,
         planned: DeviceComparison,
-        check: NetworkCheck | None,
-        check_read_s: float,
+        guard: WriteGuard,
         running: RunningConfig,
     ) -> PreparedChange:
         """Return the change for a read under the device's lock. Raises PlanOutdated if it is not the one of `planned`."""
@@ -175,9 +165,12 @@ class DeviceWriter:
 
         self._locked = await planner.prepare(comparison, is_repair=self._record.trigger != "Change")
         self._steps.pending_ownership = self._locked.pending_ownership
+        guard.record_gaps()  # a recovery would not know them
 
         may_cut_access = partial(self._may_cut_access, comparison)
-        return replace(self._locked.change, check=check, check_read_s=check_read_s, may_cut_access=may_cut_access)
+        return replace(
+            self._locked.change, check=guard.enforced, check_read_s=guard.read_s, may_cut_access=may_cut_access
+        )
 
     async def _settle_applied(
         self, planner: ConfigPlanner, outcome: TransactionOutcome, earlier: IOSXEConfigStatus
@@ -246,58 +239,29 @@ class DeviceWriter:
             PlanOutdated: the manager no longer asks for it.
         """
         store = self._store
+        guard = WriteGuard(store, self._device, self._record)
 
         async def prepare(observation: RunningConfig) -> PreparedChange:
             if not self._has_digest(undone.after_digest, observation.payload):
                 raise UndoImpossible("the device was changed again after the commit")
             if not observation.mode.has_rollback_timer and not read_opt_in(store.status.grant, store.generation):
                 raise UndoImpossible("the device offers no confirmed commit, and no longer has allowUnconfirmedWrites")
+            guard.record_gaps()
             return await asyncio.to_thread(steps.prepare, observation.payload)
 
         self._steps.is_permitted = lambda: is_undo_due(store.status, store.generation)
         await self._device.verify_chassis()
-        self._require_window(0)
-        await self._lease.hold()
 
-        context = self._build_context()
-        async with self._watch_transaction():
-            outcome = await run_transaction(context, prepare)
+        async with guard.guard_undo():
+            self._require_window(0)
+            await self._lease.hold()
+
+            context = self._build_context()
+            async with self._watch_transaction():
+                outcome = await run_transaction(context, prepare)
         await self._report_transaction(outcome)
 
         return await self._record_outcome(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
-
-    async def _start_network_check(self, planned: DeviceComparison, mask: SecretMask) -> NetworkCheck | None:
-        """Read the network before the write, and return the check to finish after it; None if there is to be none.
-
-        If the network cannot be read, a check that only reports is dropped, and any other raises ConfigBlocked.
-        """
-        store = self._store
-        impact = self._device.driver.assess_impact(planned.changes)
-        settings = store.spec.checks or NetworkChecks()
-        if self._record.group and settings.mode != "skip":
-            # The other end can break what this part of the change leaves alone.
-            settings = settings.model_copy(update={"mode": "undo"})
-            impact = replace(impact, is_harmless=False)
-
-        check = NetworkCheck(settings, impact, store.generation, self._worker.clock, store.status.network_check)
-        check.hide_secrets = mask.redact_referenced
-        if not planned.changes or not check.is_needed:
-            return None
-
-        if settings.mode == "report":
-            with store.suppress(ConfigBlocked, action="read the network before the write"):
-                problem = await self._device.read_state(check.read_before)
-                if not problem:
-                    return check
-            return None
-
-        if not impact.is_harmless:
-            check.neighbors = ManagedNeighbors(self._device.deps, self._device.context.key)
-        if problem := await self._device.read_state(check.read_before):
-            message = f"the network's state is unknown, so a change could not be checked: {problem}"
-            raise ConfigBlocked(TransactionReason.NETWORK_UNREADABLE.value, message)
-        check.on_wait = self._show_wait
-        return check
 
     def _require_window(self, check_s: int) -> None:
         """Raise ConfigBlocked if the maintenance window closes before the rollback timer, plus `check_s`, would end.
@@ -311,12 +275,6 @@ class DeviceWriter:
         if (from_rfc3339(grant.not_after) - self._worker.clock.wall()).total_seconds() < needed_s:
             message = f"the write may take {needed_s} s with its rollback, and the window closes at {grant.not_after}"
             raise ConfigBlocked(ConfigReason.WINDOW_TOO_SHORT, message)
-
-    def _show_wait(self, seconds: int) -> None:
-        message = f"waiting {seconds} s to see whether the device keeps its neighbors"
-        self._store.defer(
-            self._store.apply_readiness(self._store.status, Readiness("Verifying", ConfigReason.CHECKING, message))
-        )
 
     async def recover(self, is_applied: AppliedCheck | None, undone: UndoRecord | None = None) -> float:
         """Finish an interrupted write, record its outcome, and return the seconds until the next reconcile.

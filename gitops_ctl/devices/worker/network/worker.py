@@ -5,7 +5,7 @@ reports, but changes no device.
 """
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from typing import Final, Protocol
 
@@ -78,8 +78,13 @@ class NetworkWorker:
         return [tasks.context for tasks in self._devices.values()]
 
     @property
+    def aliases(self) -> Mapping[str, DeviceAliases]:
+        """What each device of the namespace may announce, also those of other workers."""
+        return self._aliases
+
+    @property
     def directory(self) -> DeviceDirectory:
-        """Finds the devices that the worker serves by what they announce."""
+        """Finds the devices of the namespace by what they announce."""
         if self._directory is None:
             self._directory = DeviceDirectory(self._aliases.items())
         return self._directory
@@ -92,6 +97,10 @@ class NetworkWorker:
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
         """Return the state of a CiscoDevice, or None if it does not exist, is another worker's, or was handed off."""
         return self._get_context(key) if _is_served(self._informers[DEVICE].cache.get(key)) else None
+
+    def list_served(self) -> list[tuple[str, JsonObject]]:
+        """Return the name and the object of each CiscoDevice that the worker serves."""
+        return [(key.name, obj) for key, obj in self._informers[DEVICE].cache.items() if _is_served(obj)]
 
     async def run(self) -> None:
         """Watch devices, rollouts and upgrades, and run their tasks until `stop` is called.
@@ -123,8 +132,11 @@ class NetworkWorker:
         """Return what the informer caches of an object: {} for another worker's device or upgrade.
 
         Other objects lose only `managedFields`. No selector can express a worker's share, so the watch delivers them
-        all.
+        all. The aliases of every device are noted here, so that a check can name the neighbor of another worker.
         """
+        if resource is DEVICE:
+            self._update_aliases(get_str(obj, "metadata", "name"), obj)
+
         path = ("spec", "deviceRef", "name") if resource is UPGRADE else ("metadata", "name")
         return strip_managed_fields(obj) if resource is ROLLOUT or self._deps.share.has(get_str(obj, *path)) else EMPTY
 
@@ -194,7 +206,8 @@ class NetworkWorker:
         old, new = change.values
         if _is_served(old) != _is_served(new):
             self._changed.set()
-        self._update_aliases(change.key.name, new)
+        if new is None:
+            self._update_aliases(change.key.name, None)
         if change.key in self._devices:
             self._devices[change.key].on_device_change()
         for device, task in self._upgrades.values():

@@ -78,3 +78,8 @@ def build_routed_state(*, has_lacp_state=True):
         "lacp": [member],
         "routes": {"default": ["0.0.0.0/0", "10.1.0.0/16"], "guests": ["10.2.0.0/16"]},
     }
+
+
+def list_gaps(status):
+    """Return the names in `status.checkGaps` by their cause."""
+    return {gap["cause"]: gap.get("names", []) for gap in status.get("checkGaps", {}).get("entries", ())}

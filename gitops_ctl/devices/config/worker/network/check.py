@@ -4,7 +4,7 @@ In the mode `undo` the transaction makes the second read before it confirms. In 
 next periodic comparison with the device makes it.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final, Literal
 
@@ -15,14 +15,16 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.operational.compare import (
     LossExcuses,
     NetworkComparison,
+    compute_hold_s,
     compute_settle_s,
     describe_expectation,
     find_unmet,
     is_ignored,
 )
-from gitops_ctl.devices.access.operational.health import NOT_REPORTED, ChangeImpact
+from gitops_ctl.devices.access.operational.health import NOT_REPORTED, ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.config.reasons import TransactionReason
+from gitops_ctl.devices.config.worker.network.gaps import GapList
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.network.reader import read_with_expected
 from gitops_ctl.devices.drivers.base import ConfigSession
@@ -37,12 +39,13 @@ _FIRST_CONTACT_S: Final = 60
 class NetworkCheck:
     """Checks that one write leaves the network working, by comparing a read before it with one after it.
 
-    It implements the transaction's `ChangeCheck`. Call `read_before` first.
+    It implements the transaction's `ChangeCheck`. Call `read_before` first, and then `read_neighbors` if it has any.
 
     Attributes:
         previous: the result of the last check, from the status.
         neighbors: reads the device's managed neighbors too, unless it is None.
         hide_secrets: is applied to the findings, because the address of a neighbor can come from a Secret.
+        gaps: gets what the check leaves out.
         result: of the last `judge`.
     """
 
@@ -54,31 +57,42 @@ class NetworkCheck:
     on_wait: Callable[[int], None] = lambda _seconds: None
     neighbors: ManagedNeighbors | None = None
     hide_secrets: Callable[[str], str] = str
+    gaps: GapList = field(default_factory=GapList)
     settle_s: int = 0
     grace_s: int = 0
     result: NetworkCheckResult | None = None
     _before: NetworkState = field(default_factory=NetworkState)
     _tolerated: set[str] = field(default_factory=set)
-    _compared: int = 0
+    _unmet: set[str] = field(default_factory=set)
+    _compared: Sequence[HealthEntry] = ()
 
     @property
     def is_needed(self) -> bool:
-        return self.settings.mode != "skip" and (bool(self.settings.expect) or not self.impact.is_harmless)
+        return bool(self.settings.expect) or not self.impact.is_harmless
 
     async def read_before(self, session: ConfigSession) -> str:
-        """Read the network before the write, and keep the result. Return what could not be read, or ""."""
+        """Read the device's state before the write, and keep it. Return what could not be read, or ""."""
         settings = self.settings
         reading = await read_with_expected(session, settings.expect, self.clock)
         self._before = reading.value
-        unmet = {describe_expectation(item) for item in settings.expect if find_unmet(item, self._before.entries)}
-        self._tolerated = unmet.intersection(self._get_proven())
-        compared = [entry for entry in self._before.entries if entry.is_up and not is_ignored(entry, settings.ignore)]
+        entries = reading.value.entries
+
+        self._unmet = {describe_expectation(item) for item in settings.expect if find_unmet(item, entries)}
+        self._tolerated = self._unmet.intersection(self._get_proven())
+        self._plan_wait([entry for entry in entries if entry.is_up and not is_ignored(entry, settings.ignore)])
         if self.neighbors is not None:
-            compared += await self.neighbors.read_before(self._before, settings.ignore)
-        self._compared = len(compared)
-        self.settle_s = settings.settle_seconds or compute_settle_s(compared, self.impact)
-        self.grace_s = _FIRST_CONTACT_S if unmet - self._tolerated else min(self.settle_s, _RECOVERY_S)
+            self.neighbors.choose(self._before, settings.ignore, self.impact)
         return reading.gap_summary
+
+    async def read_neighbors(self) -> None:
+        """Ask the other devices before the write. Their timers count for the wait too."""
+        if self.neighbors is not None:
+            self._plan_wait([*self._compared, *await self.neighbors.read_before()])
+
+    def _plan_wait(self, compared: Sequence[HealthEntry]) -> None:
+        self._compared = compared
+        self.settle_s = self.settings.settle_seconds or compute_settle_s(compared, self.impact)
+        self.grace_s = _FIRST_CONTACT_S if self._unmet - self._tolerated else min(self.settle_s, _RECOVERY_S)
 
     async def wait(self) -> None:
         self.on_wait(self.settle_s)
@@ -103,13 +117,23 @@ class NetworkCheck:
         if losses := list(map(self.hide_secrets, losses)):
             self._record("Degraded", losses)
             return TransactionReason.NETWORK_DEGRADED, format_list(losses)
-        unchecked = [
-            f"{entry.type} is not checked: it is configured, but the device reports no state for it"
-            for entry in reading.value.entries
-            if entry.state == NOT_REPORTED
-        ]
-        self._record("Passed", [*unmet.values(), *unchecked], proven=tuple(states))
+
+        unreported = [entry.type for entry in reading.value.entries if entry.state == NOT_REPORTED]
+        self.gaps.add("ProtocolNotRead", [*unreported, *self.impact.unread_protocols])
+        self.gaps.add("UnmetBefore", unmet)
+        self.gaps.add("TimerTooLong", self._list_slow_timers())
+
+        notes = (
+            f"{name} is not checked: it is configured, but the device reports no state for it" for name in unreported
+        )
+        self._record("Passed", [*unmet.values(), *notes], proven=tuple(states))
         return None
+
+    def _list_slow_timers(self) -> list[str]:
+        """Name the neighbors that would still be up after the wait, even if the change had silenced them."""
+        if self.impact.is_harmless:
+            return []
+        return [entry.label for entry in self._compared if compute_hold_s(entry, self.impact) > self.settle_s]
 
     def _list_uncounted(self, after: NetworkState) -> tuple[str, ...]:
         """Describe each BGP session that no longer reports its number of sent prefixes, which is then estimated.
@@ -145,7 +169,7 @@ class NetworkCheck:
             result=result,
             at=to_rfc3339(self.clock.wall()),
             settle_seconds=self.settle_s,
-            compared=self._compared,
+            compared=len(self._compared),
             findings=tuple(truncate(text, limit=MAX_FINDING_LENGTH) for text in findings[:MAX_FINDINGS]),
             proven=self._get_proven() if proven is None else proven,
         )

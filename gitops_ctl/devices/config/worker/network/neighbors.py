@@ -1,120 +1,107 @@
-"""Asks a device's managed neighbors what they have lost, as a part of its network check.
+"""Asks other managed devices what a change has cost them, as a part of its network check.
 
-They see what the device cannot: that they refuse its prefixes, that a session between two of them ran through it, or
-that it was their way to the management network. They are read without their lock, which a group's member would hold.
+They see what the changed device cannot: that they refuse its prefixes, that a session between two of them ran through
+it, or that it was their way to the management network. No device is left to a check of its own. One that cannot be asked
+is noted as a gap.
 """
 
-import asyncio
-import math
 from collections import Counter
-from collections.abc import Mapping, Sequence, Set
-from enum import Enum, auto
-from functools import cached_property, partial
+from collections.abc import Callable, Collection, Sequence, Set
+from functools import cached_property
 from ipaddress import ip_address
 from typing import Final
 
-import structlog
-
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.devices.access.operational.compare import ROUTING_TYPES, LossExcuses, NetworkComparison, is_ignored
-from gitops_ctl.devices.access.operational.discovery import (
-    get_announcement,
-)
+from gitops_ctl.devices.access.operational.discovery import get_announcement
 from gitops_ctl.devices.access.operational.gateway_groups import (
     list_active_on_both,
     list_peer_groups,
     takes_address_of_peer,
 )
 from gitops_ctl.devices.access.operational.health import SHUT, ChangeImpact, HealthEntry
-from gitops_ctl.devices.access.operational.intent import NetworkState
-from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.access.suppression import log_and_suppress
+from gitops_ctl.devices.access.operational.intent import InterfaceIntent, NetworkState
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.devices.config.worker.device_access import access_device
-from gitops_ctl.devices.config.worker.model import ConfigBlocked
-from gitops_ctl.devices.config.worker.network.reader import read_network
-from gitops_ctl.devices.model.interfaces import get_parent_interface, is_physical_port
+from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, NeighborQuery
+from gitops_ctl.devices.config.worker.network.gaps import GapList
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network.neighbor_reader import NeighborReader
+from gitops_ctl.devices.config.worker.network.scope import CheckScope, plan_scope
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.interfaces import get_parent_interface, is_management_port, is_physical_port
 from gitops_ctl.devices.model.neighbors import DeviceDirectory
-from gitops_ctl.devices.worker.device_context import DeviceContext
 
-MAX_NEIGHBORS: Final = 64
-_EXCUSE_TIMEOUT_S: Final = 10.0
-_SHARE_WAIT_S: Final = 3.0
-"""How long after it is due a check waits for others, to share its login to a neighbor with them."""
-_SHARE_POLL_S: Final = 0.1
-
-log = structlog.get_logger(__name__)
-
-
-class NeighborQuery(Enum):
-    """What a check asks of a neighbor. A session from before a change would not show that it still accepts a login."""
-
-    STATE = auto()
-    LOGIN = auto()
-    LOGIN_AND_STATE = auto()
+_SPARE_S: Final = 60.0
+"""How long a check may wait for another write. The shortest rollback timer then still leaves time to ask and confirm."""
 
 
 class ManagedNeighbors:
-    """Reads the managed neighbors of one device before and after its change, and finds what they have lost.
+    """Asks the devices around one device before and after its change, and finds what they have lost.
 
-    These are the devices of this worker that it sees by CDP or LLDP.
+    Call `choose`, `read_before`, and after the change `announce_check`, `find_ended` and `list_losses`.
     """
 
-    def __init__(self, deps: ConfigWorkerDependencies, device: NamespacedName) -> None:
+    def __init__(self, deps: ConfigWorkerDependencies, write: LiveWrite, gaps: GapList) -> None:
         self._deps = deps
-        self._device = device
+        self._write = write
+        self._gaps = gaps
+        self._reader = NeighborReader(deps, write)
         self._own = NetworkState()
         self._ignore: Sequence[str] = ()
+        self._scope = CheckScope()
         self._before: dict[str, NetworkState] = {}
-        self._started_s = 0.0
-        self._share_until_s = -math.inf
+        self._answered: set[str] = set()
+        self._has_failed = False
+        self._wait_until_s = 0.0
 
-    async def read_before(self, own: NetworkState, ignore: Sequence[str]) -> list[HealthEntry]:
-        """Read the managed neighbors before the change, keep their state, and return their live routing sessions.
-
-        `own` is the changed device's state, and `ignore` is `checks.ignore`. A neighbor that does not answer, or is
-        being upgraded, is left out.
-        """
+    def choose(self, own: NetworkState, ignore: Sequence[str], impact: ChangeImpact) -> None:
+        """Decide whom to ask, and tell the other writes. `own` is the device's state, and `ignore` is `checks.ignore`."""
         self._own = own
         self._ignore = ignore
-        self._started_s = self._deps.worker.clock.boot_s()
-        found = self._find_devices([entry for entry in own.entries if not is_ignored(entry, ignore)]) - set(ignore)
-        if (context := self._find_context(self._device.name)) is not None:
-            context.neighbors = found
-            context.neighbor_checks += 1
-            context.check_due_s = math.inf
+        seen = self._find_devices([entry for entry in own.entries if not is_ignored(entry, ignore)])
+        ignored = (self._find_devices(own.entries) - seen).union(ignore)
 
-        names = sorted(filter(self._can_ask, found))[:MAX_NEIGHBORS]
-        readings = await self._read_all(dict.fromkeys(names, NeighborQuery.STATE))
-        self._before = {name: reading.value for name, reading in readings.items() if reading.is_complete}
+        devices = self._deps.devices
+        site = self._deps.site_maps.build(self._deps.worker.namespace, devices.list_served(), devices.aliases)
+        is_host_change = _changes_only_hosts(impact, own)
+        scope = plan_scope(site, self._write.device, neighbors=seen, ignored=ignored, is_host_change=is_host_change)
+
+        self._scope = scope
+        self._write.dependents = scope.neighbors | scope.behind
+        self._write.asked = self._write.dependents | scope.distant
+        self._write.addresses = _list_addresses(own)
+
+    async def read_before(self) -> list[HealthEntry]:
+        """Ask the chosen devices before the change, and return the live routing sessions of the neighbors."""
+        scope = self._scope
+        asked = {name for name in self._write.asked if self._is_in_service(name)}
+        queries = dict.fromkeys(sorted(asked), NeighborQuery.LOGIN_BEFORE)
+        queries |= dict.fromkeys(asked & scope.neighbors, NeighborQuery.STATE_BEFORE)
+        answers = await self._reader.ask(queries)
+
+        self._answered = {name for name, answer in answers.items() if answer.has_login}
+        self._before = {name: answer.state for name, answer in answers.items() if answer.state is not None}
+        self._wait_until_s = self._deps.worker.clock.boot_s() + _SPARE_S
+
+        self._gaps.add("NoAnswer", answers.keys() - self._answered)
+        self._gaps.add("NoAccess", asked - answers.keys())
+        self._gaps.add("StateUnreadable", (self._answered & scope.neighbors) - self._before.keys())
+        self._gaps.add("OtherWorker", scope.elsewhere)
+        self._gaps.add("TooMany", scope.too_many)
+        self._gaps.add("NotManaged", [entry.name for entry in self._own.entries if self._is_unmanaged(entry)])
         return [entry for state in self._before.values() for entry in state.entries if self._is_watched(entry)]
 
     def announce_check(self, *, in_s: float, grace_s: float) -> None:
-        """Tell the checks of other devices when this one asks the neighbors again.
+        """Note that the devices are asked again in `in_s`, and that the rollback timer allows for `grace_s` more."""
+        self._wait_until_s += in_s + grace_s
+        self._reader.announce(in_s=in_s, grace_s=grace_s)
 
-        Its own wait for them stays within `grace_s`, which the rollback timer allows for.
-        """
-        due_s = self._deps.worker.clock.boot_s() + in_s
-        self._share_until_s = due_s + min(grace_s, _SHARE_WAIT_S)
-        self._set_due(due_s)
-
-    def _set_due(self, due_s: float) -> None:
-        if (context := self._find_context(self._device.name)) is not None:
-            context.check_due_s = due_s
-
-    async def _wait_for_others(self, name: str) -> None:
-        """Wait briefly while the check of another device next to the neighbor `name` is about to ask it too."""
-        clock = self._deps.worker.clock
-        if clock.boot_s() >= self._share_until_s or (neighbor := self._find_context(name)) is None:
-            return
-
-        others = [self._find_context(other) for other in neighbor.neighbors if other != self._device.name]
-        writing = [other for other in others if other is not None and other.written_until_s == math.inf]
-        while clock.boot_s() < self._share_until_s and any(
-            other.check_due_s < self._share_until_s for other in writing
-        ):
-            await clock.sleep(_SHARE_POLL_S)
-        await asyncio.sleep(0)  # the last of them asks from tasks that it has only just created
+    def _is_unmanaged(self, entry: HealthEntry) -> bool:
+        """Return True for a switch or router next to the device that is no device of this namespace."""
+        if entry.type not in ("CDP", "LLDP") or entry.is_edge or is_management_port(entry.interface):
+            return False
+        return not is_ignored(entry, self._ignore) and not self._recognize(entry)
 
     def _is_watched(self, entry: HealthEntry) -> bool:
         return entry.is_up and entry.type in ROUTING_TYPES and not is_ignored(entry, self._ignore)
@@ -124,21 +111,14 @@ class ManagedNeighbors:
 
         `after` is the device's state now. A virtual address that gives way to that of a neighbor is returned too.
         """
-        self._share_until_s = -math.inf  # the change may be broken, so it waits for no other check
-        self._set_due(math.inf)
+        shared = {name: self._select_shared(name, lost) for name in self._before}
+        answers = await self._reader.ask({name: NeighborQuery.EXCUSE for name, entries in shared.items() if entries})
 
-        shared = {name: self._select_shared(name, lost) for name in filter(self._can_ask, self._before)}
-        readings: Mapping[str, DeviceReading[NetworkState]] = {}
-        try:
-            # The loss may be the way to that neighbor, and a broken change must not stay live for the answer.
-            async with asyncio.timeout(_EXCUSE_TIMEOUT_S):
-                names = [name for name, entries in shared.items() if entries]
-                readings = await self._read_all(dict.fromkeys(names, NeighborQuery.LOGIN_AND_STATE))
-        except TimeoutError:
-            log.info("no neighbor explained a loss in time", device=self._device.name)
         ended = {entry for entry in lost for peer in self._before.values() if takes_address_of_peer(entry, after, peer)}
-        for name in (name for name, reading in readings.items() if reading.is_complete):
-            far = Counter(entry.type for entry in self._list_far_ends_shut(self._before[name], readings[name].value))
+        for name, answer in answers.items():
+            if answer.state is None:
+                continue
+            far = Counter(entry.type for entry in self._list_far_ends_shut(self._before[name], answer.state))
             near = Counter(entry.type for entry in shared[name])
             ended.update(entry for entry in shared[name] if near[entry.type] <= far[entry.type])
         return ended
@@ -154,7 +134,7 @@ class ManagedNeighbors:
     def _list_far_ends_shut(self, before: NetworkState, after: NetworkState) -> list[HealthEntry]:
         """Return a neighbor's ports to the device, and its sessions with it, that were ended there on purpose."""
         shut = {entry.name for entry in after.entries if entry.state == SHUT} & self._list_ports_to(
-            self._device.name, before
+            self._write.device, before
         )
         addresses = _list_addresses(self._own)
         return [
@@ -169,30 +149,100 @@ class ManagedNeighbors:
         ]
 
     async def list_losses(self, own: NetworkComparison) -> list[str]:
-        """Read the managed neighbors again after the change, and describe the routing sessions and prefixes they lost.
+        """Ask the devices again after the change. Describe each that no longer answers, and what the neighbors lost.
 
-        A neighbor that no longer answers is reported too. Call it once the device's own check, `own`, has passed. What
-        the device itself lacks was then meant to go.
+        Call it once the device's own check, `own`, has passed. What the device itself lacks was then meant to go.
         """
-        names = sorted(filter(self._can_ask, self._find_devices(own.after.entries) & self._before.keys()))
-        queries = {name: _choose_query(self._before[name]) for name in names}
-        self._set_due(math.inf)
-        readings = await self._read_all(queries)
+        answers = await self._ask_again(self._answered)
 
-        losses: list[str] = []
-        for name, reading in readings.items():
-            if not reading.is_complete:
-                losses.append(f"on {name}, {reading.gap_summary}")
-            elif queries[name] is NeighborQuery.LOGIN_AND_STATE and not self._is_busy(name):
-                losses += (f"on {name}, {text}" for text in self._compare(self._before[name], reading.value, own))
-        return losses
+        # One read that times out must not undo every change that shared it.
+        failed = [name for name, answer in answers.items() if answer.problem]
+        if failed and not self._has_failed:
+            self._has_failed = True
+            answers |= await self._ask_again(failed)
 
-    def _compare(self, before: NetworkState, after: NetworkState, own: NetworkComparison) -> list[str]:
-        """Describe what one neighbor has lost, apart from what the device has ended on purpose."""
+        failed = [name for name, answer in answers.items() if answer.problem]
+        if await self._wait_for_suspects(failed):
+            answers |= await self._ask_again(failed)
+
+        self._gaps.add("NoAccess", self._answered - answers.keys())
+        return [f"on {name}, {text}" for name, answer in answers.items() for text in self._judge(name, answer, own)]
+
+    async def _ask_again(self, names: Collection[str]) -> dict[str, NeighborAnswer]:
+        return await self._reader.ask({name: _choose_query(self._before.get(name)) for name in sorted(names)})
+
+    async def _wait_for_suspects(self, silent: Collection[str]) -> bool:
+        """Wait for the other writes that are closer to the `silent` devices, and return True if there are such.
+
+        They are the likelier cause, and are undone first. A check that has lost a dependent of its own does not wait.
+        """
+        others = [other for other in self._write.concurrent if not other.is_in_group_of(self._write)]
+        suspects = [[other for other in others if name == other.device or name in other.dependents] for name in silent]
+        if not silent or not all(suspects) or not self._write.dependents.isdisjoint(silent):
+            return False
+
+        clock = self._deps.worker.clock
+        for other in {other for closer in suspects for other in closer}:
+            await wait_for_event(other.ended, clock=clock, timeout_s=max(0.0, self._wait_until_s - clock.boot_s()))
+        return True
+
+    def _judge(self, name: str, answer: NeighborAnswer, own: NetworkComparison) -> list[str]:
+        """Describe what one device has lost through the change. A loss that may have another cause is a gap."""
+        writes = [other for other in self._write.concurrent if other.device == name]
+        if answer.problem and name not in self._scope.neighbors and self._is_upgrading(name):
+            self._gaps.add("Upgrading", [name])  # the reload of a neighbor would have taken its link down too
+            return []
+        if answer.problem and answer.has_login and writes:
+            self._gaps.add("StateUnreadable", [name])  # a locked device may answer only its writer
+            return []
+        if answer.problem:
+            return [answer.problem]
+        if answer.state is None:
+            return []
+
+        before = self._before[name]
+        split = self._list_split_groups(before, answer.state, own)
+        if any(other.is_in_group_of(self._write) for other in writes):
+            return split  # no member is confirmed before each has passed its own comparison
+
+        is_doubtful = (lambda _entry: True) if writes else self._build_doubt(before)
+        certain = self._compare(before, answer.state, own, is_doubtful)
+        every = self._compare(before, answer.state, own, None)
+        if not certain and not split:
+            self._gaps.add("ChangedNearby", [f"on {name}, {text}" for text in every])
+        return [*certain, *split]
+
+    def _build_doubt(self, state: NetworkState) -> Callable[[HealthEntry], bool] | None:
+        """Return a test for a neighbor's sessions that may be with a device that is disrupted too; None if none is."""
+        seen = self._find_devices(state.entries)
+        changed: dict[str, Set[str]] = {name: frozenset() for name in seen if self._is_upgrading(name)}
+        changed |= {other.device: other.addresses for other in self._write.concurrent if other.device in seen}
+        if not changed:
+            return None
+        ports = {port for name in changed for port in self._list_ports_to(name, state)}
+
+        def is_doubtful(entry: HealthEntry) -> bool:
+            return _runs_over(entry, ports, state) or any(
+                entry.address in addresses or _may_be_among(entry.address, addresses) for addresses in changed.values()
+            )
+
+        return is_doubtful
+
+    def _compare(
+        self,
+        before: NetworkState,
+        after: NetworkState,
+        own: NetworkComparison,
+        is_doubtful: Callable[[HealthEntry], bool] | None,
+    ) -> list[str]:
+        """Describe what one neighbor has lost, apart from what the device has ended on purpose.
+
+        With `is_doubtful`, those sessions are left out unless they are with the device. So are the sent prefixes, which
+        may have come from them.
+        """
         addresses = _list_addresses(self._own)
         ended_types = {entry.type for entry in own.excused}
         failed = self._list_failed_ports(before, after)
-        is_near_change = any(map(self._is_busy, self._find_devices(before.entries)))
 
         def shares_group(entry: HealthEntry) -> bool:
             return any(group.name == entry.name for group in list_peer_groups(entry, before, self._own))
@@ -204,19 +254,19 @@ class ManagedNeighbors:
             return is_ours or _runs_over(entry, failed, before) or shares_group(entry)
 
         def is_left_out(entry: HealthEntry) -> bool:
-            # While a device that the neighbor sees is changed, any of its other sessions may be with that one.
-            return not self._is_watched(entry) or (is_near_change and entry.address not in addresses)
+            if not self._is_watched(entry):
+                return True
+            return is_doubtful is not None and entry.address not in addresses and is_doubtful(entry)
 
         entries = [
             entry._replace(
                 received=None if entry.received and entry.received <= own.withdrawn else entry.received,
-                sent=None if is_near_change else entry.sent,
+                sent=None if is_doubtful else entry.sent,
             )
             for entry in before.entries
         ]
         excuses = LossExcuses(is_ignored=is_left_out, is_ended=is_excused, withdrawn=own.withdrawn)
-        comparison = NetworkComparison(before._replace(entries=entries), after, ChangeImpact(), excuses)
-        return [*comparison.list_losses(), *self._list_split_groups(before, after, own)]
+        return NetworkComparison(before._replace(entries=entries), after, ChangeImpact(), excuses).list_losses()
 
     def _list_split_groups(self, before: NetworkState, after: NetworkState, own: NetworkComparison) -> list[str]:
         """Describe each virtual address that has become active both on a neighbor and on the device.
@@ -225,7 +275,7 @@ class ManagedNeighbors:
         """
         known = {group.key for group in list_active_on_both(before, own.before)}
         return [
-            f"{group.label}: active there and on {self._device.name}"
+            f"{group.label}: active there and on {self._write.device}"
             for group in list_active_on_both(after, own.after)
             if group.key not in known and self._is_watched(group)
         ]
@@ -235,7 +285,7 @@ class ManagedNeighbors:
 
         The result is empty if it is not known which of its ports lead there.
         """
-        ours = self._list_ports_to(self._device.name, before)
+        ours = self._list_ports_to(self._write.device, before)
         down = {entry.name for entry in after.entries if entry.type == "Interface" and not entry.is_up}
         bundles = {entry.name for entry in before.entries if entry.type == "LACP"}
         return {name for name in down - ours if is_physical_port(name) or name in bundles} if ours else set()
@@ -251,73 +301,42 @@ class ManagedNeighbors:
         return self._directory.find(get_announcement(entry))
 
     def _find_devices(self, entries: Sequence[HealthEntry]) -> set[str]:
-        return {name for entry in entries for name in self._recognize(entry)} - {self._device.name}
+        return {name for entry in entries for name in self._recognize(entry)} - {self._write.device}
 
     def _list_ports_to(self, name: str, state: NetworkState) -> set[str]:
         """Return the ports on which a device sees the one of this name, and their bundles."""
         ports = {entry.interface for entry in state.entries if name in self._recognize(entry)}
         return ports | {entry.name for entry in state.entries if entry.type == "LACP" and entry.interface in ports}
 
-    def _find_context(self, name: str) -> DeviceContext | None:
-        return self._deps.devices.find_context(NamespacedName(self._device.namespace, name))
+    def _find_device(self, name: str) -> Device | None:
+        context = self._deps.devices.find_context(NamespacedName(self._deps.worker.namespace, name))
+        return context.device if context is not None else None
 
-    def _is_busy(self, name: str) -> bool:
-        """Return True for a device that is written or upgraded during this check."""
-        if (context := self._find_context(name)) is None or context.device is None:
-            return False
-        upgrade = context.device.session
-        return context.written_until_s >= self._started_s or (upgrade is not None and upgrade.phase != "Settled")
+    def _is_in_service(self, name: str) -> bool:
+        device = self._find_device(name)
+        return device is not None and not device.deleting and device.retired is None
 
-    def _can_ask(self, name: str) -> bool:
-        """Return True for a device of this worker, even a written one: its write does not prove that it stays reachable."""
-        return self._find_context(name) is not None
-
-    async def _read_all(self, queries: Mapping[str, NeighborQuery]) -> dict[str, DeviceReading[NetworkState]]:
-        """Ask these neighbors at the same time, sharing each read with the other checks that wait for it."""
-        readings = await asyncio.gather(*(self._read_shared(name, query) for name, query in queries.items()))
-        return {name: reading for name, reading in zip(queries, readings, strict=True) if reading is not None}
-
-    async def _read_shared(self, name: str, query: NeighborQuery) -> DeviceReading[NetworkState] | None:
-        def is_failure(reading: DeviceReading[NetworkState] | None) -> bool:
-            # Before the change, a failure leaves the neighbor out of the check. So each check then gets its own try.
-            return query is not NeighborQuery.STATE and reading is not None and not reading.is_complete
-
-        return await self._deps.neighbor_reads.run(
-            (name, query),
-            partial(self._read, name, query),
-            wait_for_others=partial(self._wait_for_others, name),
-            is_failure=is_failure,
-        )
-
-    async def _read(self, name: str, query: NeighborQuery) -> DeviceReading[NetworkState] | None:
-        """Ask a neighbor. If it does not answer, the reading is incomplete. For a login alone, the state is empty.
-
-        Returns None if a cause in the cluster, such as a missing Secret, prevents the read.
-        """
-
-        async def read(session: object) -> DeviceReading[NetworkState]:
-            if query is NeighborQuery.LOGIN:
-                return DeviceReading(NetworkState())
-            reading = await read_network(session)
-            device.context.neighbors = self._find_devices(reading.value.entries) | {self._device.name}
-            return reading
-
-        key = NamespacedName(self._device.namespace, name)
-        needs_login = query is not NeighborQuery.STATE
-        with log_and_suppress(ConfigBlocked, action="read a neighbor", device=name):
-            async with access_device(self._deps, key, is_exclusive=False) as device:
-                try:
-                    return await device.read_as_neighbor(read, changed=self._device.name, needs_login=needs_login)
-                except ConfigBlocked as error:
-                    return DeviceReading(NetworkState(), (f"the worker gets no answer any more: {error}",))
-        return None
+    def _is_upgrading(self, name: str) -> bool:
+        device = self._find_device(name)
+        return device is not None and device.session is not None and device.session.phase != "Settled"
 
 
-def _choose_query(before: NetworkState) -> NeighborQuery:
-    """Return what to ask a neighbor after the change. Only its routing sessions and gateway groups are compared."""
-    if any(entry.type in ROUTING_TYPES for entry in before.entries):
-        return NeighborQuery.LOGIN_AND_STATE
-    return NeighborQuery.LOGIN
+def _choose_query(before: NetworkState | None) -> NeighborQuery:
+    """Return what to ask a device after the change. Only a neighbor's routing sessions and gateway groups are compared."""
+    if before is not None and any(entry.type in ROUTING_TYPES for entry in before.entries):
+        return NeighborQuery.STATE_AFTER
+    return NeighborQuery.LOGIN_AFTER
+
+
+def _changes_only_hosts(impact: ChangeImpact, state: NetworkState) -> bool:
+    """Return True if a change is confined to the ports of hosts, none of which is a trunk, routed or in a bundle."""
+    hosts = {entry.name for entry in state.entries if entry.type == "Interface" and entry.is_edge}
+
+    def is_access_port(name: str) -> bool:
+        port = state.intent.interfaces.get(name, InterfaceIntent())
+        return name in hosts and is_physical_port(name) and not (port.is_trunk or port.addresses or port.bundle)
+
+    return not impact.is_global and bool(impact.interfaces) and all(map(is_access_port, impact.interfaces))
 
 
 def _list_addresses(state: NetworkState) -> set[str]:

@@ -1,7 +1,6 @@
 """Lets one read of a device serve all checks that asked for it before it began.
 
-A read that is under way serves no later check, because it may show the network before that check's change. Only its
-failure can, so that a broken change does not stay live for two timeouts in a row.
+A read that is under way serves no later check, because it may show the network before that check's change.
 """
 
 import asyncio
@@ -34,21 +33,18 @@ class SharedReads(Generic[T]):
         read: Callable[[], Awaitable[T]],
         *,
         wait_for_others: Callable[[], Awaitable[None]] | None = None,
-        is_failure: Callable[[T], bool] = lambda _result: False,
     ) -> T:
         """Return the result of a read that began after this call: that of another caller, or else of `read`.
 
         `wait_for_others` is awaited before `read` begins, so that more callers can share it.
-        A result that `is_failure` is also taken from the read that was under way.
         If a read raises or is cancelled, the next caller makes its own.
         """
         queue = self._queues.setdefault(key, _ReadQueue())
         begun_before = queue.begun
-        last_before = queue.last
         async with queue.turn:
-            if queue.last is not None and queue.last is not last_before:
+            if queue.last is not None:
                 number, result = queue.last
-                if number > begun_before or is_failure(result):
+                if number > begun_before:
                     return result
 
             if wait_for_others is not None:

@@ -21,7 +21,8 @@ _LOGICAL: Final = re.compile(
 _GUARDS: Final = re.compile(r"[-+]/(?:errdisable|ip/arp|ip/dhcp|spanning-tree|udld)\b")
 _ISIS: Final = re.compile(r"[-+](?:/key/|.*/isis\b)")
 _HARMLESS: Final = re.compile(
-    rf"[-+](?:/(?:banner|logging|mdt-config-data|ntp|snmp-server)\b.*|.*/description(?:=.*)?|/vlan/vlan-list{_KEYS}/name(?:=.*)?)"
+    rf"[-+](?:/(?:banner|logging|mdt-config-data|ntp|snmp-server)(?:[/=].*)?|(?:/[\w-]+{_KEYS})*/description(?:=.*)?"
+    rf"|/vlan/vlan-list{_KEYS}/name(?:=.*)?)"
     rf"|\+/vlan/vlan-list{_KEYS}=.*",
     re.DOTALL,
 )
@@ -49,6 +50,7 @@ def assess_impact(changes: Iterable[Change]) -> ChangeImpact:
         is_harmless=not steps,
         settings=settings,
         logical_settings=frozenset(filter(_LOGICAL.match, settings)),
+        is_global=len(places) < len(steps),
         affects_guards=any(map(_GUARDS.match, steps)),
         affects_isis=any(map(_ISIS.match, steps)),
         hold_s=max(

@@ -12,8 +12,10 @@ _KEYS: Final = r"(?:\[[^]]*\])*"
 _INTERFACE: Final = re.compile(r"[-+]/interfaces/interface\[interface-name=(?P<interface>[^]]+)\]")
 _LOGICAL: Final = re.compile(r"/(?:ipv4|ipv6|service-policy|vrf)(?:/|$)")
 _ISIS: Final = re.compile(r"[-+]/(?:key|router/isis)\b")
+_UNREAD: Final = re.compile(r"[-+]/router/(?P<protocol>eigrp|hsrp|vrrp)\b")
+# `clock` is not harmless: the time zone decides which keys of a key chain are valid.
 _HARMLESS: Final = re.compile(
-    rf"[-+](?:/(?:banners|clock|logging|ntp|snmp-server|telemetry)(?:/.*|=.*)?|(?:/[\w-]+{_KEYS})*/description(?:=.*)?)",
+    rf"[-+](?:/(?:banners|logging|ntp|snmp-server|telemetry)(?:/.*|=.*)?|(?:/[\w-]+{_KEYS})*/description(?:=.*)?)",
     re.DOTALL,
 )
 _OSPF_TIMER: Final = re.compile(r"\+/router/ospf/.*/(?P<timer>hello|dead)-interval=(?P<seconds>\d+)")
@@ -34,5 +36,7 @@ def assess_impact(changes: Iterable[Change]) -> ChangeImpact:
         settings=settings,
         logical_settings=frozenset(filter(_LOGICAL.match, settings)),
         hold_s=max(holds_s, default=0),
+        is_global=not all(map(_INTERFACE.match, steps)),
+        unread_protocols=frozenset(found["protocol"].upper() for found in map(_UNREAD.match, steps) if found),
         affects_isis=any(map(_ISIS.match, steps)),
     )

@@ -2,14 +2,9 @@
 
 import asyncio
 from contextlib import asynccontextmanager
-from dataclasses import replace
 
-import pytest
-
-from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint
-from gitops_ctl.devices.access.netconf import device_sessions
-from gitops_ctl.devices.access.netconf.device_sessions import GUEST_GRACE_S, KEEP_S, DeviceSessions, SessionsTaken
+from gitops_ctl.devices.access.netconf.device_sessions import GUEST_GRACE_S, DeviceSessions, SessionsTaken
 from tests.support.simulation.loop import LoopClock, run_virtually
 
 ENDPOINT = SshEndpoint("dist-1", "192.0.2.1", 830, (), Login("operator", "password"))
@@ -43,7 +38,6 @@ def run(scenario):
     async def main():
         sessions = DeviceSessions(client, LoopClock())
         await scenario(sessions, client)
-        await sessions.close()
         assert client.open == 0
 
     client = CountingClient()
@@ -68,46 +62,16 @@ def test_the_second_login_of_a_write_takes_the_place_of_guests_that_hang():
     assert (client.peak, client.logins) == (2, 4)
 
 
-def test_only_a_guest_that_asks_for_it_gets_the_kept_session():
-    async def scenario(sessions, client):
-        async with sessions.session(ENDPOINT) as first:
-            sessions.keep_while(first, lambda: True)
-        kept = sessions.for_guests(reuses_kept=True, keep_while=lambda: True)
-        assert await asyncio.gather(use(kept), use(kept)) == [first, first]
-        with pytest.raises(Unavailable):
-            await use(kept, endpoint=replace(ENDPOINT, login=Login("operator", "another")))
+def test_a_check_neither_waits_for_a_write_nor_gives_way_to_it():
+    async def scenario(sessions, _client):
+        early = asyncio.create_task(use(sessions.for_guests(is_check=True), 100))
+        await asyncio.sleep(2)
+        async with sessions.session(ENDPOINT), sessions.session(ENDPOINT):
+            await early
+            await use(sessions.for_guests(is_check=True))
 
-        second = await use(sessions.for_guests(keep_while=lambda: True))
-        assert (second is first, client.peak) == (False, 1)
-        assert await use(sessions) is not second
-        assert client.open == 0
-
-    assert run(scenario).logins == 3
-
-
-@pytest.mark.parametrize(("needed_s", "closed_s"), [(20, 27), (1000, KEEP_S + 2)])
-def test_a_kept_session_is_closed_when_it_is_old_or_not_needed(needed_s, closed_s):
-    async def scenario(sessions, client):
-        now = asyncio.get_running_loop().time
-        until_s = now() + needed_s
-        await use(sessions.for_guests(keep_while=lambda: now() < until_s))
-        await asyncio.sleep(15)
-        await use(sessions.for_guests(reuses_kept=True, keep_while=lambda: now() < until_s))
-        assert client.open == 1
-        await asyncio.sleep(closed_s - 15)
-        assert client.open == 0
-
-    run(scenario)
-
-
-def test_the_kept_sessions_of_a_fleet_are_limited(monkeypatch):
-    async def scenario(sessions, client):
-        for name in "abc":
-            await use(sessions.for_guests(keep_while=lambda: True), endpoint=replace(ENDPOINT, name=name))
-        assert client.open == 2
-
-    monkeypatch.setattr(device_sessions, "MAX_KEPT_SESSIONS", 2)
-    run(scenario)
+    client = run(scenario)
+    assert (client.peak, client.logins) == (3, 4)
 
 
 def test_the_check_of_a_live_change_goes_before_the_guests_that_wait():

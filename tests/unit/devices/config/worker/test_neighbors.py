@@ -3,8 +3,8 @@
 import pytest
 
 from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
-from tests.support.devices.config.network import PEER, UPLINK, a_bgp_session, an_interface, build_bgp
-from tests.support.devices.config.worker import build_vlans, run_with_worker
+from tests.support.devices.config.network import PEER, UPLINK, a_bgp_session, an_interface, build_bgp, list_gaps
+from tests.support.devices.config.worker import run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 
 pytestmark = pytest.mark.ci
@@ -82,6 +82,7 @@ def test_a_neighbor_must_still_answer_if_it_did_before(tmp_path, was_away, check
         if was_away:
             await cut_off()
         assert (await change(rig, SOUND, cut_off, **checks))[0] == result
+        assert list_gaps(await rig.read_status()).get("NoAnswer") == ([CORE] if was_away else None)
 
     run_with_worker(tmp_path, scenario)
 
@@ -114,7 +115,7 @@ def test_the_removal_of_one_session_does_not_excuse_those_of_a_neighbor_with_oth
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_neighbor_that_the_cluster_keeps_the_worker_from_asking_is_left_out(tmp_path):
+def test_a_neighbor_that_the_cluster_keeps_the_worker_from_asking_is_named(tmp_path):
     async def scenario(rig):
         await connect(rig)
 
@@ -122,40 +123,7 @@ def test_a_neighbor_that_the_cluster_keeps_the_worker_from_asking_is_left_out(tm
             await rig.admin.patch_merge(f"{DEVICES}/{CORE}", {"spec": {"credentialSecretRef": {"name": "missing"}}})
 
         assert (await change(rig, SOUND, break_login))[0] == "Applied"
-
-    run_with_worker(tmp_path, scenario)
-
-
-@pytest.mark.quick
-def test_a_neighbor_that_gets_a_harmless_change_must_still_answer(tmp_path):
-    async def scenario(rig):
-        core = await connect(rig)
-        rig.delays["commit"] = 5
-        await rig.declare(build_vlans(30), name=CORE, deviceRef={"name": CORE})
-        await rig.clock.sleep(1)
-
-        async def cut_off():
-            await rig.wait_for_reason("InSync", name=CORE)
-            core.is_reachable = lambda: False
-
-        assert (await change(rig, SOUND, cut_off))[0] == "RolledBack"
-
-    run_with_worker(tmp_path, scenario)
-
-
-@pytest.mark.parametrize("changed", [CORE, "access-2"])
-def test_a_neighbor_or_its_neighbor_that_is_changed_meanwhile_is_left_to_its_own_check(tmp_path, changed):
-    async def scenario(rig):
-        core = await connect(rig)
-        await rig.add_switch("access-2")
-        core.operational["cdp"] = [{"id": "access-2", "interface": "TenGigabitEthernet1/1/2"}]
-
-        async def change_core():
-            await rig.declare(build_vlans(10), name=changed, deviceRef={"name": changed})
-            await rig.wait_for_reason("InSync", name=changed)
-            core.operational["ospf"] = []
-
-        assert (await change(rig, SOUND, change_core))[0] == "Applied"
+        assert list_gaps(await rig.read_status()) == {"NotManaged": ["unmanaged"], "NoAccess": [CORE]}
 
     run_with_worker(tmp_path, scenario)
 

@@ -5,11 +5,13 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.api.cisco.network_checks import NetworkChecks
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network.gaps import GapList
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.network.reader import read_network
-from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
+from gitops_ctl.devices.config.worker.network.scope import SiteMap
 from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.peering import observe_peering
@@ -27,23 +29,33 @@ CABLES = (
 )
 
 
-class DirectNeighbors(ManagedNeighbors):
-    """Reads the neighbors without a worker. Those in `busy` are written at the same time."""
+class DirectReader:
+    """Reads the neighbors without a worker."""
 
-    def __init__(self, name, writers, clock, busy):
-        keys = [NamespacedName("campus", other) for other in writers]
-        contexts = {key: SimpleNamespace(key=key, neighbors=(), neighbor_checks=0) for key in keys}
-        directory = DeviceDirectory((other, DeviceAliases()) for other in writers)
-        devices = SimpleNamespace(directory=directory, find_context=contexts.get)
-        deps = SimpleNamespace(devices=devices, worker=SimpleNamespace(clock=clock), neighbor_reads=SharedReads())
-        super().__init__(deps, NamespacedName("campus", name))
+    def __init__(self, writers):
         self._writers = writers
-        self._is_busy = busy.__contains__
 
-    async def _read(self, name, query):
-        writer = self._writers[name]
+    async def ask(self, queries):
+        return {name: await self._read(self._writers[name]) for name in queries}
+
+    async def _read(self, writer):
         async with connect_directly(writer.device, writer.driver) as session:
-            return await read_network(session)
+            return NeighborAnswer(has_login=True, state=(await read_network(session)).value)
+
+
+def build_neighbors(name, writers, clock, *, is_group):
+    """In a group, `dist-2` is written at the same time."""
+    context = SimpleNamespace(device=SimpleNamespace(deleting=False, retired=None, session=None))
+    directory = DeviceDirectory((other, DeviceAliases()) for other in writers)
+    deps = SimpleNamespace(
+        devices=SimpleNamespace(directory=directory, find_context=lambda _key: context, list_served=list, aliases={}),
+        worker=SimpleNamespace(clock=clock, namespace="campus"),
+        site_maps=SimpleNamespace(build=lambda *_devices: SiteMap({}, dict.fromkeys(writers, ""), set())),
+    )
+    write = LiveWrite(name, "pair", concurrent=[LiveWrite("dist-2", "pair")] if is_group else [])
+    neighbors = ManagedNeighbors(deps, write, GapList())
+    neighbors._reader = DirectReader(writers)
+    return neighbors
 
 
 def build_switches(data, clock):
@@ -67,7 +79,7 @@ async def check_row(row):
 
     is_group = "together" in row.options
     plan = writer.plan(row.after)
-    neighbors = DirectNeighbors(name, writers, clock, busy=["dist-2"] if is_group else [])
+    neighbors = build_neighbors(name, writers, clock, is_group=is_group)
     impact = writer.driver.assess_impact(plan.changes)
     check = NetworkCheck(NetworkChecks(mode="undo"), impact, 1, clock, neighbors=neighbors)
     assert check.is_needed
@@ -75,6 +87,7 @@ async def check_row(row):
     before = [observe_peering(item.device) for item in writers.values()]
     async with connect_directly(writer.device, writer.driver) as session:
         assert await check.read_before(session) == ""
+        await check.read_neighbors()
         writer.apply(plan)
         if edits := row.options.get("set" if is_group else "set_peer"):
             writers["dist-2"].write(edit_data(data["dist-2"], edits))

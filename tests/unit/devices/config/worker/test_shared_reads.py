@@ -1,18 +1,20 @@
-"""Checks share the reads of a neighbor and the session with it, on virtual time."""
+"""Checks share the reads of a neighbor, on virtual time."""
 
 import asyncio
 from collections import Counter
-from contextlib import contextmanager
+from contextlib import asynccontextmanager, contextmanager
 
 import pytest
 
+from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.netconf.device_sessions import URGENT_WAIT_S
 from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
-from tests.support.devices.config.network import UPLINK
+from tests.support.devices.config.network import UPLINK, an_interface, list_gaps
 from tests.support.devices.config.worker import DEVICE, open_session, run_with_worker
 from tests.support.simulation.loop import run_virtually
 
 ROUTING = {"system": {"ip_routing": True}}
+PORT = "GigabitEthernet1/0/1"
 
 
 @pytest.mark.parametrize(("cancelled", "expected"), [(None, [0, 10, 10, 20]), (1, [0, 12, 12])])
@@ -38,27 +40,6 @@ def test_a_read_serves_only_the_checks_that_asked_before_it_began(cancelled, exp
         return await asyncio.gather(*checks)
 
     assert run_virtually(main()) == expected
-
-
-def test_a_failed_read_also_answers_the_checks_that_have_waited_for_it():
-    async def main():
-        reads = SharedReads()
-        results = iter(["failed", "answered"])
-
-        async def read():
-            await asyncio.sleep(75)
-            return next(results)
-
-        async def ask(at_s):
-            await asyncio.sleep(at_s)
-            return await reads.run("dist-1", read, is_failure=lambda result: result == "failed")
-
-        async def ask_twice():
-            return [await ask(0), await ask(0)]
-
-        return await asyncio.gather(ask_twice(), ask(1), ask(2))
-
-    assert run_virtually(main()) == [["failed", "answered"], "failed", "failed"]
 
 
 class SessionCounts:
@@ -100,24 +81,69 @@ async def write(rig, name):
     return status["outcome"]["result"]
 
 
-@pytest.mark.ci
-@pytest.mark.parametrize(("is_dropped", "logins"), [(False, 3), (True, 4)])
-def test_the_login_after_one_change_serves_the_read_before_the_next(tmp_path, is_dropped, logins):
+def test_a_neighbor_that_stops_accepting_logins_between_two_changes_does_not_undo_the_second(tmp_path):
     async def scenario(rig):
-        counts = await declare_star(rig, ["a", "b"])
+        await declare_star(rig, ["a", "b"])
         assert await write(rig, "a") == "Applied"
-        assert +counts.open == {DEVICE: 1}
-        if is_dropped:
-            rig.switch.end_sessions()
 
+        rig.switch.admit_connection = lambda: False
         assert await write(rig, "b") == "Applied"
-        assert (counts.logins[DEVICE], rig.switch.requests.count("get"), counts.open.total()) == (logins, 2, 0)
+        assert list_gaps(await rig.read_status("b")) == {"NoAnswer": [DEVICE]}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_one_read_that_times_out_undoes_none_of_the_changes_that_shared_it(tmp_path):
+    async def scenario(rig):
+        await declare_star(rig, "abc")
+        for name in "abc":
+            await rig.grant(name=name)
+        await rig.wait_for_reason("Checking", name="c")
+        session = rig.session
+        waits_s = iter([75])
+
+        @asynccontextmanager
+        async def time_out_once(endpoint):
+            if endpoint.name == DEVICE and (wait_s := next(waits_s, 0)):
+                await rig.clock.sleep(wait_s)
+                raise Unavailable("timed out")
+            async with session(endpoint) as opened:
+                yield opened
+
+        rig.session = time_out_once
+        assert [await write(rig, name) for name in "abc"] == ["Applied"] * 3
+        assert next(waits_s, None) is None
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_shutdown_on_a_neighbor_is_seen_although_another_read_of_it_comes_first(tmp_path):
+    async def scenario(rig):
+        await declare_star(rig, ["a", "b"])
+        switch = rig.other_switches["a"]
+        switch.operational["interfaces"] = [an_interface(UPLINK)]
+        rig.switch.operational["interfaces"] = [an_interface(PORT)]
+        await rig.grant(name="a")
+        await rig.wait_for_reason("Checking", name="a")
+
+        switch.operational |= {"cdp": [], "interfaces": [an_interface(UPLINK, "down")]}
+        rig.switch.operational["interfaces"] = [an_interface(PORT, "shut")]
+
+        delays = iter([119])
+
+        def admit_connection():
+            rig.delays["get"] = next(delays, 0)
+            return True
+
+        rig.switch.admit_connection = admit_connection
+        await rig.grant(name="b")
+        assert await write(rig, "a") == "Applied"
 
     run_with_worker(tmp_path, scenario)
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize(("apart_s", "logins"), [(1, 2), (4, 4)])
+@pytest.mark.parametrize(("apart_s", "logins"), [(1, 4), (4, 6)])
 def test_checks_that_are_due_close_together_share_the_login_after_their_changes(tmp_path, apart_s, logins):
     async def scenario(rig):
         counts = await declare_star(rig, "abc")
@@ -127,32 +153,6 @@ def test_checks_that_are_due_close_together_share_the_login_after_their_changes(
 
         assert [await write(rig, name) for name in "abc"] == ["Applied"] * 3
         assert counts.logins[DEVICE] == logins
-
-    run_with_worker(tmp_path, scenario)
-
-
-def test_a_neighbor_with_a_kept_session_must_still_accept_a_new_login(tmp_path):
-    async def scenario(rig):
-        counts = await declare_star(rig, ["a", "b"])
-        await rig.grant(name="a")
-        await rig.wait_for_reason("Checking", name="a")
-        assert counts.open[DEVICE] == 1
-
-        rig.switch.admit_connection = lambda: False
-        assert await write(rig, "a") == "RolledBack"
-
-    run_with_worker(tmp_path, scenario)
-
-
-def test_a_written_device_keeps_its_session_for_the_check_of_its_neighbor(tmp_path):
-    async def scenario(rig):
-        await rig.declare(ROUTING, checks={"mode": "undo"}, grant=False)
-        counts = await declare_star(rig, ["a"])
-        assert await write(rig, "a") == "Applied"
-
-        counts.logins.clear()
-        assert await write(rig, DEVICE) == "Applied"
-        assert counts.logins == {DEVICE: 3, "a": 1}
 
     run_with_worker(tmp_path, scenario)
 

@@ -1,0 +1,81 @@
+"""Tracks the writes of one worker, and keeps a write apart from a network check that could confuse the two.
+
+A device that is cut off in the middle of its own write would be blamed for it. So of two writes that conflict, the later
+one waits before it sends anything. No rollback timer runs meanwhile. It waits only for earlier ones, so no two writes can
+wait for each other.
+"""
+
+import asyncio
+import math
+from collections.abc import Iterator, Set
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+
+
+@dataclass(eq=False, slots=True)
+class LiveWrite:
+    """A write that is under way, or waits for its turn.
+
+    Attributes:
+        group: the name of its `checks.group`, if it has one.
+        asked: the devices that its check asks.
+        dependents: those of them that are cabled to its device, or behind it.
+        addresses: those that its device had before it, if its check has read them.
+        due_s: when its check asks the other devices again; infinite before that is known, and afterwards.
+        concurrent: the disruptive writes that have been under way at the same time.
+    """
+
+    device: str
+    group: str = ""
+    is_harmless: bool = False
+    asked: Set[str] = frozenset()
+    dependents: Set[str] = frozenset()
+    addresses: Set[str] = frozenset()
+    due_s: float = math.inf
+    has_started: bool = False
+    concurrent: list["LiveWrite"] = field(default_factory=list)
+    ended: asyncio.Event = field(default_factory=asyncio.Event)
+
+    def is_in_group_of(self, other: "LiveWrite") -> bool:
+        return bool(self.group) and self.group == other.group
+
+    def excludes(self, other: "LiveWrite") -> bool:
+        """Return True if `other` must not be under way during the check of this write.
+
+        A disruptive write of a distant device may be, or the access switches of a site would go one at a time.
+        """
+        return other.device in (self.asked if other.is_harmless else self.dependents)
+
+
+class LiveWrites:
+    """The writes of one worker, in the order in which they asked for their turn."""
+
+    def __init__(self) -> None:
+        self._writes: list[LiveWrite] = []
+
+    def __iter__(self) -> Iterator[LiveWrite]:
+        return iter(self._writes)
+
+    @contextmanager
+    def track(self, write: LiveWrite) -> Iterator[list[LiveWrite]]:
+        """Count a write for the length of the block, and yield the earlier ones that must end before it starts.
+
+        A member of a group waits for none, because the other members would give up on it.
+        """
+        earlier = [other for other in self._writes if other.excludes(write) or write.excludes(other)]
+        self._writes.append(write)
+        try:
+            yield [] if write.group else earlier
+        finally:
+            self._writes.remove(write)
+            write.concurrent.clear()  # or each write would keep all earlier ones in memory
+            write.ended.set()
+
+    def start(self, write: LiveWrite) -> None:
+        """Note that a write may change its device from now on."""
+        for other in self._writes:
+            if other.has_started and not other.is_harmless:
+                write.concurrent.append(other)
+            if other.has_started and not write.is_harmless:
+                other.concurrent.append(write)
+        write.has_started = True

@@ -1,0 +1,97 @@
+"""Logs in to other devices for the check of one write, and shares each login with the other checks that wait for it."""
+
+import asyncio
+import math
+from collections.abc import Mapping
+from functools import partial
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.access.suppression import log_and_suppress
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.model import ConfigBlocked
+from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, NeighborQuery
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network.reader import read_network
+
+EXCUSE_TIMEOUT_S: Final = 10.0
+"""A loss may be the way to that neighbor, and a broken change must not stay live for its answer."""
+_MAX_AT_ONCE: Final = 64
+_SHARE_WAIT_S: Final = 3.0
+"""How long after it is due a check waits for others, to share its login to a neighbor with them."""
+_SHARE_POLL_S: Final = 0.1
+
+
+class NeighborReader:
+    """Asks other devices of this worker. It takes none of their locks, so it never waits for a write or an upgrade."""
+
+    def __init__(self, deps: ConfigWorkerDependencies, write: LiveWrite) -> None:
+        self._deps = deps
+        self._write = write
+        self._share_until_s = -math.inf
+
+    def announce(self, *, in_s: float, grace_s: float) -> None:
+        """Tell the checks of other devices when this one asks again.
+
+        Its own wait for them stays within `grace_s`, which the rollback timer allows for.
+        """
+        self._write.due_s = self._deps.worker.clock.boot_s() + in_s
+        self._share_until_s = self._write.due_s + min(grace_s, _SHARE_WAIT_S)
+
+    async def ask(self, queries: Mapping[str, NeighborQuery]) -> dict[str, NeighborAnswer]:
+        """Ask these devices at the same time, and return their answers.
+
+        A device is missing if a cause in the cluster, such as a missing Secret, keeps the worker from asking it.
+        """
+        self._write.due_s = math.inf
+        turns = asyncio.Semaphore(_MAX_AT_ONCE)
+
+        async def ask_shared(name: str, query: NeighborQuery) -> NeighborAnswer | None:
+            wait = None if query is NeighborQuery.EXCUSE else partial(self._wait_for_others, name)
+            async with turns:
+                read = partial(self._ask_one, name, query)
+                return await self._deps.neighbor_reads.run((name, query), read, wait_for_others=wait)
+
+        answers = await asyncio.gather(*(ask_shared(name, query) for name, query in queries.items()))
+        return {name: answer for name, answer in zip(queries, answers, strict=True) if answer is not None}
+
+    async def _wait_for_others(self, name: str) -> None:
+        """Wait briefly while the check of another device is about to ask `name` too."""
+        clock = self._deps.worker.clock
+        if clock.boot_s() >= self._share_until_s:
+            return
+
+        while clock.boot_s() < self._share_until_s and any(
+            name in other.asked and other.due_s < self._share_until_s for other in self._deps.writes
+        ):
+            await clock.sleep(_SHARE_POLL_S)
+        await asyncio.sleep(0)  # the last of them asks from tasks that it has only just created
+
+    async def _ask_one(self, name: str, query: NeighborQuery) -> NeighborAnswer | None:
+        key = NamespacedName(self._deps.worker.namespace, name)
+        with log_and_suppress(ConfigBlocked, action="read a neighbor", device=name):
+            async with access_device(self._deps, key, is_exclusive=False) as device:
+                return await _fetch_answer(device, query)
+        return None
+
+
+async def _fetch_answer(device: DeviceAccess, query: NeighborQuery) -> NeighborAnswer:
+    has_login = False
+
+    async def read(session: object) -> NeighborAnswer:
+        nonlocal has_login
+        has_login = True
+        if not query.reads_state:
+            return NeighborAnswer(has_login=True)
+
+        reading = await read_network(session)
+        if not reading.is_complete:
+            return NeighborAnswer(has_login=True, problem=reading.gap_summary)
+        return NeighborAnswer(has_login=True, state=reading.value)
+
+    limit_s = EXCUSE_TIMEOUT_S if query is NeighborQuery.EXCUSE else None
+    try:
+        return await device.read_as_neighbor(read, is_urgent=query.is_urgent, limit_s=limit_s)
+    except ConfigBlocked as error:
+        return NeighborAnswer(has_login, problem=f"the worker gets no answer any more: {error}")

@@ -1,0 +1,146 @@
+"""Prepares the network check of one write, waits for the write's turn, and says what the check leaves out."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import replace
+
+from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkChecks
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.worker.model import ConfigBlocked, Readiness, WriteRecord
+from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network.gaps import GapList
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
+from gitops_ctl.devices.config.worker.planner import DeviceComparison
+from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+
+
+class WriteGuard:
+    """Surrounds one write or undo with its network check, and with its turn among the other writes of the worker.
+
+    Attributes:
+        enforced: the check that must pass before the change is confirmed.
+        postponed: the check that the mode `report` finishes later.
+        read_s: how long the reads of `enforced` took before the change.
+    """
+
+    def __init__(self, store: ConfigStore, device: DeviceAccess, record: WriteRecord) -> None:
+        self._store = store
+        self._device = device
+        self._generation = record.generation
+        self._clock = device.deps.worker.clock
+        self._write = LiveWrite(device.context.key.name, record.group)
+        self._gaps = GapList()
+        self.enforced: NetworkCheck | None = None
+        self.postponed: NetworkCheck | None = None
+        self.read_s = 0.0
+
+    @asynccontextmanager
+    async def guard_write(self, planned: DeviceComparison, mask: SecretMask) -> AsyncIterator[None]:
+        """Wait for the write's turn, and read the network before it. Raises ConfigBlocked if an undo mode cannot."""
+        check = self._build_check(planned, mask)
+        if check is None or check.settings.mode == "report":
+            async with self._take_turn():
+                if check is not None:
+                    await self._start_postponed(check)
+                yield
+            return
+
+        if not check.impact.is_harmless:
+            check.neighbors = ManagedNeighbors(self._device.deps, self._write, self._gaps)
+        check.on_wait = self._show_wait
+
+        # The device's own state tells which other writes are in the way.
+        started_s = self._clock.boot_s()
+        await self._read_own_state(check)
+        async with self._take_turn() as has_waited:
+            if has_waited:
+                started_s = self._clock.boot_s()
+                await self._read_own_state(check)
+            await check.read_neighbors()
+
+            self.read_s = self._clock.boot_s() - started_s
+            self.enforced = check
+            yield
+
+    @asynccontextmanager
+    async def guard_undo(self) -> AsyncIterator[None]:
+        """Wait for the turn of an undo. It has no check: it would lose what the change that it takes back has added."""
+        self._gaps.add("Undo")
+        async with self._take_turn():
+            yield
+
+    def record_gaps(self) -> None:
+        """Put what the check has left out so far into the status, for its next write."""
+        store = self._store
+        entries = self._gaps.list_entries()
+        gaps = CheckGaps(generation=self._generation, entries=entries) if entries else None
+        if gaps != store.status.check_gaps:
+            store.defer(store.status.model_copy(update={"check_gaps": gaps}))
+
+    def _build_check(self, planned: DeviceComparison, mask: SecretMask) -> NetworkCheck | None:
+        """Return the check of a write, or None if there is to be none. Note what the settings leave unchecked."""
+        store = self._store
+        impact = self._device.driver.assess_impact(planned.changes)
+        settings = store.spec.checks or NetworkChecks()
+        if self._write.group and settings.mode != "skip":
+            # The other end can break what this part of the change leaves alone.
+            settings = settings.model_copy(update={"mode": "undo"})
+            impact = replace(impact, is_harmless=False)
+
+        self._write.is_harmless = impact.is_harmless and not planned.cli
+        self._gaps.hide_secrets = mask.redact_referenced
+        if planned.cli:
+            self._gaps.add("CliBlocks")
+
+        check = NetworkCheck(settings, impact, store.generation, self._clock, store.status.network_check)
+        check.hide_secrets = mask.redact_referenced
+        check.gaps = self._gaps
+        if not planned.changes or not check.is_needed:
+            return None
+
+        if settings.mode == "skip":
+            self._gaps.add("ModeSkip")
+            return None
+        if settings.mode == "report":
+            self._gaps.add("ModeReport")
+        return check
+
+    async def _start_postponed(self, check: NetworkCheck) -> None:
+        """Read the network for a check that only reports. If that fails, the write goes on without it."""
+        with self._store.suppress(ConfigBlocked, action="read the network before the write"):
+            await self._read_own_state(check)
+            self.postponed = check
+            return
+        self._gaps.add("StateUnreadable", [self._write.device])
+
+    async def _read_own_state(self, check: NetworkCheck) -> None:
+        if problem := await self._device.read_state(check.read_before):
+            message = f"the network's state is unknown, so a change could not be checked: {problem}"
+            raise ConfigBlocked(TransactionReason.NETWORK_UNREADABLE.value, message)
+
+    @asynccontextmanager
+    async def _take_turn(self) -> AsyncIterator[bool]:
+        """Run the block after the earlier writes that conflict with this one. Yield True if there were any."""
+        writes = self._device.deps.writes
+        with writes.track(self._write) as earlier:
+            if earlier:
+                names = format_list(sorted(other.device for other in earlier))
+                message = f"waiting for the write of {names}, because one of the two could cut the other off"
+                self._show(Readiness("Planning", ConfigReason.NEIGHBOR_CHANGING, message))
+                await self._device.keeper.close()  # the device may drop an idle session
+            for other in earlier:
+                await other.ended.wait()
+
+            writes.start(self._write)
+            yield bool(earlier)
+
+    def _show_wait(self, seconds: int) -> None:
+        message = f"waiting {seconds} s to see whether the device keeps its neighbors"
+        self._show(Readiness("Verifying", ConfigReason.CHECKING, message))
+
+    def _show(self, readiness: Readiness) -> None:
+        self._store.defer(self._store.apply_readiness(self._store.status, readiness))
