@@ -12648,6 +12648,27 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              removals:
+                items:
+                  description: Values that were deleted from the data before they were owned, and that the device is to lose.
+                  properties:
+                    commit:
+                      maxLength: 256
+                      type: string
+                      description: A commit whose data had the values.
+                    inline:
+                      x-kubernetes-preserve-unknown-fields: true
+                      description: That part of the earlier data, without secrets. What `source.inline` lacks is removed,
+                        if the device has it as here.
+                      type: object
+                      x-kubernetes-map-type: atomic
+                  required:
+                  - inline
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-map-type: atomic
+                description: What `commit --deleted-values remove` chose to remove. Each item is carried out once.
             required:
             - deviceRef
             - source
@@ -13934,6 +13955,27 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              removals:
+                items:
+                  description: Values that were deleted from the data before they were owned, and that the device is to lose.
+                  properties:
+                    commit:
+                      maxLength: 256
+                      type: string
+                      description: A commit whose data had the values.
+                    inline:
+                      x-kubernetes-preserve-unknown-fields: true
+                      description: That part of the earlier data, without secrets. What `source.inline` lacks is removed,
+                        if the device has it as here.
+                      type: object
+                      x-kubernetes-map-type: atomic
+                  required:
+                  - inline
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-map-type: atomic
+                description: What `commit --deleted-values remove` chose to remove. Each item is carried out once.
             required:
             - deviceRef
             - source
@@ -15216,6 +15258,27 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              removals:
+                items:
+                  description: Values that were deleted from the data before they were owned, and that the device is to lose.
+                  properties:
+                    commit:
+                      maxLength: 256
+                      type: string
+                      description: A commit whose data had the values.
+                    inline:
+                      x-kubernetes-preserve-unknown-fields: true
+                      description: That part of the earlier data, without secrets. What `source.inline` lacks is removed,
+                        if the device has it as here.
+                      type: object
+                      x-kubernetes-map-type: atomic
+                  required:
+                  - inline
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-map-type: atomic
+                description: What `commit --deleted-values remove` chose to remove. Each item is carried out once.
               driver:
                 description: The driver that reads the data, which must be that of the CiscoDevice. Immutable.
                 maxLength: 63

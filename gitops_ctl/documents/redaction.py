@@ -12,7 +12,7 @@ from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 _KINDS: Final = ("Secret", "SecretList")
 _VALUES: Final = ("data", "stringData")
 _CONFIG_KINDS: Final = (*DRIVER_BY_CONFIG_KIND, "NetworkControllerConfig")
-_DEVICE_CONFIGURATION: Final = ("/spec/source/inline/", "/spec/cli/")
+_DEVICE_CONFIGURATION: Final = ("/spec/source/inline/", "/spec/cli/", "/spec/removals")
 """Pointers below which every value counts as secret. Only the mapping tables know which device fields really are."""
 
 CompareSpecs: TypeAlias = Callable[[JsonObject, JsonObject], Iterable[tuple[str, JsonValue, JsonValue]]]

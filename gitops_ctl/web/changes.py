@@ -20,7 +20,8 @@ class ShownChange:
     """The change of one device's configuration, formatted as a diff of its data and as IOS commands.
 
     Attributes:
-        lines: the diff in Network as Code keys. Each starts with `+`, `-` or `~`, and a note with `!`.
+        lines: the diff in Network as Code keys. Each starts with `+`, `-` or `~`, a note with `!`, and a line of a
+            longer value with a space.
         commands: as IOS commands; none for a platform that has no such rendering.
     """
 

@@ -23,6 +23,8 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_
 MAX_CLI_BLOCK_LENGTH: Final = 60_000
 """The limit of the device's `config-ios-cli-rpc`."""
 
+MAX_REMOVALS: Final = 64
+
 CONFIG_SECRET_TYPE: Final = f"{CONFIG_GROUP}/secret"
 """The only type of Secret that `secretRefs` may name. A Secret's type is immutable, so no existing Secret can acquire it."""
 
@@ -55,6 +57,15 @@ class ConfigSource(Model):
 
     inline: Annotated[Mapping[str, object], ATOMIC]
     """The device's resolved `configuration` mapping, with the keys of the Network as Code data model."""
+
+
+class Removal(Model):
+    """Values that were deleted from the data before they were owned, and that the device is to lose."""
+
+    commit: ShortText | None = None
+    """A commit whose data had the values."""
+    inline: Annotated[Mapping[str, object], ATOMIC]
+    """That part of the earlier data, without secrets. What `source.inline` lacks is removed, if the device has it as here."""
 
 
 class ModelSource(Model):
@@ -124,6 +135,8 @@ class IOSXEConfigSpec(Model):
     """Configuration values that the worker reads from Secrets."""
     cli: Annotated[tuple[CliBlock, ...], Field(max_length=MAX_CLI_BLOCKS), KeyedList("name")] = ()
     """CLI blocks, sent in this order after the modelled configuration."""
+    removals: Annotated[tuple[Removal, ...], Field(max_length=MAX_REMOVALS), ATOMIC] | None = None
+    """What `commit --deleted-values remove` chose to remove. Each item is carried out once."""
 
     # The Sync recognizes the words "cannot change", and then makes the object anew if a consent names it.
     cel_transitions: ClassVar[tuple[TransitionRule, ...]] = (

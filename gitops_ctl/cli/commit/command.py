@@ -8,6 +8,7 @@ import click
 
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
+from gitops_ctl.cli.commit.removals import deleted_values_option
 from gitops_ctl.cli.connection import cluster_options
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.core.system.gc_pause import pause_gc
@@ -31,7 +32,7 @@ def commit_options(function: Callable[..., Any]) -> Callable[..., Any]:
     yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
     push = click.option("--push", is_flag=True, help="Push the branch afterwards, if the controller reads a remote.")
     function = group_options("request", CommitRequest)(function)
-    return message(yes(push(policy_path_option(checkout_option(cluster_options(function))))))
+    return message(yes(deleted_values_option(push(policy_path_option(checkout_option(cluster_options(function)))))))
 
 
 @click.command()

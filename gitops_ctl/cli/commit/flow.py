@@ -1,7 +1,8 @@
 """Takes a change from the working tree to a reviewed, signed commit, for every command that changes devices.
 
 1. Resolve the data, and build a draft: an unsigned commit, made with a copy of the index.
-2. Check the files of the draft, and show what it changes on each device.
+2. Check the files of the draft, and show what it changes on each device. If values would stay on a device because Git
+   does not own them, first ask whether to remove them, and then build the draft again with that choice.
 3. Try the draft against the trust policy, so that nobody is asked to sign what would be rejected.
 4. Ask, sign the tree that was shown, and verify the signature.
 5. Move HEAD and write the files. With review on, put the commit on a branch `review/NAME` instead, unless it is
@@ -13,8 +14,8 @@ made while the question is open is not signed, and step 5 fails if another commi
 """
 
 import asyncio
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
@@ -31,6 +32,7 @@ from gitops_ctl.cli.commit.policy_preview import show_policy_effects
 from gitops_ctl.cli.commit.preview import print_left_out, print_review
 from gitops_ctl.cli.commit.proposing import check_proposal, hand_over, store_proposal
 from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, push_head
+from gitops_ctl.cli.commit.removals import choose_removal, report_left
 from gitops_ctl.cli.commit.work_branch import choose_trust_check
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.nac.options import report_problems
@@ -66,7 +68,7 @@ from gitops_ctl.workflows.changes.forecast import (
     list_secret_keys,
 )
 from gitops_ctl.workflows.changes.migrations import describe_changed_migrations, find_changed_migrations
-from gitops_ctl.workflows.changes.preview import build_preview, list_wanted
+from gitops_ctl.workflows.changes.preview import ChangePreview, build_preview, list_wanted
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.trees import (
     RepositoryTree,
@@ -89,6 +91,18 @@ class CommitRequest:
     push: bool
     policy_path: str
     target: ClusterTarget
+    deleted_values: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class _PreviewedDraft:
+    """An unsigned commit with its preview, which is not printed yet."""
+
+    draft: CommitDraft
+    updates: Sequence[DirectoryUpdate]
+    changed: ChangedSpecs
+    view: ClusterView
+    preview: ChangePreview
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,8 +136,10 @@ def commit_change(
         unconfirmed: the devices that from now on take writes which they cannot roll back.
         tree: the working tree, if the caller has read it already to plan its edits.
     """
-    with _open_draft(checkout, edits=edits, enforced=enforced, unconfirmed=unconfirmed, tree=tree) as (draft, updates):
-        return _commit_draft(checkout, draft, updates, request)
+    open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree)
+    choose = partial(choose_removal, choice=request.deleted_values, may_ask=not request.yes)
+    with _open_previewed(checkout, open_draft, edits, request.target, choose) as previewed:
+        return _commit_draft(checkout, previewed, request) if previewed else ""
 
 
 def preview_change(
@@ -133,19 +149,48 @@ def preview_change(
     policy_path: str,
     enforced: Collection[str] | None,
     unconfirmed: Collection[str],
+    deleted_values: str | None = None,
 ) -> bool:
     """Do what `commit_change` does before it asks, and return True if there is something to commit."""
-    with _open_draft(checkout, edits={}, enforced=enforced, unconfirmed=unconfirmed, tree=None) as (draft, updates):
-        shown = _check_and_show(checkout, draft, updates, target, policy_path=policy_path)
-        if shown is None:
+    open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=None)
+    choose = partial(choose_removal, choice=deleted_values, may_ask=False)
+    with _open_previewed(checkout, open_draft, {}, target, choose) as previewed:
+        if previewed is None:
             return False
 
+        shown = _show_draft(checkout, previewed, policy_path=policy_path)
         if not _has_signing_key(checkout):
             echo("note: Git names no signing key, so this was not tried against the trust policy", err=True)
         elif _check_trust(shown, message=shown.default_message, policy_path=policy_path) is None:
             _check_proposal(shown, policy_path=policy_path)
             echo("Review is on: nothing is sent before a colleague approves the commit.")
         return True
+
+
+@contextmanager
+def _open_previewed(
+    checkout: Checkout,
+    open_draft: Callable[..., AbstractContextManager[tuple[CommitDraft, list[DirectoryUpdate]]]],
+    edits: Mapping[str, bytes | None],
+    target: ClusterTarget,
+    choose: Callable[[Sequence[DeviceDiff]], bool],
+) -> Iterator[_PreviewedDraft | None]:
+    """Yield the checked draft with its preview, or None if it changes nothing.
+
+    `choose` says whether the commit is to remove the values that would stay because Git does not own them.
+    """
+    with open_draft(edits=edits) as (draft, updates):
+        previewed = _check_and_preview(checkout, draft, updates, target)
+        if previewed is None or not choose(previewed.preview.diffs):
+            yield previewed
+            return
+
+    from gitops_ctl.workflows.changes.removals import plan_removals  # noqa: PLC0415 - few commits need the YAML editor
+
+    files = apply_edits(open_work_tree(checkout.path), edits).files
+    removals = plan_removals(files, previewed.changed, previewed.preview.diffs)
+    with open_draft(edits={**edits, **removals}) as (draft, updates):
+        yield _check_and_preview(checkout, draft, updates, target)
 
 
 @contextmanager
@@ -199,17 +244,13 @@ def resolve_data(
     return updates
 
 
-def _commit_draft(
-    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], request: CommitRequest
-) -> str:
-    """Check and show an unsigned commit, ask, sign it, and move HEAD to it. Push it if `request` says so.
+def _commit_draft(checkout: Checkout, previewed: _PreviewedDraft, request: CommitRequest) -> str:
+    """Show an unsigned commit, ask, sign it, and move HEAD to it. Push it if `request` says so.
 
-    If the trust policy requires review, the commit is published as a proposal instead. Returns the signed commit, or ""
-    if the draft changes nothing.
+    If the trust policy requires review, the commit is published as a proposal instead. Returns the signed commit.
     """
-    shown = _check_and_show(checkout, draft, updates, request.target, policy_path=request.policy_path)
-    if shown is None:
-        return ""
+    shown = _show_draft(checkout, previewed, policy_path=request.policy_path)
+    draft = shown.draft
 
     request = replace(request, message=request.message.strip() or shown.default_message)
     trust = _check_trust(shown, message=request.message, policy_path=request.policy_path)
@@ -223,7 +264,7 @@ def _commit_draft(
     signed = sign_tree(checkout, draft.tree, parents=[draft.parent], message=request.message)
     trust.require_accepted(signed)
 
-    move_head(checkout, signed, draft, updates)
+    move_head(checkout, signed, draft, shown.updates)
     echo("", f"Committed {signed[:12]}: {request.message.splitlines()[0]}")
     if push:
         push_head(checkout, push, policy_path=request.policy_path, sources=view.sources)
@@ -231,15 +272,10 @@ def _commit_draft(
     return signed
 
 
-def _check_and_show(
-    checkout: Checkout,
-    draft: CommitDraft,
-    updates: Sequence[DirectoryUpdate],
-    target: ClusterTarget,
-    *,
-    policy_path: str,
-) -> _ShownDraft | None:
-    """Check the files of an unsigned commit, and print what it changes. Return None if it changes nothing."""
+def _check_and_preview(
+    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], target: ClusterTarget
+) -> _PreviewedDraft | None:
+    """Check the files of an unsigned commit, and work out what it changes. Return None if it changes nothing."""
     changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
     if not changed.files:
         echo("Nothing to commit: the data and its resolved files are as in HEAD.")
@@ -248,11 +284,20 @@ def _check_and_show(
 
     check_draft(draft, updates, changed.files)
     require_safe_edits(changed)
+    return _build_previewed(checkout, draft, changed, updates, target)
 
-    diffs, view = show_change(checkout, draft, changed, updates, target)
+
+def _show_draft(checkout: Checkout, previewed: _PreviewedDraft, *, policy_path: str) -> _ShownDraft:
+    """Print what an unsigned commit changes on the devices and in the trust policy."""
+    draft = previewed.draft
+    view = previewed.view
+    diffs = previewed.preview.diffs
+    _print_change(checkout, previewed)
+    report_left(diffs)
+
     branches = find_branches(checkout, view.sources)
     show_policy_effects(branches, draft, view.sources, policy_path=policy_path)
-    return _ShownDraft(draft, updates, view, branches, _build_message(changed, diffs))
+    return _ShownDraft(draft, previewed.updates, view, branches, _build_message(previewed.changed, diffs))
 
 
 def _check_trust(shown: _ShownDraft, *, message: str, policy_path: str) -> TrustCheck | None:
@@ -311,6 +356,18 @@ def show_change(
     Returns the diff of each device, and the state that was read from the cluster. Raises Refused if the branch has lost
     the commit that the controller last accepted.
     """
+    previewed = _build_previewed(checkout, draft, changed, updates, target)
+    _print_change(checkout, previewed)
+    return previewed.preview.diffs, previewed.view
+
+
+def _build_previewed(
+    checkout: Checkout,
+    draft: CommitDraft,
+    changed: ChangedSpecs,
+    updates: Sequence[DirectoryUpdate],
+    target: ClusterTarget,
+) -> _PreviewedDraft:
     namespace = target.namespace
     wanted = list_wanted(checkout.store, changed, namespace)
     enforced = list_enforced(changed, namespace)
@@ -319,11 +376,16 @@ def show_change(
     require_no_rewrite(checkout, draft.parent, view.sources)
 
     preview = build_preview(checkout.store, changed, view, namespace, updates)
-    warn_of_overrides(checkout, draft, updates)
-    print_review(draft, changed, preview)
+    return _PreviewedDraft(draft, updates, changed, view, preview)
+
+
+def _print_change(checkout: Checkout, previewed: _PreviewedDraft) -> None:
+    draft = previewed.draft
+    changed = previewed.changed
+    warn_of_overrides(checkout, draft, previewed.updates)
+    print_review(draft, changed, previewed.preview)
     for line in describe_changed_migrations(find_changed_migrations(checkout.store, changed.files)):
         echo(line)
-    return preview.diffs, view
 
 
 def read_cluster(

@@ -8,6 +8,7 @@ import click
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.command import enforce_option, unconfirmed_option
 from gitops_ctl.cli.commit.flow import preview_change
+from gitops_ctl.cli.commit.removals import deleted_values_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.namesakes import format_command, format_device_diff, has_device
 from gitops_ctl.cli.output import echo
@@ -33,14 +34,16 @@ class _PlanCommitCommand(click.Command):
 @click.argument("devices", nargs=-1, metavar="[DEVICE]...")
 @enforce_option
 @unconfirmed_option
+@deleted_values_option
 @policy_path_option
 @checkout_option
 @cluster_options
-def plan_commit(
+def plan_commit(  # noqa: PLR0913 - one for each option
     *,
     devices: tuple[str, ...],
     enforce: bool,
     unconfirmed: tuple[str, ...],
+    deleted_values: str | None,
     policy_path: str,
     directory: Path,
     target: ClusterTarget,
@@ -58,7 +61,14 @@ def plan_commit(
 
     enforced = devices if enforce else None
     with open_checkout(directory) as checkout, pause_gc():
-        if not preview_change(checkout, target, policy_path=policy_path, enforced=enforced, unconfirmed=unconfirmed):
+        if not preview_change(
+            checkout,
+            target,
+            policy_path=policy_path,
+            enforced=enforced,
+            unconfirmed=unconfirmed,
+            deleted_values=deleted_values,
+        ):
             return 0
     echo("", f"Nothing was changed. To sign this, run `{click.get_current_context().obj}`.")
     return _EXIT_CHANGES

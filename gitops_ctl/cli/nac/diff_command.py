@@ -11,7 +11,7 @@ from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
 from gitops_ctl.cli.nac.options import report_problems
-from gitops_ctl.cli.output import OutputFormat
+from gitops_ctl.cli.output import OutputFormat, echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
@@ -22,6 +22,10 @@ from gitops_ctl.workflows.projects.revisions import load_commit, load_work_tree
 from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale
 
 EXIT_DIFFERENT: Final = 2
+_REMOVAL_NOTE: Final = (
+    "note: what leaves the data may stay on the device, for example if Git does not own it yet; "
+    "`gitops-ctl plan --enforce` shows what each device loses"
+)
 _Item = TypeVar("_Item", DeclaredSpec, DeviceDiff)
 
 
@@ -77,6 +81,8 @@ def command(  # noqa: PLR0913 - one parameter per option
     else:
         messages = [_describe_stale(item, is_committed=bool(new)) for item in stale]
         print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold, stale=messages)
+        if not observed and any(change.operation == "remove" for diff in diffs for change in diff.changes):
+            echo(_REMOVAL_NOTE, err=True)
     if any(diff.error for diff in diffs) or any(item.error for item in stale):
         return 1
     return EXIT_DIFFERENT if diffs or stale else 0

@@ -137,11 +137,12 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
 
 
 def _digest_content(spec: JsonObject) -> str:
-    """Return the digest of a spec's `source`, `cli` and `secretRefs`, which are what it sends to the device.
+    """Return the digest of a spec's `source`, `cli`, `secretRefs` and `removals`, which are what it sends to the device.
 
     The status of a halted rollout stores this digest, so it is made from the plain JSON.
     """
-    return digest([spec.get(name) or None for name in ("source", "cli", "secretRefs")])
+    content = [spec.get(name) or None for name in ("source", "cli", "secretRefs")]
+    return digest([*content, spec["removals"]] if spec.get("removals") else content)
 
 
 def _count_missed_specs(status: IOSXEConfigStatus, generation: int) -> int:

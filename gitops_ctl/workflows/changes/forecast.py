@@ -26,6 +26,7 @@ from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_dev
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
 from gitops_ctl.devices.config.explain.partial_entries import judge_partial_entries
+from gitops_ctl.devices.config.explain.removals import judge_removals, mark_unenforced
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import read_hostname
@@ -34,6 +35,7 @@ from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consents import apply_consents, list_consent_commands
 from gitops_ctl.workflows.changes.groups import list_group_members, list_group_obstacles
+from gitops_ctl.workflows.changes.spec_history import load_histories
 from gitops_ctl.workflows.changes.waits import (
     CONSENT_ANNOTATIONS,
     find_closed_windows,
@@ -116,23 +118,28 @@ def build_diffs(
     """Return the diff of each device configuration that a commit changes.
 
     That of an enforced device also has the drift that the write will repair, and notes on what will keep it from being
-    written. `namespace` is for documents that name none. The files in `updates` count as already validated.
+    written. Values that leave the data and stay on the device are listed apart.
+
+    `namespace` is for documents that name none. The files in `updates` count as already validated.
     """
     validated = {path for update in updates for path in update.plan.changed}
     enforced = list_enforced(changed, namespace)
     before = {spec.id: spec for spec in changed.before}
     devices = _load_changed_devices(store, changed, namespace)
     replaced = list_replaced(changed, namespace)
+    histories = load_histories(store, changed, enforced.values())
     diffs = []
     for diff in compare_fleets(changed.before, changed.after, valid_files=validated, with_trees=False):
         key = NamespacedName(diff.namespace or namespace, diff.name)
         if (spec := enforced.get(key)) is None:
-            diffs.append(diff)
+            diffs.append(mark_unenforced(diff))
             continue
         is_unknown = view.error or key in replaced
         shown = diff if is_unknown else add_comparison(diff, view.configs.get(key), now=SystemClock().wall())
+        live = view.configs.get(key, EMPTY)
+        shown = judge_removals(shown, spec, histories[spec.id], live, is_replaced=key in replaced)
         device = devices.get(NamespacedName(key.namespace, spec.device)) or view.devices.get(key, EMPTY)
-        write = PlannedWrite(before.get(spec.id), spec, shown, view.configs.get(key, EMPTY), device)
+        write = PlannedWrite(before.get(spec.id), spec, shown, live, device)
         # A replacement brings its consent along.
         obstacles = [
             item for item in forecast_obstacles(write) if key not in replaced or item.reason != "ManagementChange"

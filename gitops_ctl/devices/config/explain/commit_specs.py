@@ -23,6 +23,7 @@ class ChangedSpecs:
         before, after: the device configurations in those files, without the ones that are the same on both sides.
         kept: those of which only the metadata differs, such as a consent.
         tree: that of the newer commit.
+        parent: the older commit; empty if there is none.
     """
 
     files: tuple[PathChange, ...]
@@ -30,6 +31,7 @@ class ChangedSpecs:
     after: tuple[DeclaredSpec, ...]
     kept: frozenset[ObjectId]
     tree: str = ""
+    parent: str = ""
 
 
 def load_changed_specs(
@@ -64,7 +66,7 @@ def load_changed_specs(
     def read(documents: list[Document]) -> tuple[DeclaredSpec, ...]:
         return tuple(read_device_spec(item.tree, file=item.file) for item in documents if item.id not in same)
 
-    return ChangedSpecs(files, read(before), read(after), frozenset(kept - same), store.links(new).tree)
+    return ChangedSpecs(files, read(before), read(after), frozenset(kept - same), store.links(new).tree, old)
 
 
 def load_configs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:

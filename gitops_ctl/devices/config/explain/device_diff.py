@@ -30,6 +30,7 @@ from gitops_ctl.documents.pointer import format_pointer
 UNKNOWN_WRITE_NOTE: Final = (
     "this also writes whatever differs on the device, which is not known offline; see `gitops-ctl nac diff --observed`"
 )
+REMOVED_NOTE: Final = "values that were deleted from the data while Git did not own them are removed (spec.removals)"
 _NOTHING: Final = read_device_spec({})
 _POLICY_EFFECTS: Final = {
     "revert": "the configuration is written to the device",
@@ -58,6 +59,8 @@ class DeviceDiff:
         data: the same changes, in Network as Code keys.
         enforced: if the change sets `driftPolicy` to `revert`, the content digests of the specs before and after it.
         pending: what already differed on the device, which such a change writes too; see `observation.add_comparison`.
+        staying: the values that have left the data and stay on the device; see `removals.judge_removals`.
+        removable: those of them that the commit can choose to remove, by setting `spec.removals` to `removals`.
     """
 
     namespace: str
@@ -69,15 +72,22 @@ class DeviceDiff:
     data: DataDiff = field(default_factory=DataDiff)
     enforced: tuple[str, ...] = ()
     pending: "DeviceDiff | None" = None
+    staying: tuple[DataChange, ...] = ()
+    removable: tuple[DataChange, ...] = ()
+    removals: tuple[JsonObject, ...] = ()
 
     @property
     def data_changes(self) -> Sequence[DataChange]:
         """The changes in Network as Code keys, combined with those of `pending`, the earlier drift on the device."""
-        return chain_changes(self.pending.data.changes, self.data.changes) if self.pending else self.data.changes
+        if self.pending is None:
+            return self.data.changes
+        staying = {change.steps for change in self.staying}
+        pending = [change for change in self.pending.data.changes if change.steps not in staying]
+        return chain_changes(pending, self.data.changes)
 
     @property
     def is_empty(self) -> bool:
-        return not (self.notes or self.changes or self.error)
+        return not (self.notes or self.changes or self.error or self.staying)
 
 
 @dataclass(frozen=True, slots=True)
@@ -313,6 +323,8 @@ def _describe_settings(old: DeclaredSpec | None, new: DeclaredSpec) -> Iterator[
             yield f"{label}: {before.get(name, '(not set)')} -> {new.settings.get(name, '(not set)')}"
     if old is not None and old.profile != new.profile:
         yield f"yangProfile: {old.profile} -> {new.profile}"
+    if any(removal not in (old or _NOTHING).removals for removal in new.removals):
+        yield REMOVED_NOTE
     for secret in sorted(set(new.secrets.values()) - set((old or _NOTHING).secrets.values())):
         name, _, key = secret.partition("/")
         yield f"a value is read from the stored secret {name}/{key}"

@@ -15,7 +15,7 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
@@ -44,6 +44,7 @@ class DeclaredSpec:
         cli: the content of each block by name, in order.
         settings: fields of the spec and consent annotations that are set, as text.
         former_name: the name of the object before its device was renamed.
+        removals: the items of `spec.removals`.
     """
 
     id: ObjectId
@@ -56,6 +57,7 @@ class DeclaredSpec:
     declared_profile: Mapping[str, object] = field(default_factory=dict)
     driver: str = DEFAULT_DRIVER
     former_name: str = ""
+    removals: tuple[JsonObject, ...] = field(default=(), repr=False)
 
     @property
     def profile(self) -> DeviceProfile:
@@ -104,6 +106,7 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeclaredSpec:
         driver=get_driver_name(obj),
         declared_profile=get_object(spec, "yangProfile"),
         former_name=get_str(annotations, ANNOTATION_TAKES_OVER).partition("/")[0],
+        removals=tuple(get_objects(spec, "removals")),
     )
 
 

@@ -5,11 +5,11 @@ consent is reported as likely, and never as certain.
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.view import view_as
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
@@ -69,8 +69,11 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
     elif lacks_rollback and _risks_access(write, changes, blocks):
         yield WriteObstacle("ManagementChange", f"this changes management access without a rollback, {consent}")
     removals = sum(change.operation == "remove" for change in changes)
-    if old.settings["driftPolicy"] == "revert" and removals > MASS_REMOVAL_ENTRIES:
+    chosen = [get_object(removal, "inline") for removal in new.removals if removal not in old.removals]
+    if (old.settings["driftPolicy"] == "revert" or chosen) and removals > MASS_REMOVAL_ENTRIES:
         before = _list_entries(_render(old))
+        for data in chosen:
+            before |= _list_entries(_render(replace(new, configuration=data, secrets={})))
         after = _list_entries(_render(new))
         if (removed := len(before - after)) > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
             yield WriteObstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {consent}")

@@ -65,7 +65,7 @@ def _format_value(value: str) -> str:
 def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
     """Return one device's diff as lines of text, in data keys, YANG paths or CLI commands according to `form`.
 
-    Notes start with `!` and come first, so that no limit cuts them off.
+    Notes start with `!` and come first, so that no limit cuts them off. Values that stay start with `=`.
     """
     notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
     if form == "yang":
@@ -76,7 +76,19 @@ def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
         lines = [*(format_commands(diff.pending.data) if diff.pending else ()), *format_commands(diff.data)]
     else:
         lines = format_data_changes(diff.data_changes)
-    return [*(f"! {' '.join(note.split())}" for note in notes), *lines]
+    staying = format_data_changes(diff.staying, sign="=")
+    return [*(f"! {' '.join(note.split())}" for note in notes), *lines, *staying]
+
+
+def _list_blocks(lines: Sequence[str]) -> list[str]:
+    """Join each line with the indented ones below it, which are the text of its value."""
+    blocks: list[str] = []
+    for line in lines:
+        if line.startswith(" ") and blocks:
+            blocks[-1] += f"\n{line}"
+        else:
+            blocks.append(line)
+    return blocks
 
 
 def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tuple[list[str], list[str]]]:
@@ -96,12 +108,12 @@ def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tup
     for position, diff in enumerate(diffs):
         # Entries with a redacted key give equal lines, which must not merge.
         seen: Counter[str] = Counter()
-        for line in format_diff(diff, form):
+        for line in _list_blocks(format_diff(diff, form)):
             seen[line] += 1
             devices_by_line.setdefault((line, seen[line]), []).append(position)
     groups: dict[tuple[int, ...], list[str]] = {}
     for (line, _), positions in devices_by_line.items():
-        groups.setdefault(tuple(positions), []).append(line)
+        groups.setdefault(tuple(positions), []).extend(line.split("\n"))
     ordered = sorted(groups.items(), key=lambda group: (not group[1][0].startswith("!"), -len(group[0])))
     return [([names[position] for position in positions], lines) for positions, lines in ordered]
 

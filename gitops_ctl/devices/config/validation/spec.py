@@ -9,8 +9,8 @@ from gitops_ctl.api.cisco.network_checks import MAX_PINGS, ChangeGroup, Expectat
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.api.view import get_json
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_object
-from gitops_ctl.devices.config.driver import describe_unusable_driver, read_profile
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
+from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver, read_profile
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.validation.configuration import (
     check_cli,
@@ -53,6 +53,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     diagnostics = diagnostics or _prefix_pointers(
         check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning", validator=_VALIDATOR)
     )
+    diagnostics += _check_removals(get_objects(document.tree, "spec", "removals"), driver)
     if (checks := config.spec.checks) is not None:
         diagnostics += _check_expectations(checks.expect, document.id.kind)
         diagnostics += _check_group(checks.group, config.metadata.name)
@@ -74,6 +75,14 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
 
 def _prefix_pointers(diagnostics: Iterable[ObjectDiagnostic]) -> list[ObjectDiagnostic]:
     return [replace(diagnostic, pointer=_INLINE + diagnostic.pointer) for diagnostic in diagnostics]
+
+
+def _check_removals(removals: Iterable[JsonObject], driver: str) -> Iterator[ObjectDiagnostic]:
+    """Report the errors in the earlier data of `spec.removals`. It may have a key of any release."""
+    for position, removal in enumerate(removals):
+        for found in check_mapping(get_object(removal, "inline"), secret_pointers=(), profile=build_profile(driver)):
+            if found.severity == "error":
+                yield replace(found, pointer=f"/spec/removals/{position}/inline{found.pointer}")
 
 
 def _find_nulls(document: Document) -> Iterator[ObjectDiagnostic]:

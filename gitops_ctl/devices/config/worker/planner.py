@@ -23,6 +23,7 @@ from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.model import digest_write
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.removals import list_done, list_due, render_removals
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, build_blocker
@@ -38,14 +39,15 @@ from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 from gitops_ctl.devices.drivers.section_parser import SectionParser
 from gitops_ctl.devices.yang.partial.losses import describe_losses, guard_plan
 from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
-from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
+from gitops_ctl.devices.yang.plan.diff import settle_ownership
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership, release_keys
 from gitops_ctl.devices.yang.plan.release_change import move_ownership
+from gitops_ctl.devices.yang.plan.removals import claim_earlier, drop_claims, include_earlier, plan_with_claims
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionDigests
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 T = TypeVar("T")
@@ -111,6 +113,7 @@ class ConfigPlanner:
     ) -> None:
         self._store = store
         self._secrets = secrets.values
+        self._removals = [removal.to_dict() for removal in store.spec.removals or ()]
         self.unread_secrets = secrets.unread
         self._executor = executor
         self._memo = memo or PlanMemo()
@@ -134,7 +137,7 @@ class ConfigPlanner:
     async def render(self, profile: DeviceProfile) -> Payload:
         """Render the configuration for a release and platform, and return the filter for reading it from the device.
 
-        The filter covers what the spec declares and what the object owns from earlier writes.
+        The filter covers what the spec declares or removes, and what the object owns from earlier writes.
 
         Raises:
             InvalidSpec: the mapping tables refuse the configuration, or the stored ownership is unreadable.
@@ -146,14 +149,17 @@ class ConfigPlanner:
         if (known := self._memo.filter.find(inputs)) is not None:
             return self._driver.decode(known)
         try:
-            subtree = await self._run(
-                lambda: self._driver.build_filter(self._render(), self._read_ownership(), profile)
-            )
+            subtree = await self._run(self._build_filter)
         except Refused as error:
             text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
             raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
         self._memo.filter.keep(inputs, self._driver.encode(subtree))
         return subtree
+
+    def _build_filter(self) -> Payload:
+        desired = self._render()
+        owned = self._read_ownership()
+        return self._driver.build_filter(desired, include_earlier(owned, self._render_due(owned)), self._profile)
 
     @property
     def root_name(self) -> str:
@@ -268,9 +274,12 @@ class ConfigPlanner:
             steps = PlanSteps(
                 self._driver, plan, self._profile, accepted=accepted, is_repair=is_repair, parse=self._parse
             )
-            return PreparedWrite(
-                comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
-            )
+
+            owned = self._release_moved_keys(self._read_ownership())
+            pending = msgspec.structs.replace(steps.pending_ownership, removals=owned.removals)
+            if list_due(self._removals, owned):
+                pending = drop_claims(pending, plan, owned)
+            return PreparedWrite(comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(pending))
 
         return await self._run(prepare)
 
@@ -286,7 +295,7 @@ class ConfigPlanner:
 
     async def settle(self, steps: PlanSteps, payload: Payload | None) -> str:
         """Return the encoded record of the nodes that the object owns after a write, given that write's last read."""
-        return await self._run(lambda: _encode_within_limit(steps.settle(payload)))
+        return await self._run(lambda: _encode_within_limit(self._mark_removals_done(steps.settle(payload))))
 
     async def adopt(self, plan: PlanSummary) -> str:
         """Return the ownership record to store for a device that already has the plan's configuration."""
@@ -365,7 +374,9 @@ class ConfigPlanner:
         unwritable = self._driver.list_unwritable(plan.edit, profile)
         incomplete = [describe_losses(plan.losses)] if plan.losses else []
         is_written = not all(change.is_unchanged_type for change in plan.changes)
-        adopted = None if is_written else encode_ownership(settle_ownership(plan, plan.observed))
+        adopted = (
+            None if is_written else encode_ownership(self._mark_removals_done(settle_ownership(plan, plan.observed)))
+        )
         return PlanSummary(
             changes=plan.changes,
             digest=plan.digest,
@@ -394,7 +405,23 @@ class ConfigPlanner:
         return ownership
 
     def _plan(self, payload: Payload | None, ownership: Ownership) -> ConfigPlan:
-        return compute_plan(self._render(), self._parse(payload), ownership)
+        desired = self._render()
+        observed = self._parse(payload)
+        # What another object declares is never claimed.
+        claims = release_keys(claim_earlier(self._render_due(ownership), observed), self._store.sibling_keys)
+        return plan_with_claims(desired, observed, ownership, claims)
+
+    def _render_due(self, ownership: Ownership) -> list[DesiredConfig]:
+        """Return the earlier data of the `spec.removals` that the device has not had yet; raises InvalidSpec."""
+        due = list_due(self._removals, ownership)
+        try:
+            return render_removals(due, self._profile, build_profile(self._store.driver), self.mask)
+        except InvalidConfiguration as error:
+            raise InvalidSpec(f"spec.removals: {error.subject}: {error.message}; {error.hint}") from None
+
+    def _mark_removals_done(self, settled: Ownership) -> Ownership:
+        """Return the record of a device that has this spec, so that it keeps a value which someone sets again."""
+        return msgspec.structs.replace(settled, removals=list_done(self._read_ownership(), self._removals))
 
     async def _run(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)

@@ -1,7 +1,9 @@
 """Finds and formats the differences of two device configurations, by the keys of their YAML data."""
 
+import json
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from difflib import SequenceMatcher
 from typing import Any, Final
 
 from gitops_ctl.core.json_value import JsonObject
@@ -15,6 +17,8 @@ SECRET_NOTES: Final = {
     "update": "the secret is replaced",
     "remove": "the secret is removed",
 }
+_SIGNS: Final = {"create": "+", "remove": "-"}
+_CONTEXT_LINES: Final = 2
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,9 +142,9 @@ def _format_mapping(values: Iterable[tuple[DataKey, str]]) -> str:
     return f"{{{', '.join(pairs)}}}"
 
 
-def format_data_change(change: DataChange) -> str:
-    """Return one line that starts with `+`, `-` or `~`."""
-    sign = {"create": "+", "remove": "-"}.get(change.operation, "~")
+def format_data_change(change: DataChange, *, sign: str = "") -> str:
+    """Return one line that starts with `sign`, or else with `+`, `-` or `~`."""
+    sign = sign or _SIGNS.get(change.operation, "~")
     if change.operation == "update":
         value = f"{change.old or '(none)'} -> {change.new or '(none)'}"
     else:
@@ -148,13 +152,57 @@ def format_data_change(change: DataChange) -> str:
     return f"{sign} {change.key}{value and f': {value}'}{change.note and f' ({change.note})'}"
 
 
-def format_data_changes(changes: Sequence[DataChange]) -> list[str]:
-    """Return the lines of some changes, with one for each list entry that is added or removed."""
-    return [format_data_change(change) for change in fold_entries(changes)]
+def format_data_changes(changes: Sequence[DataChange], *, sign: str = "") -> list[str]:
+    """Return the lines of some changes, with one for each list entry that is added or removed.
+
+    A value of several lines, such as a route policy, follows its key line by line, indented. `sign` replaces the signs.
+    """
+    texts = {(change.steps, change.old, change.new): _compare_lines(change, sign) for change in changes}
+    apart = [replace(change, entry=()) if texts[change.steps, change.old, change.new] else change for change in changes]
+
+    lines = []
+    for change in fold_entries(apart):
+        if text := texts.get((change.steps, change.old, change.new)):
+            sign_of_key = sign or _SIGNS.get(change.operation, "~")
+            lines.append(f"{sign_of_key} {change.key}:{change.note and f' ({change.note})'}")
+            lines += (f"    {line}".rstrip() for line in text)
+        else:
+            lines.append(format_data_change(change, sign=sign))
+    return lines
+
+
+def _compare_lines(change: DataChange, sign: str) -> list[str]:
+    """Return the changed lines of a text, with some lines around them. Return none if one line shows it better."""
+    old = _split_text(change.old)
+    new = _split_text(change.new)
+    if old is None or new is None or max(len(old), len(new)) <= 1 or old == new:
+        return []
+
+    lines = []
+    shown = 0
+    for hunk in SequenceMatcher(None, old, new, autojunk=False).get_grouped_opcodes(_CONTEXT_LINES):
+        lines += ["  ..."] * (hunk[0][1] > shown)
+        for kind, old_start, old_end, new_start, new_end in hunk:
+            if kind == "equal":
+                lines += (f"  {line}" for line in old[old_start:old_end])
+            else:
+                lines += (f"{sign or '-'} {line}" for line in old[old_start:old_end])
+                lines += (f"+ {line}" for line in new[new_start:new_end])
+            shown = old_end
+    return lines + ["  ..."] * (shown < len(old))
+
+
+def _split_text(shown: str) -> list[str] | None:
+    """Return the lines of a value that `format_text` gave; None if the status has only its beginning."""
+    text = json.loads(shown) if shown.startswith('"') else shown
+    if text.endswith("…"):
+        return None
+    lines = text.removesuffix("\n").split("\n") if text else []
+    return [line if line.isprintable() and line == line.rstrip() else quote_text(line) for line in lines]
 
 
 def format_data_json(changes: Sequence[DataChange]) -> list[JsonObject]:
-    """Return the lines of `format_data_changes` as JSON objects, each with its parts."""
+    """Return a JSON object for each change, or each list entry that is added or removed, with its line and its parts."""
     return [
         {
             "operation": change.operation,

@@ -100,6 +100,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         toggled: what the data has added to a set that the device keeps, such as the VLANs of a trunk, and what it has removed.
         originals, forms, partial: in the root only.
         whole: the data has had every word of this atomic node, so a further one is drift; see `plan.later_words`.
+        removals: in the root only: the digests of the items of `spec.removals` that the device has had.
     """
 
     children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
@@ -117,11 +118,14 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     forms: tuple[DeviceForm, ...] = msgspec.field(default=(), name="d")
     partial: tuple[PartialEntry, ...] = msgspec.field(default=(), name="h")
     whole: bool = msgspec.field(default=False, name="w")
+    removals: tuple[str, ...] = msgspec.field(default=(), name="m")
 
 
 def encode_ownership(ownership: Ownership) -> str:
     """Pack an ownership record into the compact text of `status.ownership`, or "" if the record is empty."""
-    has_content = ownership.children or ownership.originals or ownership.forms or ownership.partial
+    has_content = (
+        ownership.children or ownership.originals or ownership.forms or ownership.partial or ownership.removals
+    )
     return pack_record(ownership) if has_content else ""
 
 

@@ -61,7 +61,7 @@ CHANGES = {
         "prefix_lists: [{name: P, seqs: [{seq: 5, action: deny, prefix: 10.0.0.0/8}]}]",
         ["~ prefix_lists[name=P].seqs[seq=5].action: permit -> deny"],
     ),
-    "line break": ('banner: {motd: a}', 'banner: {motd: "b\\n+ c"}', ['~ banner.motd: a -> "b\\n+ c"']),
+    "line break": ('banner: {motd: a}', 'banner: {motd: "b\\n+ c"}', ["~ banner.motd:", "    - a", "    + b", "    + + c"]),
 }  # fmt: skip
 
 

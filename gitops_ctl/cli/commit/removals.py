@@ -1,0 +1,48 @@
+"""Ask whether a commit removes or leaves the values that were deleted from the data while Git did not own them."""
+
+import sys
+from collections.abc import Sequence
+from typing import Final
+
+import click
+
+from gitops_ctl.cli.output import echo
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.text import fold_diffs
+
+CHOICES: Final = ("remove", "leave")
+
+deleted_values_option = click.option(
+    "--deleted-values",
+    type=click.Choice(CHOICES),
+    help="What to do with values deleted from the data while Git did not own them. Default: ask; with --yes, leave.",
+)
+
+
+def choose_removal(diffs: Sequence[DeviceDiff], choice: str | None, *, may_ask: bool) -> bool:
+    """Return True if the commit is to remove such values. Without a `choice`, it lists them and asks, if it can."""
+    affected = [diff for diff in diffs if diff.removable]
+    if not affected or choice == "leave" or not (choice or (may_ask and sys.stdin.isatty())):
+        return False
+
+    echo("These values were deleted from the data while Git did not own them, so the devices may still have them:", "")
+    lists = [DeviceDiff(diff.namespace, diff.name, diff.device, staying=diff.removable) for diff in affected]
+    for devices, lines in fold_diffs(lists):
+        # Each line starts with the sign for a value that stays, which is not decided yet.
+        echo(f"{', '.join(devices)}:", *(f"  {line.replace('=', '?', 1)}" for line in lines), "")
+
+    if choice is None:
+        question = "Remove them from the devices, or leave them there and stop managing them?"
+        choice = click.prompt(question, type=click.Choice(CHOICES))
+        echo("")
+    return choice == "remove"
+
+
+def report_left(diffs: Sequence[DeviceDiff]) -> None:
+    """Say that such values stay, if there are any, and how to remove them."""
+    if any(diff.removable for diff in diffs):
+        echo(
+            "The values that Git does not own stay on the devices, and are no longer managed. "
+            "A commit with `--deleted-values remove` removes them instead. "
+            "Once this one is made, put a value back into the data, commit, and delete it again."
+        )

@@ -1,0 +1,135 @@
+"""Predicts what a write does to the nodes that earlier data had, by running the worker's planner on that data. No I/O."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import IntEnum
+from functools import cached_property
+from typing import TypeAlias
+
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, DriftEntry
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.model import Change
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.removals import add_claims, claim_earlier
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, format_path
+
+
+class RemovalOutcome(IntEnum):
+    """What a write does to a value that has left the data. A greater one is closer to a removal."""
+
+    STAYS = 1
+    REMOVABLE = 2
+    """It stays, unless the commit chooses to remove it."""
+    RESTORED = 3
+    REMOVED = 4
+    UNKNOWN = 5
+    """The device lacks it, or only the worker can find it there."""
+
+    @property
+    def is_staying(self) -> bool:
+        return self <= RemovalOutcome.REMOVABLE
+
+
+Outcomes: TypeAlias = dict[Trail, RemovalOutcome]
+
+
+@dataclass(frozen=True)
+class AssumedDevice:
+    """A device that has the data `before`, except where its last comparison says otherwise.
+
+    Attributes:
+        after: the data that is to be written.
+        drift: the entries of `status.drift`, by path.
+        drifted: gets the device's own value of each leaf that differs, by pointer into `before`.
+    """
+
+    before: DesiredConfig
+    after: DesiredConfig
+    owned: Ownership
+    drift: Mapping[str, DriftEntry] = field(default_factory=dict)
+    drifted: dict[str, str] = field(default_factory=dict)
+
+    @cached_property
+    def deleted(self) -> list[Trail]:
+        """The nodes of `before` that `after` does not declare."""
+        return list(_list_deleted(self.before, self.after, ()))
+
+    @cached_property
+    def tree(self) -> ConfigNode:
+        """What a read of the device would show."""
+        rewritten = {path for form in self.owned.forms for path in form.sent}
+        return self._build(self.before, (), rewritten)
+
+    def _build(self, node: ConfigNode, trail: Trail, rewritten: Collection[object]) -> ConfigNode:
+        built = ConfigNode(node.schema, node.node_id, node.keys, node.value, secret=node.secret)
+        for node_id, child in node.children.items():
+            below = (*trail, child)
+            entry = self.drift.get(format_path(below)) if self.drift else None
+            if not child.exists or (entry and entry.operation == "create"):
+                continue
+            # The record has these under a fingerprint, or in the device's own form.
+            if (child.keys and child.secret and self.owned.children) or _list_ids(below) in rewritten:
+                continue
+
+            shown = self._build(child, below, rewritten)
+            if entry and entry.operation == "update" and not child.secret and not _is_shown_as(child.value, entry):
+                shown.value = entry.observed or ""
+                self.drifted[child.pointer] = shown.value
+            if _has_values(shown) or not _has_values(child):
+                built.children[node_id] = shown
+        return built
+
+    def predict(self, removals: Sequence[DesiredConfig]) -> tuple[Outcomes, list[Change]]:
+        """Return the outcome of each deleted node in a write with these `spec.removals`, and the values that it restores."""
+        plan = compute_plan(self.after, self.tree, add_claims(self.owned, claim_earlier(removals, self.tree)))
+        result = plan.edit.build_result()
+        outcomes = {trail: _judge(_find(self.tree, trail), _find(result, trail)) for trail in self.deleted}
+        return outcomes, [change for change in plan.changes if change.restores]
+
+
+def adopt(data: DesiredConfig) -> Ownership:
+    """Return the ownership record of a device that had exactly this data when it was enforced."""
+    return claim_earlier([data], AssumedDevice(data, data, Ownership()).tree)
+
+
+def _list_deleted(before: ConfigNode, after: ConfigNode | None, trail: Trail) -> Iterator[Trail]:
+    for node_id, child in before.children.items():
+        if not child.exists or child.is_default:
+            continue
+        declared = after.children.get(node_id) if after else None
+        # A container is no setting, and nobody expects a physical port to go.
+        if not (declared and declared.exists) and child.schema.kind != "container" and not child.permanent:
+            yield (*trail, child)
+        yield from _list_deleted(child, declared, (*trail, child))
+
+
+def _judge(had: ConfigNode | None, has: ConfigNode | None) -> RemovalOutcome:
+    if had is None:
+        return RemovalOutcome.UNKNOWN
+    if has is None:
+        return RemovalOutcome.REMOVED
+    return RemovalOutcome.STAYS if has.value == had.value else RemovalOutcome.RESTORED
+
+
+def _find(root: ConfigNode, trail: Trail) -> ConfigNode | None:
+    node = root
+    for step in trail:
+        child = node.children.get(step.node_id)
+        if child is None or not child.exists:
+            return None
+        node = child
+    return node
+
+
+def _list_ids(trail: Trail) -> tuple[object, ...]:
+    return tuple(node.node_id for node in trail)
+
+
+def _has_values(node: ConfigNode) -> bool:
+    return any(child.exists and not child.is_default for child in node.children.values())
+
+
+def _is_shown_as(value: str, entry: DriftEntry) -> bool:
+    return truncate(value, limit=MAX_DRIFT_VALUE_LENGTH) == entry.observed

@@ -1,0 +1,204 @@
+"""The preview of a removal says what the worker then does, on a switch and on a router."""
+
+import pytest
+import yaml
+from lxml import etree
+
+from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.explain.observation import add_comparison
+from gitops_ctl.devices.config.explain.removals import EarlierSpec, judge_removals
+from gitops_ctl.devices.config.explain.text import format_diff
+from tests.support.devices.config.worker import DEVICE, run_with_worker
+
+XE_ROUTE = "routing: {static_routes: [{prefix: 0.0.0.0, mask: 0.0.0.0, next_hops: [{ip: %s}]}]}"
+XR_ROUTE = """
+routing:
+  static_routes: {address_family: {ipv4_unicast: {prefixes: [{address: 0.0.0.0, length: 0, next_hops: [{ip: %s}]}]}}}
+"""
+XR_SETS = r"""
+routing_sets:
+  - {name: OWN, type: prefix, rpl: "prefix-set OWN\n  203.0.113.0/24\nend-set\n"}
+  - {name: OLD, type: prefix, rpl: "prefix-set OLD\n  10.0.0.0/8\nend-set\n"}
+"""
+SERVERS = "system: {ip_name_servers: [%s]}"
+ACL = "access_lists: {extended: [{name: WEB, entries: [%s]}]}"
+PERMIT = "{sequence: %d, action: permit, protocol: tcp, source: {any: true}, destination: {host: 192.0.2.%d}%s}"
+USERS = "aaa: {usernames: [{name: keeper, secret: first-text}%s]}"
+PORTS = "interfaces: {ethernets: [{type: GigabitEthernet, id: 1/0/1, description: one}%s]}"
+
+# The driver, the imported data, the edited data, and a text that only the deleted value has.
+EDITS = {
+    "next hop of a switch": ("XE", XE_ROUTE % "10.0.1.2", XE_ROUTE % "10.0.0.2", "10.0.1.2"),
+    "next hop of a router": ("XR", XR_ROUTE % "10.0.1.2", XR_ROUTE % "10.0.0.2", "10.0.1.2"),
+    "prefix set": ("XR", XR_SETS, XR_SETS.rsplit("  - ", 1)[0], "OLD"),
+    "item of a list": ("XE", SERVERS % "192.0.2.1, 192.0.2.7", SERVERS % "192.0.2.1, 192.0.2.3", "192.0.2.7"),
+    "renumbered entry": ("XE", ACL % (PERMIT % (717, 1, "")), ACL % (PERMIT % (20, 1, "")), "717"),
+    "user with a secret": ("XE", USERS % ", {name: guest, secret: second-text}", USERS % "", "guest"),
+    "port": ("XE", PORTS % ", {type: GigabitEthernet, id: 1/0/2, description: spare}", PORTS % "", "spare"),
+}
+
+
+class Site:
+    """Plays Git: each commit is previewed, and then declared to the worker."""
+
+    def __init__(self, rig):
+        self.rig = rig
+        self.history = []
+
+    async def onboard(self, text):
+        """Leave the data on the device, with an object that only compares it."""
+        await self.commit(text)
+        self.rig.delete_now()
+        self.history = []
+        await self.commit(text, driftPolicy="report")
+
+    async def read(self):
+        return await self.rig.admin.find(f"{self.rig.configs}/{DEVICE}") or {}
+
+    def read_xml(self):
+        return etree.tostring(self.rig.switch.read()).decode()
+
+    def build_spec(self, text, spec):
+        spec = {"deviceRef": {"name": DEVICE}, "driftPolicy": "revert", **spec}
+        return read_device_spec({"kind": self.rig.kind, "spec": {**spec, "source": {"inline": yaml.safe_load(text)}}})
+
+    async def preview(self, text, *, live=None, **spec):
+        live = await self.read() if live is None else live
+        new = self.build_spec(text, spec)
+        diff = add_comparison(compare_specs(self.history[0].spec, new), live, now=self.rig.clock.wall())
+        return judge_removals(diff, new, self.history, live)
+
+    async def commit(self, text, **spec):
+        await self.rig.declare(yaml.safe_load(text), grant=False, **spec)
+        digest = (await self.rig.wait_for(lambda status: "plan" in status))["plan"]["digest"]
+        await self.rig.grant(consents=[{"type": "ManagementChange", "digest": digest}])
+        await self.rig.wait_for(lambda status: status["phase"] == "InSync" or "driftPolicy" in spec)
+
+        earlier = EarlierSpec(f"{len(self.history):040}", self.build_spec(text, spec))
+        self.history = [earlier, *self.history] if "driftPolicy" in spec else [earlier]
+
+
+def find_signs(diff, text):
+    """The sign of each line that names the text. An update counts if it is only on the left side."""
+    lines = [line for line in format_diff(diff) if line[0] not in "! " and text in line]
+    return {"-" if line[0] == "~" and text not in line.partition(" -> ")[2] else line[0] for line in lines}
+
+
+def list_lines(diff):
+    return [line for line in format_diff(diff) if line[0] != "!"]
+
+
+def run_site(directory, scenario, driver="XE"):
+    run_with_worker(directory, lambda rig: scenario(Site(rig)), driver=driver)
+
+
+QUICK = ("next hop of a switch", "remove", False)
+
+
+@pytest.mark.parametrize(
+    ("name", "choice", "is_earlier"),
+    [
+        pytest.param(*case, marks=() if case == QUICK else pytest.mark.ci)
+        for name in EDITS
+        for case in ((name, "remove", False), (name, "remove", True), (name, "leave", name.startswith("next")))
+    ],
+)
+def test_a_value_deleted_before_enforcing_goes_or_stays_as_chosen_and_shown(tmp_path, name, choice, is_earlier):
+    driver, imported, edited, deleted = EDITS[name]
+
+    async def scenario(site):
+        await site.onboard(imported)
+        if is_earlier:
+            await site.commit(edited, driftPolicy="report")
+
+        diff = await site.preview(edited)
+        assert (find_signs(diff, deleted), bool(diff.removable)) == ({"="}, True)
+        assert "-text" not in str(diff.removals)
+
+        spec = {"removals": list(diff.removals)} if choice == "remove" else {}
+        if spec:
+            diff = await site.preview(edited, **spec)
+            assert (find_signs(diff, deleted), diff.staying) == ({"-"}, ())
+
+        await site.commit(edited, **spec)
+        assert (deleted in site.read_xml()) == (choice == "leave")
+        assert list_lines(await site.preview(edited, **spec)) == []
+
+    run_site(tmp_path, scenario, driver)
+
+
+def test_a_word_of_one_command_goes_without_a_question(tmp_path):
+    async def scenario(site):
+        await site.onboard(ACL % (PERMIT % (10, 1, ", log: true")))
+        edited = ACL % (PERMIT % (10, 1, ""))
+        diff = await site.preview(edited)
+        assert (find_signs(diff, ".log"), diff.staying) == ({"-"}, ())
+        await site.commit(edited)
+        assert "<log" not in site.read_xml()
+
+    run_site(tmp_path, scenario)
+
+
+def test_only_what_the_device_has_is_listed(tmp_path):
+    async def scenario(site):
+        await site.onboard("vlan: {vlans: [{id: 10, name: users}, {id: 20, name: imported}]}")
+        edited = "vlan: {vlans: [{id: 10, name: users}, {id: 20, name: renamed}, {id: 30, name: unsent}]}"
+        await site.commit(edited, driftPolicy="report")
+
+        last = "vlan: {vlans: [{id: 10, name: users}]}"
+        removals = list((await site.preview(last)).removals)
+        assert list_lines(await site.preview(last, removals=removals)) == ["- vlan.vlans[id=20]: {name: imported}"]
+        await site.commit(last, removals=removals)
+        assert site.rig.read_vlans() == {10: "users"}
+
+    run_site(tmp_path, scenario)
+
+
+def test_an_entry_that_gets_its_earlier_value_back_is_not_shown_as_lost(tmp_path):
+    async def scenario(site):
+        site.rig.set_vlan(20, "by-hand")
+        await site.commit("vlan: {vlans: [{id: 10}, {id: 20, name: ours}]}")
+        diff = await site.preview("vlan: {vlans: [{id: 10}]}")
+        assert [(item.operation, item.key, item.new) for item in diff.data_changes] == [
+            ("update", "vlan.vlans[id=20].name", "by-hand")
+        ]
+        assert ([item.key for item in diff.staying], diff.removable) == (["vlan.vlans[id=20]"], ())
+
+        await site.commit("vlan: {vlans: [{id: 10}]}")
+        assert site.rig.read_vlans()[20] == "by-hand"
+
+    run_site(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("live", [None, {}], ids=["with the status", "from Git alone"])
+def test_a_setting_that_no_write_removes_is_shown_as_staying(tmp_path, live):
+    async def scenario(site):
+        await site.commit("{aaa: {new_model: true}, vlan: {vlans: [{id: 10}, {id: 20}]}}")
+        diff = await site.preview("vlan: {vlans: [{id: 10}]}", live=live)
+        assert [item.key for item in diff.data_changes] == ["vlan.vlans[id=20]"]
+        assert ([item.key for item in diff.staying], diff.removable) == (["aaa.new_model"], ())
+
+        await site.commit("vlan: {vlans: [{id: 10}]}")
+        assert (list(site.rig.read_vlans()), "new-model" in site.read_xml()) == ([10], True)
+
+    run_site(tmp_path, scenario)
+
+
+def test_an_enforced_device_whose_record_was_lost_is_asked_about_too(tmp_path):
+    """After a restore or a rename without the record, the object is enforced and has not been written."""
+    both = "vlan: {vlans: [{id: 10}, {id: 20}]}"
+    one = "vlan: {vlans: [{id: 10}]}"
+
+    async def scenario(site):
+        await site.commit(both)
+        site.rig.delete_now()
+        await site.rig.declare(yaml.safe_load(both), grant=False)
+        await site.rig.wait_for_reason("GrantPending")
+
+        diff = await site.preview(one)
+        assert (diff.changes, [item.key for item in diff.removable]) == ((), ["vlan.vlans[id=20]"])
+        await site.commit(one, removals=list(diff.removals))
+        assert list(site.rig.read_vlans()) == [10]
+
+    run_site(tmp_path, scenario)
