@@ -948,6 +948,16 @@ spec:
                     pattern: ^[0-9a-f]{40}$
                     type: string
                     description: Commit that introduced this spec.
+                  earlierCommits:
+                    items:
+                      maxLength: 40
+                      minLength: 40
+                      pattern: ^[0-9a-f]{40}$
+                      type: string
+                    maxItems: 16
+                    type: array
+                    description: 'After a failed write: the earlier commits, newest first, whose changes that write carried
+                      too.'
                   signer:
                     description: Person who signed that commit.
                     maxLength: 256

@@ -34,6 +34,7 @@ MAX_HISTORY_ENTRIES: Final = 10
 MAX_RETAINED_ENTRIES: Final = 10
 MAX_REWRITTEN_ENTRIES: Final = 10
 MAX_BLOCKERS: Final = 10
+MAX_EARLIER_COMMITS: Final = 16
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
 MAX_OWNERSHIP_LENGTH: Final = 512 * 1024
@@ -177,6 +178,8 @@ class Grant(Model):
     """Human-readable explanation of the state."""
     commit: CommitId | None = None
     """Commit that introduced this spec."""
+    earlier_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
+    """After a failed write: the earlier commits, newest first, whose changes that write carried too."""
     signer: ShortText = ""
     """Person who signed that commit."""
     since: Timestamp | None = None

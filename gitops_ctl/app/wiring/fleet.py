@@ -120,6 +120,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         revisions=shared.revisions,
         read=shared.reader,
         list_unproposable=shared.reader.list_unproposable,
+        list_file_commits=shared.reader.list_file_commits,
         inventory=TopologyInventory(topology.caches, topology.options),
         emit=shared.build_emitter("Grant"),
         require_crd=lambda kind: require_crd(shared.client, CONFIG_MODELS[kind]),

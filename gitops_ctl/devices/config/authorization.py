@@ -12,7 +12,7 @@ from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
 from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
-from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_EARLIER_COMMITS, GrantedConsent
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_OUTSIDE_WINDOW,
@@ -25,6 +25,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.config.cached import CachedConfig
+from gitops_ctl.devices.config.dependencies import ListFileCommits
 from gitops_ctl.devices.config.model import HALTED_CHANGE, DeclaredConfig
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.documents.loader import Document
@@ -33,7 +34,7 @@ from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclarat
 from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.authority.needs import digest_device_access
 from gitops_ctl.trust.changes.model import SPEC
-from gitops_ctl.trust.provenance import Provenance
+from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 _HALT_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE)
 _WINDOW_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_OUTSIDE_WINDOW)
@@ -44,10 +45,12 @@ class _CheckedSpec(NamedTuple):
 
     marked: OwnedObject
     spec_digest: str
+    has_failed: bool
     declaration: DeclaredConfig | None
 
     def is_about(self, config: CachedConfig) -> bool:
-        return self.marked == config.marked and self.spec_digest == config.spec_digest
+        is_same_spec = self.marked == config.marked and self.spec_digest == config.spec_digest
+        return is_same_spec and self.has_failed == config.state.has_failed
 
 
 class _SpecDigest(NamedTuple):
@@ -63,8 +66,9 @@ class ConfigAuthorizer:
     the caller sees that it must not act on that result.
     """
 
-    def __init__(self, reader: DeclarationReader) -> None:
+    def __init__(self, reader: DeclarationReader, list_file_commits: ListFileCommits) -> None:
         self._reader = reader
+        self._list_file_commits = list_file_commits
         self._declarations: dict[NamespacedName, _CheckedSpec] = {}
         self._opt_ins: dict[tuple[NamespacedName, OwnedObject], bool] = {}
         self._spec_digests: dict[NamespacedName, _SpecDigest] = {}
@@ -97,7 +101,8 @@ class ConfigAuthorizer:
             declared = await self._reader.read_all({identity: config.marked for identity, config in stale.items()})
             for identity, config in stale.items():
                 declaration = await self._compare(config, declared[identity])
-                known[config.state.key] = _CheckedSpec(config.marked, config.spec_digest, declaration)
+                state = config.state
+                known[state.key] = _CheckedSpec(config.marked, config.spec_digest, state.has_failed, declaration)
 
         for key in self._spec_digests.keys() - configs.keys():
             del self._spec_digests[key]
@@ -155,7 +160,20 @@ class ConfigAuthorizer:
             declaration,
             ignores_window=is_signed and get_str(document.tree, *_WINDOW_CONSENT) == declared_digest,
             predates_restore=await predates_restore(revision, declaration.commit),
+            earlier_commits=await self._list_earlier_commits(config, declaration, revision),
         )
+
+    async def _list_earlier_commits(
+        self, config: CachedConfig, declaration: DeclaredConfig, revision: AcceptedRevision
+    ) -> tuple[str, ...]:
+        """Return the other commits whose changes a failed write carried. Any of them may be the cause."""
+        applied = config.state.applied_commit
+        if not (config.state.has_failed and applied and declaration.commit):
+            return ()
+        commits = await asyncio.to_thread(
+            self._list_file_commits, revision, declaration.file, applied, declaration.commit
+        )
+        return tuple(commit for commit in commits if commit != declaration.commit)[:MAX_EARLIER_COMMITS]
 
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
         """Return the digest of the spec in Git, or "" if it is invalid. It is cached until the document changes."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
-from typing import Protocol
+from typing import Protocol, TypeAlias
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.model import DeviceState
@@ -11,6 +11,9 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
+
+ListFileCommits: TypeAlias = Callable[[AcceptedRevision, str, str, str], tuple[str, ...]]
+"""Given a path and two commits, returns the commits that changed the file from the first to the second, newest first."""
 
 
 class DeviceInventory(Protocol):
@@ -38,6 +41,7 @@ class ConfigDependencies:
     Attributes:
         read: loads the documents of an accepted revision.
         list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
+        list_file_commits: is called in a thread too.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
     """
@@ -46,6 +50,7 @@ class ConfigDependencies:
     revisions: AcceptedRevisions
     read: ReadDocuments
     list_unproposable: Callable[[AcceptedRevision, str, str], list[str]]
+    list_file_commits: ListFileCommits
     inventory: DeviceInventory
     emit: Emit
     require_crd: Callable[[str], Awaitable[None]]

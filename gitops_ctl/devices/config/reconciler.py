@@ -56,7 +56,8 @@ class GrantReconciler:
     def __init__(self, deps: ConfigDependencies, informer: InformerUnion[CachedConfig]) -> None:
         self._deps = deps
         self._informer = informer
-        self.authorizer = ConfigAuthorizer(DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read))
+        reader = DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read)
+        self.authorizer = ConfigAuthorizer(reader, deps.list_file_commits)
         self._expectations: Expectations[NamespacedName] = Expectations()
         self._notices = NoticeDelay()
         self._seen_plans = SeenPlans()

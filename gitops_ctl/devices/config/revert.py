@@ -11,7 +11,7 @@ from typing import Final
 
 import structlog
 
-from gitops_ctl.api.cisco.iosxe_config_status import Halt
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
@@ -112,7 +112,7 @@ class RevertProposer:
             source=owner.source,
             subject={**subject, "namespace": key.namespace},
             purpose=_PURPOSE + commit[:12],
-            reason=_describe(halt),
+            reason=_describe(halt, config.state.grant),
             revert=commit,
         )
         return build_proposal(desired)
@@ -148,10 +148,14 @@ def _find_harmful(configs: Collection[CachedConfig]) -> dict[str, tuple[Halt, Ca
     return found
 
 
-def _describe(halt: Halt) -> str:
-    return (
+def _describe(halt: Halt, grant: Grant | None) -> str:
+    text = (
         f"Revert {halt.commit[:12]}, which broke the network at {halt.config}\n"
         f"{halt.reason}: {halt.harm}\n"
         "The commit is halted, and Git still declares it. Merge this, or commit a fix for every device that has it.\n"
         "Such a fix, or a retry that succeeds, closes this pull request."
     )
+    if grant is not None and grant.earlier_commits:
+        earlier = " ".join(commit[:12] for commit in grant.earlier_commits)
+        text += f"\nThe failed write also carried {earlier}, which this does not revert. The cause may be there."
+    return text

@@ -130,10 +130,13 @@ class DeviceSteps:
     def _build_revert_step(self, commit: str) -> NextStep:
         """Return the suggestion to run `git revert` for a commit, and then `gitops-ctl commit` to check and sign that.
 
-        `-m 1` is for a merge, and does no harm otherwise.
+        `-m 1` is for a merge, and does no harm otherwise. If the write also carried earlier commits, they are reverted
+        too, because the failure does not say which one is wrong.
         """
-        words = ("git", "revert", "-m", "1", "--no-commit", commit[:12])
-        return NextStep("To take the commit back:", words, then=("gitops-ctl", "commit"))
+        earlier = (self._live.grant.earlier_commits or ()) if commit == self.commit else ()
+        words = ("git", "revert", "-m", "1", "--no-commit", *(item[:12] for item in (commit, *earlier)))
+        text = "To take back the commits that the failed write carried:" if earlier else "To take the commit back:"
+        return NextStep(text, words, then=("gitops-ctl", "commit"))
 
     def _build_diff_step(self) -> NextStep:
         return self._build_step("To see the differences:", "nac", "diff", "--observed", "--device", self._device)

@@ -7,6 +7,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Halt,
 )
 from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, SLOT_REASONS, UNDO_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision
@@ -39,6 +40,7 @@ class GrantBuilder:
         # A success ends such a slot, so the next device need not wait for the grant `Completed`.
         is_single_use = decision.reason == GrantReason.ADMITTED and self._commits.is_large(commit)
 
+        halt = self._choose_halt(config, decision, commit)
         return Grant(
             generation=config.generation,
             state=decision.state,
@@ -46,6 +48,7 @@ class GrantBuilder:
             message=truncate(decision.message, limit=_MESSAGE_LIMIT),
             since=self._choose_since(config, decision),
             commit=commit,
+            earlier_commits=self._list_earlier_commits(config, commit, halt) or None,
             signer=self._commits.find_signer(config),
             consents=declaration.consents,
             secrets=declaration.secrets,
@@ -55,9 +58,17 @@ class GrantBuilder:
             harmless_only=is_harmless_only or None,
             single_use=is_single_use or None,
             not_after=self._find_window_end(config, decision),
-            halt=self._choose_halt(config, decision, commit),
+            halt=halt,
             restore=decide_restore_state(config, declaration),
         )
+
+    def _list_earlier_commits(self, config: ConfigState, commit: str | None, halt: Halt | None) -> tuple[str, ...]:
+        """Return the commits to revert together with `commit`. A halted device has those of the device that failed."""
+        key = config.key
+        if halt is not None and halt.commit == commit and not config.has_failed and not config.is_settled:
+            key = NamespacedName(*halt.config.split("/", 1))
+        declaration = self._fleet.declarations.get(key)
+        return declaration.earlier_commits if declaration and declaration.commit == commit else ()
 
     def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:
         """Return when the state and the reason began. That times a slot, and a worker's silence."""

@@ -31,6 +31,7 @@ def build_controller(client, inventory):
         revisions=AcceptedRevisions(),
         read=None,
         list_unproposable=None,
+        list_file_commits=lambda *_: (),
         inventory=inventory,
         emit=discard_event,
         require_crd=lambda _kind: asyncio.sleep(0),
