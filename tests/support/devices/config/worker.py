@@ -65,7 +65,7 @@ def build_vlans(*ids, name="users"):
     return {"vlan": {"vlans": [{"id": number, "name": f"{name}-{number}"} for number in ids]}}
 
 
-class _Connection:
+class DirectConnection:
     """Replaces SSH under a NetconfSession. The switch responds in the caller's task."""
 
     chunked = False
@@ -125,7 +125,7 @@ class _Connection:
 @contextlib.contextmanager
 def open_session(device, endpoint, reach=lambda _point: None, on_connection=lambda _connection: None):
     """Yield a NetconfSession with a simulated device, without SSH."""
-    connection: Any = _Connection(device, endpoint, reach)
+    connection: Any = DirectConnection(device, endpoint, reach)
     on_connection(connection)
     try:
         session = NetconfSession(connection, connection, NetconfLimits())
@@ -169,7 +169,7 @@ class ConfigRig:
         self.open_session = open_session
         self.delays: dict[str, float] = {}
         self.points: list[str] = []
-        self.connections: list[_Connection] = []
+        self.connections: list[DirectConnection] = []
         self.command_endpoints: list[Any] = []
         self.calls: list[str] = []
         self.written: list[bytes] = []

@@ -51,7 +51,7 @@ class FakeDeviceWorkers:
     async def step(self) -> None:
         """Whatever is due."""
         further = (f"{NETWORK_ACCOUNT}-share-{number}" for number in range(2, self.most_shares + 1))
-        app, *shares = [await self._pod(name) for name in (APP_ACCOUNT, NETWORK_ACCOUNT, *further)]
+        app, *shares = [await self.run_pod(name) for name in (APP_ACCOUNT, NETWORK_ACCOUNT, *further)]
         for obj in (await self._client.list_all(self._devices)).items:
             device: Any = obj
             versions = await self._versions(device)
@@ -72,8 +72,8 @@ class FakeDeviceWorkers:
             result[member] = self._loaded[key]
         return result
 
-    async def _pod(self, account: str) -> Tree | None:
-        """The ready Pod of a Deployment."""
+    async def run_pod(self, account: str) -> Tree | None:
+        """Return the ready Pod of a Deployment, and start it if needed."""
         deployment: Any = await self._client.find(f"{self._deployments}/{account}")
         if deployment is None or "deletionTimestamp" in deployment["metadata"]:
             if not self._has_controllers:

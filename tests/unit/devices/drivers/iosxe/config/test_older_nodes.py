@@ -161,7 +161,7 @@ def test_an_entry_is_removed_whole_and_comes_back_with_its_older_nodes():
 
 
 def test_the_worker_writes_other_keys_and_sends_nothing_for_drift_in_an_older_node(tmp_path, monkeypatch):
-    send, call, filters = worker._Connection.send, worker._Connection.call, []
+    send, call, filters = worker.DirectConnection.send, worker.DirectConnection.call, []
 
     def send_older_nodes(self, message):
         send(self, re.sub(rb"</?switchport-config[^>]*>", b"", message))
@@ -170,8 +170,8 @@ def test_the_worker_writes_other_keys_and_sends_nothing_for_drift_in_an_older_no
         filters.extend(len(section) for section in operation.iterfind("{*}filter/{*}native/{*}cdp"))
         return call(self, operation, **options)
 
-    monkeypatch.setattr(worker._Connection, "send", send_older_nodes)
-    monkeypatch.setattr(worker._Connection, "call", record_filter)
+    monkeypatch.setattr(worker.DirectConnection, "send", send_older_nodes)
+    monkeypatch.setattr(worker.DirectConnection, "call", record_filter)
 
     async def scenario(rig):
         rig.switch.edit(build_port(f"<switchport-config>{build_access(10)}</switchport-config>"))

@@ -1,0 +1,59 @@
+"""A campus in use, judged by its network and not by the product's status.
+
+Each seed is a team that onboards six switches and commits harmless and harmful edits, while switches are slow, off,
+reloading or edited by hand. The rules are in tests/support/devices/campus/team.py. A failure prints all that happened.
+"""
+
+import contextlib
+import os
+
+import pytest
+
+from tests.support.devices.campus.edits import DataEditor
+from tests.support.devices.campus.system import open_campus_system
+from tests.support.devices.campus.team import CampusTeam
+
+pytestmark = [pytest.mark.simulation, pytest.mark.ci]
+
+FIRST_SEED = int(os.environ.get("SIMULATION_SEED", "1"))
+CAMPUSES, COMMITS_PER_CAMPUS = 50, 20
+
+
+@contextlib.contextmanager
+def open_team(home, seed):
+    with open_campus_system(home, seed) as system:
+        team = CampusTeam(system, seed)
+        try:
+            team.onboard()
+            yield team
+        except Exception:
+            print("\n".join(system.transcript))
+            raise
+
+
+def make_commits(home, seed, count):
+    with open_team(home, seed) as team:
+        while team.counts["commits"] < count:
+            team.make_random_change()
+    return team.counts
+
+
+def test_a_short_story_keeps_every_rule(tmp_path):
+    counts = make_commits(tmp_path, 2, 10)
+    assert counts["harmless on a healthy campus"]
+    assert counts["reverts"]
+
+
+def test_one_revert_takes_back_every_commit_of_a_failed_write(tmp_path):
+    with open_team(tmp_path, 1) as team:
+        team.make_change([DataEditor.remove_management_vlan], [DataEditor.replace_ntp_server])
+    assert (team.counts["stopped"], team.counts["reverts"]) == (1, 1)
+
+
+@pytest.mark.soak
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + CAMPUSES))
+def test_a_thousand_commits_keep_every_rule(tmp_path, seed):
+    counts = make_commits(tmp_path, seed, COMMITS_PER_CAMPUS)
+    print(dict(counts))
+    assert counts["landed"]

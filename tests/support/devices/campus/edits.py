@@ -1,0 +1,210 @@
+"""The edits that engineers make to the data of the campus. Whether one does harm depends on the state of the network."""
+
+import random
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from tests.support.devices.campus.network import (
+    ADDRESSES,
+    FAR_ENDS,
+    HOST_PORTS,
+    MANAGEMENT_VLAN,
+    SWITCHES,
+    USER_VLANS,
+    Port,
+    SwitchSettings,
+)
+
+_SHARED = "data/global.nac.yaml"
+_EXTRA_VLANS = (30, 40, 50)
+
+
+def _load(file: Path) -> Any:
+    return yaml.load(file.read_text(), yaml.CSafeLoader)
+
+
+def read_declared(checkout: Path) -> dict[str, SwitchSettings]:
+    """Return what the resolved files say about each switch."""
+    files = {name: checkout / f"clusters/network/configs/{name}.yaml" for name in SWITCHES}
+    return {name: _read_configuration(_load(file)["spec"]["source"]["inline"]) for name, file in files.items()}
+
+
+def _read_configuration(configuration: Any) -> SwitchSettings:
+    (management,) = configuration["interfaces"]["vlans"]
+    entries = configuration["access_lists"]["standard"][0]["entries"]
+    return SwitchSettings(
+        vlans={vlan["id"]: vlan["name"] for vlan in configuration["vlan"]["vlans"]},
+        ports={port["id"]: _read_port(port) for port in configuration["interfaces"]["ethernets"]},
+        address=management["ipv4"]["address"],
+        is_management_shut=management.get("shutdown", False),
+        rules={entry["sequence"]: (entry["action"], entry["prefix"], entry["prefix_mask"]) for entry in entries},
+        ntp_servers={server["ip"] for server in configuration["ntp"]["servers"]},
+        next_hops={hop["ip"] for hop in configuration["routing"]["static_routes"][0]["next_hops"]},
+    )
+
+
+def _read_port(entry: Any) -> Port:
+    switchport = entry["switchport"]
+    allowed = switchport.get("trunk_allowed_vlans")
+    return Port(
+        is_trunk=switchport["mode"] == "trunk",
+        allowed=frozenset(allowed["vlans"]["ids"]) if allowed else None,
+        access_vlan=switchport.get("access_vlan"),
+        is_shut=entry.get("shutdown", False),
+        description=entry.get("description", ""),
+    )
+
+
+class DataEditor:
+    """Changes the data files at random. Each public method but `save` is one edit, and does nothing if it cannot apply."""
+
+    def __init__(self, checkout: Path, draw: random.Random) -> None:
+        self._checkout = checkout
+        self._draw = draw
+        self._files: dict[str, Any] = {}
+
+    def save(self) -> None:
+        for name, data in self._files.items():
+            (self._checkout / name).write_text(yaml.dump(data, Dumper=yaml.CSafeDumper, sort_keys=False))
+
+    def _open(self, name: str) -> Any:
+        if name not in self._files:
+            self._files[name] = _load(self._checkout / name)
+        return self._files[name]["iosxe"]
+
+    def _open_shared(self) -> Any:
+        return self._open(_SHARED)["device_groups"][0]["configuration"]
+
+    def _open_switch(self, name: str) -> Any:
+        return self._open(f"data/devices/{name}.nac.yaml")["devices"][0]["configuration"]
+
+    def _open_port(self, switch: str, port: str) -> Any:
+        return next(entry for entry in self._open_switch(switch)["interfaces"]["ethernets"] if entry["id"] == port)
+
+    def _pick_cabled_port(self) -> Any:
+        return self._open_port(*self._draw.choice(list(FAR_ENDS)))
+
+    def _pick_host_port(self) -> Any:
+        return self._open_port(self._draw.choice(SWITCHES), self._draw.choice(HOST_PORTS))
+
+    def _pick_allowed_vlans(self) -> list[int]:
+        switchport = self._pick_cabled_port()["switchport"]
+        return switchport["trunk_allowed_vlans"]["vlans"]["ids"] if switchport["mode"] == "trunk" else []
+
+    def _open_shared_rules(self) -> list[Any]:
+        return self._open_shared()["access_lists"]["standard"][0]["entries"]
+
+    def add_or_remove_vlan(self) -> None:
+        number = self._draw.choice(_EXTRA_VLANS)
+        _toggle(self._open_shared()["vlan"]["vlans"], {"id": number, "name": f"vlan-{number}"}, key="id")
+
+    def rename_vlan(self) -> None:
+        self._draw.choice(self._open_shared()["vlan"]["vlans"])["name"] = f"name-{self._draw.randrange(1000)}"
+
+    def replace_ntp_server(self) -> None:
+        self._open_shared()["ntp"]["servers"] = [{"ip": f"203.0.113.{self._draw.randrange(1, 200)}"}]
+
+    def replace_next_hop(self) -> None:
+        route = self._open_shared()["routing"]["static_routes"][0]
+        route["next_hops"] = [{"ip": f"192.0.2.{self._draw.randrange(200, 255)}"}]
+
+    def describe_port(self) -> None:
+        port = self._draw.choice((self._pick_cabled_port, self._pick_host_port))()
+        if port.pop("description", None) is None:
+            port["description"] = f"text {self._draw.randrange(1000)}"
+
+    def move_host(self) -> None:
+        switchport = self._pick_host_port()["switchport"]
+        switchport["access_vlan"] = next(vlan for vlan in USER_VLANS if vlan != switchport["access_vlan"])
+
+    def shut_or_open_host_port(self) -> None:
+        _toggle_shutdown(self._pick_host_port())
+
+    def change_user_vlans_of_trunk(self) -> None:
+        allowed = self._pick_allowed_vlans()
+        _toggle(allowed, self._draw.choice((USER_VLANS[1], *_EXTRA_VLANS)))
+        allowed.sort()
+
+    def add_or_remove_rule(self) -> None:
+        rules = self._open_shared_rules()
+        free = min({15, 25, 35} - {entry["sequence"] for entry in rules})
+        _toggle(rules, _build_rule(free, "permit", "203.0.113.0", "0.0.0.255"), key="prefix")
+
+    def swap_rules(self) -> None:
+        one, other = self._draw.sample(self._open_shared_rules(), 2)
+        one["sequence"], other["sequence"] = other["sequence"], one["sequence"]
+
+    def drop_or_allow_management_vlan(self) -> None:
+        allowed = self._pick_allowed_vlans()
+        _toggle(allowed, MANAGEMENT_VLAN)
+        allowed.sort()
+
+    def shut_or_open_cabled_port(self) -> None:
+        _toggle_shutdown(self._pick_cabled_port())
+
+    def change_mode_of_cabled_port(self) -> None:
+        port = self._pick_cabled_port()
+        trunk = {"mode": "trunk", "trunk_allowed_vlans": {"vlans": {"ids": [*USER_VLANS, MANAGEMENT_VLAN]}}}
+        access = {"mode": "access", "access_vlan": USER_VLANS[0]}
+        port["switchport"] = access if port["switchport"]["mode"] == "trunk" else trunk
+
+    def remove_management_vlan(self) -> None:
+        section = self._open_shared()["vlan"]
+        section["vlans"] = [vlan for vlan in section["vlans"] if vlan["id"] != MANAGEMENT_VLAN]
+
+    def deny_station(self) -> None:
+        rule = _build_rule(5, "deny", "192.0.2.0", "0.0.0.7")
+        acl = {"name": "MANAGEMENT", "entries": [rule]}
+        self._open_switch(self._draw.choice(SWITCHES))["access_lists"] = {"standard": [acl]}
+
+    def mistype_management_interface(self) -> None:
+        name = self._draw.choice(SWITCHES)
+        (interface,) = self._open_switch(name)["interfaces"]["vlans"]
+        if self._draw.random() < 0.5:
+            interface["shutdown"] = True
+        else:
+            interface["ipv4"]["address"] = f"{ADDRESSES[name]}0"
+
+
+Edit = Callable[[DataEditor], None]
+EVERYDAY_EDITS = (
+    *[DataEditor.add_or_remove_vlan] * 2,
+    DataEditor.rename_vlan,
+    DataEditor.replace_ntp_server,
+    DataEditor.replace_next_hop,
+    DataEditor.add_or_remove_rule,
+    DataEditor.swap_rules,
+    *[DataEditor.describe_port] * 5,
+    *[DataEditor.move_host] * 2,
+    DataEditor.shut_or_open_host_port,
+    *[DataEditor.change_user_vlans_of_trunk] * 4,
+)
+RISKY_EDITS = (
+    *[DataEditor.drop_or_allow_management_vlan] * 5,
+    *[DataEditor.shut_or_open_cabled_port] * 2,
+    DataEditor.change_mode_of_cabled_port,
+    DataEditor.remove_management_vlan,
+    DataEditor.deny_station,
+    DataEditor.mistype_management_interface,
+)
+
+
+def _build_rule(sequence: int, action: str, network: str, wildcard: str) -> dict[str, Any]:
+    return {"sequence": sequence, "action": action, "prefix": network, "prefix_mask": wildcard}
+
+
+def _toggle(entries: list[Any], entry: Any, *, key: str = "") -> None:
+    """Remove the entry from the list, or add it if the list lacks it."""
+    same = [other for other in entries if (other[key] == entry[key] if key else other == entry)]
+    if same:
+        entries.remove(same[0])
+    else:
+        entries.append(entry)
+
+
+def _toggle_shutdown(port: Any) -> None:
+    if not port.pop("shutdown", False):
+        port["shutdown"] = True

@@ -1,0 +1,260 @@
+"""The switches and cables of a campus, and which switches the management station reaches.
+
+Reachability follows from power, cables, ports, VLANs, trunks and ACLs. It uses no code of the product's checks, and reads
+the datastores by itself, so that it can judge them.
+
+    station -- core -+- dist-1 -+- access-1      access-1 has two uplinks
+                     +- dist-2 -+
+                        dist-1 --- access-2 --- access-3
+"""
+
+from dataclasses import dataclass, field, replace
+from ipaddress import IPv4Address
+from typing import Any
+
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+
+MANAGEMENT_VLAN = 99
+USER_VLANS = (10, 20)
+STATION, STATION_PORT = "192.0.2.1", ("core", "1/0/9")
+ACL = "MANAGEMENT"
+HOST_PORTS = ("1/0/7", "1/0/8")
+SWITCHES = ("core", "dist-1", "dist-2", "access-1", "access-2", "access-3")
+CABLES = (
+    (("core", "1/0/1"), ("dist-1", "1/0/1")),
+    (("core", "1/0/2"), ("dist-2", "1/0/1")),
+    (("dist-1", "1/0/2"), ("access-1", "1/0/1")),
+    (("dist-2", "1/0/2"), ("access-1", "1/0/2")),
+    (("dist-1", "1/0/3"), ("access-2", "1/0/1")),
+    (("access-2", "1/0/2"), ("access-3", "1/0/1")),
+)
+FAR_ENDS = {one: other for cable in CABLES for one, other in (cable, reversed(cable))}
+ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(SWITCHES, start=11)}
+_YANG = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
+
+
+@dataclass
+class Port:
+    """An Ethernet port. `allowed` is None for a trunk that carries every VLAN."""
+
+    is_trunk: bool = False
+    allowed: frozenset[int] | None = None
+    access_vlan: int | None = None
+    is_shut: bool = False
+    description: str = ""
+
+
+@dataclass
+class SwitchSettings:
+    """The settings that the campus changes, read from a switch or from its data in Git.
+
+    `rules` are the entries of the ACL on the management interface, as (action, network, wildcard), by sequence number.
+    """
+
+    vlans: dict[int, str] = field(default_factory=dict)
+    ports: dict[str, Port] = field(default_factory=dict)
+    address: str = ""
+    is_management_shut: bool = False
+    rules: dict[int, tuple[str, str, str]] = field(default_factory=dict)
+    ntp_servers: set[str] = field(default_factory=set)
+    next_hops: set[str] = field(default_factory=set)
+
+    def replace_port(self, name: str, **changes: Any) -> "SwitchSettings":
+        return replace(self, ports=self.ports | {name: replace(self.ports[name], **changes)})
+
+    def list_values(self) -> dict[tuple[Any, ...], Any]:
+        """Return every setting under a key of its own, to compare two switches."""
+        values: dict[tuple[Any, ...], Any] = {("vlan", number): name for number, name in self.vlans.items()}
+        for name, port in self.ports.items():
+            values |= {("port", name, setting): value for setting, value in vars(port).items() if value}
+        values |= {("management", "address"): self.address}
+        values |= {("management", "is_shut"): True} if self.is_management_shut else {}
+        values |= {("rule", number): rule for number, rule in self.rules.items()}
+        values |= {("ntp", server): True for server in self.ntp_servers}
+        return values | {("next hop", address): True for address in self.next_hops}
+
+
+def list_reachable(settings: dict[str, SwitchSettings]) -> set[str]:
+    """Return the switches that the station can log in to. `settings` has the switches that are running."""
+    first, port = STATION_PORT
+    if first not in settings or _find_tagging(settings[first], port) != "untagged":
+        return set()
+
+    in_vlan, waiting = {first}, [first]
+    while waiting:
+        name = waiting.pop()
+        for (near, near_port), (far, far_port) in FAR_ENDS.items():
+            if near != name or far in in_vlan or far not in settings:
+                continue
+            tagging = _find_tagging(settings[near], near_port)
+            if tagging and tagging == _find_tagging(settings[far], far_port):
+                in_vlan.add(far)
+                waiting.append(far)
+    return {name for name in in_vlan if _admits_station(name, settings[name])}
+
+
+def _find_tagging(switch: SwitchSettings, name: str) -> str:
+    """Return how a port carries the management VLAN, or "" if it does not."""
+    port = switch.ports.get(name, Port())
+    if port.is_shut or MANAGEMENT_VLAN not in switch.vlans:
+        return ""
+    if port.is_trunk:
+        return "tagged" if port.allowed is None or MANAGEMENT_VLAN in port.allowed else ""
+    return "untagged" if port.access_vlan == MANAGEMENT_VLAN else ""
+
+
+def _admits_station(name: str, switch: SwitchSettings) -> bool:
+    if switch.is_management_shut or switch.address != ADDRESSES[name]:
+        return False
+    for _, (action, network, wildcard) in sorted(switch.rules.items()):
+        if not (int(IPv4Address(network)) ^ int(IPv4Address(STATION))) & ~int(IPv4Address(wildcard)):
+            return action == "permit"
+    return not switch.rules
+
+
+def read_datastore(tree: Any) -> SwitchSettings:
+    """Read the settings from a datastore of the simulator."""
+    native = tree["native"]
+    management = _get(native, "interface", "Vlan", (str(MANAGEMENT_VLAN),))
+    rules = _get(native, "ip", "access-list", "standard", (ACL,), "access-list-seq-rule")
+    route = _get(native, "ip", "route", "ip-route-interface-forwarding-list", ("0.0.0.0", "0.0.0.0"))
+    return SwitchSettings(
+        vlans={int(vlan["id"]): vlan.get("name", "") for vlan in _get(native, "vlan", "vlan-list").values()},
+        ports={port["name"]: _read_port(port) for port in _get(native, "interface", "GigabitEthernet").values()},
+        address=_get(management, "ip", "address", "primary").get("address", ""),
+        is_management_shut="shutdown" in management,
+        rules={int(entry["sequence"]): _read_rule(entry) for entry in rules.values()},
+        ntp_servers={address for (address,) in _get(native, "ntp", "server", "server-list")},
+        next_hops={address for (address,) in _get(route, "fwd-list")},
+    )
+
+
+def _get(tree: Any, *path: Any) -> Any:
+    for step in path:
+        tree = tree.get(step, {})
+    return tree
+
+
+def _read_port(entry: Any) -> Port:
+    switchport = _get(entry, "switchport-config", "switchport")
+    allowed = _get(switchport, "trunk", "allowed", "vlan-v2", "vlan-choices", "vlans")
+    access_vlan = _get(switchport, "access", "vlan", "vlan")
+    return Port(
+        is_trunk="trunk" in _get(switchport, "mode"),
+        allowed=_expand_vlans(allowed) if allowed else None,
+        access_vlan=int(access_vlan) if access_vlan else None,
+        is_shut="shutdown" in entry,
+        description=entry.get("description", ""),
+    )
+
+
+def _expand_vlans(text: str) -> frozenset[int]:
+    ranges = ([int(end) for end in part.split("-")] for part in text.split(","))
+    return frozenset(number for ends in ranges for number in range(ends[0], ends[-1] + 1))
+
+
+def _read_rule(entry: Any) -> tuple[str, str, str]:
+    action = "permit" if "permit" in entry else "deny"
+    source = entry[action]["std-ace"]
+    return action, source.get("ipv4-address-prefix") or source["ipv4-prefix"], source["mask"]
+
+
+def build_xml(name: str) -> str:
+    """Return the configuration that a switch has before it is onboarded."""
+    vlans = "".join(build_vlan_xml(number, f"vlan-{number}") for number in (*USER_VLANS, MANAGEMENT_VLAN))
+    trunks = [port for switch, port in FAR_ENDS if switch == name]
+    ports = [build_trunk_xml(port, (*USER_VLANS, MANAGEMENT_VLAN)) for port in trunks]
+    ports += [_build_access_xml(port, USER_VLANS[0]) for port in HOST_PORTS]
+    ports += [_build_access_xml(STATION_PORT[1], MANAGEMENT_VLAN)] if name == STATION_PORT[0] else []
+    address = f"<address><primary><address>{ADDRESSES[name]}</address><mask>255.255.255.0</mask></primary></address>"
+    group = f"<access-group><in><acl><acl-name>{ACL}</acl-name><in/></acl></in></access-group>"
+    management = f"<Vlan><name>{MANAGEMENT_VLAN}</name><ip>{address}{group}</ip></Vlan>"
+    rules = _build_rule_xml(10, "deny", "198.51.100.0") + _build_rule_xml(20, "permit", "192.0.2.0")
+    acl = f'<access-list><standard xmlns="{_YANG}acl"><name>{ACL}</name>{rules}</standard></access-list>'
+    default = "<prefix>0.0.0.0</prefix><mask>0.0.0.0</mask><fwd-list><fwd>192.0.2.254</fwd></fwd-list>"
+    route = f"<route><ip-route-interface-forwarding-list>{default}</ip-route-interface-forwarding-list></route>"
+    server = "<server-list><ip-address>203.0.113.1</ip-address></server-list>"
+    ntp = f'<ntp><server xmlns="{_YANG}ntp">{server}</server></ntp>'
+    return f"{vlans}<interface>{''.join(ports)}{management}</interface><ip>{acl}{route}</ip>{ntp}"
+
+
+def build_vlan_xml(number: int, name: str) -> str:
+    return f'<vlan><vlan-list xmlns="{_YANG}vlan"><id>{number}</id><name>{name}</name></vlan-list></vlan>'
+
+
+def build_trunk_xml(port: str, vlans: Any) -> str:
+    choices = f"<vlan-choices><vlans>{','.join(map(str, sorted(vlans)))}</vlans></vlan-choices>"
+    allowed = f'<trunk xmlns="{_YANG}switch"><allowed><vlan-v2>{choices}</vlan-v2></allowed></trunk>'
+    return _build_port_xml(port, f'<mode xmlns="{_YANG}switch"><trunk/></mode>{allowed}')
+
+
+def _build_access_xml(port: str, vlan: int) -> str:
+    access = f'<access xmlns="{_YANG}switch"><vlan><vlan>{vlan}</vlan></vlan></access>'
+    return _build_port_xml(port, f'<mode xmlns="{_YANG}switch"><access/></mode>{access}')
+
+
+def _build_port_xml(port: str, settings: str) -> str:
+    switchport = f"<switchport-config><switchport>{settings}</switchport></switchport-config>"
+    return f"<GigabitEthernet><name>{port}</name>{switchport}</GigabitEthernet>"
+
+
+def _build_rule_xml(number: int, action: str, network: str) -> str:
+    source = f"<std-ace><ipv4-address-prefix>{network}</ipv4-address-prefix><mask>0.0.0.255</mask></std-ace>"
+    return f"<access-list-seq-rule><sequence>{number}</sequence><{action}>{source}</{action}></access-list-seq-rule>"
+
+
+class _Cabling:
+    """Gives one simulated switch the ports and CDP neighbors that follow from the campus."""
+
+    def __init__(self, network: "CampusNetwork", name: str) -> None:
+        self._network = network
+        self._name = name
+
+    def configure(self, _running: Any) -> None:
+        """The state is derived when it is read."""
+
+    def observe(self) -> dict[str, Any]:
+        running = self._network.read_running()
+        interfaces, neighbors = [], []
+        for name, port in self._network.read(self._name).ports.items():
+            far, far_port = FAR_ENDS.get((self._name, name), ("", ""))
+            has_link = not far or (far in running and not running[far].ports.get(far_port, Port()).is_shut)
+            interface = f"GigabitEthernet{name}"
+            rates = {"speed": 10**9, "inKbps": 0, "outKbps": 0}
+            interfaces.append({"name": interface, "oper": "up" if has_link else "down", **rates})
+            if far and has_link and not port.is_shut:
+                neighbors.append({"id": f"{far}.example.net", "interface": interface})
+        return {"interfaces": interfaces, "cdp": neighbors}
+
+
+class CampusNetwork:
+    """The simulated switches, by name."""
+
+    def __init__(self, clock: Any) -> None:
+        self.switches: dict[str, Any] = {}
+        self._read: dict[str, tuple[Any, SwitchSettings]] = {}
+        self._reached: tuple[dict[str, SwitchSettings], set[str]] = ({}, set())
+        for number, name in enumerate(SWITCHES):
+            switch = SimulatedSwitch(name, serial=f"FOC{number:08}", management=None, clock=clock)
+            switch.edit(build_xml(name))
+            with switch.access() as datastores:
+                datastores.startup = datastores.running
+            switch.network = _Cabling(self, name)
+            self.switches[name] = switch
+
+    def read(self, name: str) -> SwitchSettings:
+        """Return what IOS holds, which the datastore may not show yet."""
+        datastores = self.switches[name]._datastores
+        datastores.run_timer()
+        if name not in self._read or self._read[name][0] is not datastores.running:
+            self._read[name] = (datastores.running, read_datastore(datastores.show_ios()))
+        return self._read[name][1]
+
+    def read_running(self) -> dict[str, SwitchSettings]:
+        return {name: self.read(name) for name, switch in self.switches.items() if switch.is_powered}
+
+    def list_reachable(self) -> set[str]:
+        running = self.read_running()
+        if running != self._reached[0]:
+            self._reached = (running, list_reachable(running))
+        return self._reached[1]

@@ -1,0 +1,42 @@
+"""Reads from the output of `commit` which values each switch is said to gain, lose or change."""
+
+import re
+from typing import Any
+
+from tests.support.devices.campus.network import SWITCHES
+
+_PORT = r"interfaces\.ethernets\[type=GigabitEthernet,id=([\d/]+)\]"
+_KEYS = {
+    r"vlan\.vlans\[id=(\d+)\]": lambda number: ("vlan", int(number)),
+    rf"{_PORT}\.description": lambda port: ("port", port, "description"),
+    rf"{_PORT}\.shutdown": lambda port: ("port", port, "is_shut"),
+    rf"{_PORT}\.switchport\.mode": lambda port: ("port", port, "is_trunk"),
+    rf"{_PORT}\.switchport\.access_vlan": lambda port: ("port", port, "access_vlan"),
+    rf"{_PORT}\.switchport\.trunk_allowed_vlans": lambda port: ("port", port, "allowed"),
+    r"interfaces\.vlans\[id=99\]\.shutdown": lambda: ("management", "is_shut"),
+    r"interfaces\.vlans\[id=99\]\.ipv4\.address": lambda: ("management", "address"),
+    r"access_lists\.standard\[name=MANAGEMENT\]\.entries\[sequence=(\d+)\]": lambda number: ("rule", int(number)),
+    r"ntp\.servers\[ip=([\d.]+)\]": lambda address: ("ntp", address),
+    r"routing\.static_routes\[.*?\]\.next_hops\[ip=([\d.]+)\]": lambda address: ("next hop", address),
+}
+
+
+def read_preview(text: str) -> dict[str, dict[Any, str]]:
+    """Return `+`, `-` or `~` for each switch and value, under the keys of `SwitchSettings.list_values`."""
+    signs: dict[str, dict[Any, str]] = {name: {} for name in SWITCHES}
+    names: list[str] = []
+    for line in text.splitlines():
+        if not line.startswith(" "):
+            listed = line.removesuffix(":").split(", ")
+            names = listed if set(listed) <= set(SWITCHES) else []
+        elif names and (change := re.fullmatch(r"  ([-+~]) (.*)", line)):
+            for name in names:
+                signs[name][_find_key(change[2])] = change[1]
+    return signs
+
+
+def _find_key(path: str) -> Any:
+    for pattern, build in _KEYS.items():
+        if match := re.match(pattern, path):
+            return build(*match.groups())
+    raise AssertionError(f"the preview has a value that no edit changes: {path}")

@@ -1,0 +1,264 @@
+"""A team that onboards a campus and commits to it, and the rules by which each outcome is judged.
+
+The team types only commands of the manual and those that the product prints. The verdicts come from the switches.
+"""
+
+import enum
+import itertools
+import random
+import re
+import shlex
+import subprocess
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from tests.support.devices.campus.edits import EVERYDAY_EDITS, RISKY_EDITS, DataEditor, Edit, read_declared
+from tests.support.devices.campus.network import ADDRESSES, SWITCHES, SwitchSettings, list_reachable
+from tests.support.devices.campus.preview import read_preview
+from tests.support.devices.campus.system import CampusSystem, CommandResult
+from tests.support.devices.campus.troubles import HAND_MADE_VLANS, Troubles
+
+_SETTLE_S = 1200.0
+"""Longer than the interval between two comparisons, and than any wait before a retry."""
+_MOST_ATTEMPTS = 5
+_STILL_ON_ITS_WAY = 3
+
+
+class Rule(enum.StrEnum):
+    GREEN_HAS_GIT = "green means that the switches have what Git says"
+    GREEN_IS_REACHABLE = "green means that each switch that was reachable still is"
+    PREVIEW_IS_EXACT = "the switches change exactly as the preview said"
+    HARMLESS_LANDS = "a harmless commit on a healthy campus lands"
+    STEP_WORKS = "each printed next step works"
+    CAMPUS_RECOVERS = "once the troubles have ended, every switch gets what Git says"
+    HAND_MADE_STAYS = "what Git never had stays on the switch"
+    NO_BUG = "the product reports no bug of its own"
+
+
+class BrokenRule(AssertionError):
+    def __init__(self, rule: Rule, detail: object) -> None:
+        super().__init__(f"{rule}: {detail}")
+        self.rule = rule
+
+
+def require(rule: Rule, holds: object, detail: object) -> None:
+    if not holds:
+        raise BrokenRule(rule, detail)
+
+
+@dataclass(frozen=True)
+class _Before:
+    """The campus before a change."""
+
+    settings: dict[str, SwitchSettings]
+    declared: dict[str, SwitchSettings]
+    commit: str
+
+
+class CampusTeam:
+    """Runs one seeded story. `counts` says what it covered."""
+
+    def __init__(self, system: CampusSystem, seed: int) -> None:
+        self.counts: Counter[str] = Counter()
+        self._system = system
+        self._network = system.network
+        self._draw = random.Random(seed)
+        self._troubles = Troubles(system, self._draw)
+
+    def onboard(self) -> None:
+        """Onboard the switches, choose a pace, and enforce."""
+        listed = [f"{name}={address}" for name, address in ADDRESSES.items()]
+        self._run_successfully("onboard", *listed, "--username", "automation", "--yes")
+        self._system.wait(30)  # the first read of the cabling
+
+        sync = self._system.checkout / "clusters/network/sync.yaml"
+        pace = self._draw.choice((1, 2, 3, 6, 6))
+        sync.write_text(re.sub("devicesAtOnce: .*", f"devicesAtOnce: {pace}", sync.read_text()))
+        self._run_successfully("commit", "--enforce", "--yes")
+        self._run_successfully("follow")
+
+    def make_random_change(self) -> None:
+        self._troubles.vary_speeds()
+        if self._draw.random() < 0.1:
+            self._troubles.add_vlan_by_hand()
+        commits = [self._draw_edits() for _ in range(2 if self._draw.random() < 0.15 else 1)]
+        self.make_change(*commits, is_healthy=self._draw.random() < 0.7, pause_s=self._draw.uniform(0, 20))
+
+    def make_change(self, *commits: Sequence[Edit], is_healthy: bool = True, pause_s: float = 0.0) -> None:
+        """Commit each list of edits, judge the verdict on them all, and bring the campus back to health."""
+        before = _Before(self._network.read_running(), self._read_declared(), self._git("rev-parse", "HEAD"))
+        if not is_healthy:
+            self._troubles.start_one()
+
+        previews = []
+        for edits in commits:
+            self._system.wait(pause_s if previews else 0)
+            previews.append(self._commit_edits(edits))
+
+        if self._git("rev-parse", "HEAD") != before.commit:
+            followed = self._follow_since(before)
+            self.counts["landed" if followed.code == 0 else "stopped"] += 1
+            if followed.code == 0:
+                self._judge_green(before, followed, is_healthy=is_healthy)
+            if is_healthy and len(previews) == 1:
+                self._judge_single_commit(before, previews[0], followed)
+            self._repair(before, followed)
+        self._recover()
+
+    def _draw_edits(self) -> list[Edit]:
+        everyday = self._draw.choices(EVERYDAY_EDITS, k=self._draw.randint(1, 3))
+        return everyday + self._draw.choices(RISKY_EDITS, k=self._draw.choice((0, 0, 0, 0, 1, 1, 2)))
+
+    def _edit(self, edits: Sequence[Edit]) -> None:
+        self._system.note(f"edits: {', '.join(edit.__name__ for edit in edits)}")
+        editor = DataEditor(self._system.checkout, self._draw)
+        for edit in edits:
+            edit(editor)
+        editor.save()
+
+    def _commit_edits(self, edits: Sequence[Edit], *options: str) -> CommandResult:
+        self._edit(edits)
+        head = self._git("rev-parse", "HEAD")
+        done = self._run_successfully("commit", "--yes", *options)
+        self.counts["commits"] += self._git("rev-parse", "HEAD") != head
+        return done
+
+    def _follow_since(self, before: _Before) -> CommandResult:
+        return self._system.run("follow", f"{before.commit}..HEAD")
+
+    # Judging
+
+    def _judge_green(self, before: _Before, followed: CommandResult, *, is_healthy: bool) -> None:
+        """A switch that is off is taken as it would come back."""
+        declared = self._read_declared()
+        for name in SWITCHES:
+            changed = _list_differences(before.declared[name], declared[name])
+            missing = _list_differences(self._network.read(name), declared[name])
+            require(Rule.GREEN_HAS_GIT, not (missing if is_healthy else missing & changed), (name, missing))
+
+        if cut_off := self._list_cut_off():
+            # Nobody can ask a switch that is away, but `follow` must say so.
+            messages = " ".join(re.findall(r"^\S+: Applied: (.*)", followed.text, re.MULTILINE))
+            is_named = any(name in messages for name in self._troubles.were_away)
+            require(Rule.GREEN_IS_REACHABLE, is_named and cut_off <= self._troubles.were_away, cut_off)
+
+    def _list_cut_off(self) -> set[str]:
+        """Return the switches that the configurations would keep unreachable if all were on."""
+        return set(SWITCHES) - list_reachable({name: self._network.read(name) for name in SWITCHES})
+
+    def _judge_single_commit(self, before: _Before, preview: CommandResult, followed: CommandResult) -> None:
+        if _is_harmless_in_any_order(before.settings, self._read_declared()):
+            self.counts["harmless on a healthy campus"] += 1
+            require(Rule.HARMLESS_LANDS, followed.code == 0, followed.text)
+        if followed.code == 0:
+            self._judge_preview(before, preview)
+
+    def _judge_preview(self, before: _Before, preview: CommandResult) -> None:
+        for name, signs in read_preview(preview.text).items():
+            now = self._network.read(name)
+            changed = _list_differences(before.settings[name], now)
+            require(Rule.PREVIEW_IS_EXACT, changed == signs.keys(), (name, changed, signs))
+            kept = [key for key in now.list_values() if signs.get(key) == "-"]
+            require(Rule.PREVIEW_IS_EXACT, not kept, (name, kept))
+
+    # Following the printed steps
+
+    def _repair(self, before: _Before, followed: CommandResult) -> None:
+        """End the troubles, and follow the printed steps until the verdict is green."""
+        self._troubles.end_all()
+        if followed.code == 0 and self._list_cut_off():
+            self.counts["cut off while away, and named"] += 1
+            self._type(f"git revert --no-commit {before.commit}..HEAD && gitops-ctl commit")
+            followed = self._system.run("follow")
+        for attempt in range(_MOST_ATTEMPTS):
+            if followed.code == 0:
+                return
+            followed = self._take_next_step(before, followed, is_first=attempt == 0)
+            if followed.code == 0:
+                self._judge_green(before, followed, is_healthy=False)
+        require(Rule.STEP_WORKS, followed.code == 0, followed.text)
+
+    def _take_next_step(self, before: _Before, followed: CommandResult, *, is_first: bool) -> CommandResult:
+        """Revert a harmful change, and retry any other. Sometimes a harmful one is retried first."""
+        steps = list(dict.fromkeys(re.findall(r"^  (?:next|or): .*`(.+)`$", followed.text, re.MULTILINE)))
+        reverts = [step for step in steps if step.startswith("git revert")]
+        retries = [step for step in steps if step.startswith("gitops-ctl reconcile")]
+        for step in steps:
+            if step not in reverts + retries:
+                self._type(step)
+
+        is_harmless = _is_harmless_in_any_order(self._network.read_running(), self._read_declared())
+        if retries and (is_harmless or not reverts or (is_first and self._draw.random() < 0.2)):
+            self.counts["retries"] += 1
+            for step in retries:
+                self._type(step)
+        elif reverts:
+            self.counts["reverts"] += 1
+            self._type(reverts[0])
+            # Devices that another commit stopped show only in the verdict on the whole change.
+            if (reverted := self._system.run("follow")).code:
+                return reverted
+        else:
+            require(Rule.STEP_WORKS, followed.code == _STILL_ON_ITS_WAY, followed.text)
+        return self._follow_since(before)
+
+    def _type(self, line: str) -> None:
+        """A command may report a failure, but it must be able to run."""
+        for command in line.split(" && "):
+            program, *arguments = shlex.split(command)
+            if program == "git":
+                self._git(*arguments)
+                continue
+            self.counts["commits"] += arguments[0] == "commit"
+            done = self._system.run(*arguments, typed="y\n")
+            is_refused = done.code and (arguments[0] == "commit" or "error GC" in done.text)
+            require(Rule.STEP_WORKS, not is_refused, done.text)
+
+    def _recover(self) -> None:
+        """Wait until the controller has repaired all drift, and `status` says so."""
+        self._troubles.end_all()
+        declared = self._read_declared()
+        end_s = self._system.loop.time() + _SETTLE_S
+        while True:
+            differences = {name: _list_differences(self._network.read(name), declared[name]) for name in SWITCHES}
+            is_settled = not any(switch.has_pending_commit() for switch in self._network.switches.values())
+            if is_settled and not any(differences.values()) and self._system.run("status").code == 0:
+                break
+            require(Rule.CAMPUS_RECOVERS, self._system.loop.time() < end_s, differences)
+            self._system.wait(30)
+
+        require(Rule.CAMPUS_RECOVERS, self._network.list_reachable() == set(SWITCHES), self._network.list_reachable())
+        lost = [(name, vlan) for name, vlan in self._troubles.hand_made if vlan not in self._network.read(name).vlans]
+        require(Rule.HAND_MADE_STAYS, not lost, lost)
+        require(Rule.NO_BUG, not self._system.errors, self._system.errors)
+
+    def _read_declared(self) -> dict[str, SwitchSettings]:
+        return read_declared(self._system.checkout)
+
+    def _run_successfully(self, *arguments: str) -> CommandResult:
+        done = self._system.run(*arguments)
+        require(Rule.STEP_WORKS, done.code == 0, done.text)
+        return done
+
+    def _git(self, *arguments: str) -> str:
+        done = subprocess.run(
+            ["git", *arguments], cwd=self._system.checkout, capture_output=True, text=True, check=False
+        )
+        if arguments[0] != "rev-parse":
+            self._system.note(f"$ git {' '.join(arguments)}\n{done.stdout}{done.stderr}")
+        require(Rule.STEP_WORKS, done.returncode == 0, done.stderr)
+        return done.stdout.strip()
+
+
+def _list_differences(one: SwitchSettings, other: SwitchSettings) -> set[tuple]:
+    """Return the keys of the values that differ, except VLANs that were made by hand."""
+    keys = {key for key, _ in one.list_values().items() ^ other.list_values().items()}
+    return {key for key in keys if key[0] != "vlan" or key[1] not in HAND_MADE_VLANS}
+
+
+def _is_harmless_in_any_order(now: dict[str, SwitchSettings], wanted: dict[str, SwitchSettings]) -> bool:
+    """Return True if all switches stay reachable, whichever of them have the change so far."""
+    changed = [name for name in now if _list_differences(now[name], wanted[name])]
+    subsets = (subset for size in range(len(changed) + 1) for subset in itertools.combinations(changed, size))
+    return all(list_reachable(now | {name: wanted[name] for name in subset}) == set(SWITCHES) for subset in subsets)
