@@ -12449,6 +12449,14 @@ spec:
                     type: string
                     description: Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is
                       accepted.
+                  extraNodes:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 512
+                    type: array
+                    description: YANG nodes, as `parent/name`, that the device has beyond the model of its release. The worker
+                      writes them too.
                 type: object
               driftPolicy:
                 default: report
@@ -12780,6 +12788,14 @@ spec:
                 maxLength: 256
                 type: string
                 description: Platform that the device announces. It decides which keys exist, and their defaults.
+              deviceExtraNodes:
+                items:
+                  maxLength: 256
+                  type: string
+                maxItems: 512
+                type: array
+                description: YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile`
+                  declares.
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.
@@ -13766,6 +13782,14 @@ spec:
                     type: string
                     description: Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is
                       accepted.
+                  extraNodes:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 512
+                    type: array
+                    description: YANG nodes, as `parent/name`, that the device has beyond the model of its release. The worker
+                      writes them too.
                 type: object
               driftPolicy:
                 default: report
@@ -14097,6 +14121,14 @@ spec:
                 maxLength: 256
                 type: string
                 description: Platform that the device announces. It decides which keys exist, and their defaults.
+              deviceExtraNodes:
+                items:
+                  maxLength: 256
+                  type: string
+                maxItems: 512
+                type: array
+                description: YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile`
+                  declares.
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.
@@ -15079,6 +15111,14 @@ spec:
                     maxLength: 256
                     type: string
                     description: Platform, as the driver names it.
+                  extraNodes:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 512
+                    type: array
+                    description: YANG nodes, as `parent/name`, that the device has beyond the model of its release. The worker
+                      writes them too.
                 type: object
               driftPolicy:
                 default: report
@@ -15419,6 +15459,14 @@ spec:
                 maxLength: 256
                 type: string
                 description: Platform that the device announces. It decides which keys exist, and their defaults.
+              deviceExtraNodes:
+                items:
+                  maxLength: 256
+                  type: string
+                maxItems: 512
+                type: array
+                description: YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile`
+                  declares.
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.

@@ -147,6 +147,14 @@ spec:
                     maxLength: 256
                     type: string
                     description: Platform, as the driver names it.
+                  extraNodes:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 512
+                    type: array
+                    description: YANG nodes, as `parent/name`, that the device has beyond the model of its release. The worker
+                      writes them too.
                 type: object
               driftPolicy:
                 default: report
@@ -487,6 +495,14 @@ spec:
                 maxLength: 256
                 type: string
                 description: Platform that the device announces. It decides which keys exist, and their defaults.
+              deviceExtraNodes:
+                items:
+                  maxLength: 256
+                  type: string
+                maxItems: 512
+                type: array
+                description: YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile`
+                  declares.
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.

@@ -151,6 +151,14 @@ spec:
                     type: string
                     description: Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is
                       accepted.
+                  extraNodes:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 512
+                    type: array
+                    description: YANG nodes, as `parent/name`, that the device has beyond the model of its release. The worker
+                      writes them too.
                 type: object
               driftPolicy:
                 default: report
@@ -482,6 +490,14 @@ spec:
                 maxLength: 256
                 type: string
                 description: Platform that the device announces. It decides which keys exist, and their defaults.
+              deviceExtraNodes:
+                items:
+                  maxLength: 256
+                  type: string
+                maxItems: 512
+                type: array
+                description: YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile`
+                  declares.
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.

@@ -90,6 +90,8 @@ class YangProfile(Model):
     """IOS-XE release, such as "17.12" or "17.12.4". Without it, a key of any known release is accepted."""
     platform: DevicePlatform | None = None
     """Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is accepted."""
+    extra_nodes: Annotated[list[ShortText], Field(max_length=512)] | None = None
+    """YANG nodes, as `parent/name`, that the device has beyond the model of its release. The worker writes them too."""
 
 
 class ConfigSecretRef(Model):

@@ -358,6 +358,8 @@ class IOSXEConfigStatus(Model):
     """IOS-XE release that the device runs."""
     device_platform: ShortText | None = None
     """Platform that the device announces. It decides which keys exist, and their defaults."""
+    device_extra_nodes: Annotated[list[ShortText], Field(max_length=512)] | None = None
+    """YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile` declares."""
     unsaved: bool | None = None
     """The last write is in the running configuration, but not yet in the startup configuration."""
     retained: Annotated[tuple[PathText, ...], Field(max_length=MAX_RETAINED_ENTRIES)] = ()

@@ -61,6 +61,7 @@ from gitops_ctl.devices.onboarding.prerequisites import list_missing_commands
 from gitops_ctl.devices.onboarding.reading import read_devices
 from gitops_ctl.devices.onboarding.replacement import (
     list_address_changes,
+    list_assumed_nodes,
     list_identity_changes,
     list_missing_ports,
 )
@@ -154,15 +155,15 @@ class ChassisReplacement:
         self._enforced = [device.entry] if request.enforce else None
         self._is_written = self._was_enforced or request.enforce
         self._stored = {name: decode_secret(secret) for name, secret in live.secrets.items()}
-        self._new, self._facts, self._endpoint = self._read_chassis()
+        self._new, facts, self._endpoint = self._read_chassis()
+        self._assumed_nodes = list_assumed_nodes(self._resolved, facts.profile)
+        self._facts = replace(facts, profile=facts.profile.add_nodes(self._assumed_nodes))
         self._chassis = build_data_tree(self._facts.profile.dialect.tables, self._facts.imported.configuration)
 
     def run(self) -> None:
         """Show the replacement, ask for what is missing, and commit it."""
         self._require_own_chassis()
-        self._data.set_profile(
-            self._device.entry, {"release": self._facts.profile.release, "platform": self._facts.profile.platform}
-        )
+        self._data.set_profile(self._device.entry, self._facts.profile)
         adopted = [*self._keep_address(), *self._keep_identity()]
         configs = self._resolve_configs()  # ends the command if the new release or model lacks a key of the data
         kept = list_kept_secrets(self._resolved, self._chassis, self._facts.profile) if self._is_written else []
@@ -380,6 +381,8 @@ class ChassisReplacement:
             yield "The serial number is the same, so the switch is treated as erased: Git forgets what it wrote to it."
         if ports := list_missing_ports(build_device_tree(self._resolved), self._chassis):
             yield f"warning: the new switch lacks {format_list(ports)}, and will refuse them; edit the data first."
+        if nodes := format_list(self._assumed_nodes):
+            yield f"warning: the data needs {nodes}; an earlier maintenance release than the old switch's may refuse it."
         if problem := self._live.describe_open_change():
             yield f"warning: {problem}. The new switch gets that change too; if it is wrong, revert it first."
             yield "Other devices that it has halted stay halted."

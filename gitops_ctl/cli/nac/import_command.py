@@ -98,7 +98,7 @@ def command(
         hint = "name another file, or add --force"
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
     read = _read_source(device, source)
-    profile = override_profile(read.profile, release, source.platform)
+    profile = override_profile(read.profile, release, source.platform).add_shown_nodes(read.running)
     imported, coverage = convert_read(read, profile, _find_origins(device, source), env_secrets=source.env_secrets)
     text = format_raw_data(device, imported, profile)
     keys = name_secret_keys(device, imported)

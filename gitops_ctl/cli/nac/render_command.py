@@ -10,7 +10,7 @@ from lxml import etree
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.nac.options import load_project, path_argument, select_device
 from gitops_ctl.cli.output import echo
-from gitops_ctl.devices.config.driver import read_profile
+from gitops_ctl.devices.config.driver import add_declared_nodes, read_profile
 from gitops_ctl.devices.drivers.iosxe.config.facts import PLATFORMS
 from gitops_ctl.devices.drivers.iosxe.config.roots import split_roots
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -45,7 +45,7 @@ def override_profile(profile: DeviceProfile, release: str, platform: str | None)
     """
     if platform and platform not in profile.platform_names:
         raise click.UsageError(f"--platform {platform} does not apply to {profile.product}")
-    return type(profile)(release or profile.release, platform or profile.platform)
+    return add_declared_nodes(type(profile)(release or profile.release, platform or profile.platform), profile)
 
 
 @click.command("render")

@@ -1,6 +1,7 @@
 """Loads a device driver's configuration support by name at first use, and builds its `DeviceProfile` for a release."""
 
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from gitops_ctl.api.names import ENV_DRIVERS
 from gitops_ctl.core.codes import ErrorCode
@@ -8,6 +9,9 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver
 from gitops_ctl.devices.drivers.registry import find_driver, load_capability
 from gitops_ctl.devices.yang.profile import DeviceProfile
+
+if TYPE_CHECKING:
+    from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 
 
 def describe_unusable_driver(driver: str, kind: str = "") -> str:
@@ -34,4 +38,19 @@ def build_profile(driver: str, release: str = "", platform: str = "") -> DeviceP
 
 def read_profile(driver: str, declared: Mapping[str, object]) -> DeviceProfile:
     """Return the driver's `DeviceProfile` for the release and platform in `declared`, a `spec.yangProfile`."""
-    return build_profile(driver, str(declared.get("release") or ""), str(declared.get("platform") or ""))
+    profile = build_profile(driver, str(declared.get("release") or ""), str(declared.get("platform") or ""))
+    nodes = declared.get("extraNodes")
+    return profile.add_nodes(map(str, nodes)) if isinstance(nodes, list) else profile
+
+
+def read_status_profile(driver: str, status: "IOSXEConfigStatus") -> DeviceProfile:
+    """Return the profile that the worker has found on the device. The stored ownership has its nodes."""
+    profile = build_profile(driver, status.device_release or "", status.device_platform or "")
+    return profile.add_nodes(status.device_extra_nodes or ())
+
+
+def add_declared_nodes(shown: DeviceProfile, declared: DeviceProfile) -> DeviceProfile:
+    """Return a device's profile with the extra nodes that its data declares, unless those are for another release."""
+    if declared.model_release not in ("", shown.model_release):
+        return shown
+    return shown.add_nodes(node for node in declared.extra_nodes if node in shown.dialect.facts.optional_nodes)

@@ -56,7 +56,8 @@ class NetconfImporter:
         """
         reader = self._driver.session_type(session, tuple)
         running = await reader.read("running", self._driver.select_all())
-        return running, self.build_profile(await reader.read_release(running), reader.platform)
+        profile = self.build_profile(await reader.read_release(running), reader.platform)
+        return running, profile.add_shown_nodes(running)
 
     def read_saved(self, document: etree._Element) -> tuple[etree._Element, DeviceProfile]:
         """Extract the configuration from a NETCONF reply that was saved to a file, and return it with a profile.

@@ -13,9 +13,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import get_list, get_object
-from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.driver import build_profile, read_profile
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.yang.data.tree import DataNode, build_data_tree
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, YamlReader, is_equivalent, splice
 from gitops_ctl.documents.edit.env_tags import build_env_placeholder, restore_env_tags
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
@@ -127,12 +128,16 @@ class ProjectEditor:
                 self._edits[path] = self._read(file)
                 self._edits[file] = None
 
-    def set_profile(self, name: str, profile: Mapping[str, str]) -> None:
-        """Write each non-empty value of `profile` into the device's `yang_profile`, unless it is there already."""
-        declared = self.resolve_device(name).declared_profile
-        for key, value in profile.items():
-            if value and value != declared.get(key):
+    def set_profile(self, name: str, profile: DeviceProfile) -> None:
+        """Write what is known of a profile into the device's `yang_profile`, unless it is there already."""
+        device = self.resolve_device(name)
+        declared = read_profile(device.driver, device.declared_profile)
+        known = declared.format_declaration()
+        for key, value in profile.format_declaration().items():
+            if value != known.get(key):
                 self._set(name, ("yang_profile", key), value)
+        if declared.extra_nodes and not profile.extra_nodes:
+            self._set(name, ("yang_profile", "extra_nodes"), [])
 
     def set_value(self, device: ResolvedDevice, pointer: str, value: object) -> None:
         """Set the value at a pointer into the resolved configuration. Only the device's own entry is edited."""

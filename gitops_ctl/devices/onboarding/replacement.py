@@ -2,9 +2,13 @@
 
 from collections.abc import Iterator
 
+from gitops_ctl.devices.config.driver import add_declared_nodes, read_profile
 from gitops_ctl.devices.model.interfaces import is_management_port
 from gitops_ctl.devices.onboarding.model import DeviceFacts
 from gitops_ctl.devices.yang.data.tree import DataNode, DataStep
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.tables.engine import list_needed_nodes
+from gitops_ctl.documents.nac.model import ResolvedDevice
 
 
 def list_address_changes(declared: DataNode, chassis: DataNode, address: str) -> Iterator[tuple[DataNode, str]]:
@@ -47,3 +51,10 @@ def list_identity_changes(declared: DataNode, chassis: DataNode, facts: DeviceFa
         value = held.items[0] if held else reported
         if value and (own := declared.find(key)) is not None and own.items != (value,):
             yield own, value
+
+
+def list_assumed_nodes(device: ResolvedDevice, chassis: DeviceProfile) -> list[str]:
+    """Return the extra nodes that the data needs, and that a chassis of the same release may have without showing them."""
+    profile = add_declared_nodes(chassis, read_profile(device.driver, device.declared_profile))
+    needed = list_needed_nodes(device.configuration, profile, secret_pointers=device.secret_pointers)
+    return [node for node in needed if node not in chassis.extra_nodes]

@@ -86,19 +86,40 @@ class YangFacts:
         self._load_root = cache(self._build_root)
         self.select_targets = cache(self._select_targets)
 
-    def load(self, release: str = "", platform: str = "") -> YangNode:
+    def load(self, release: str = "", platform: str = "", extra_nodes: tuple[str, ...] = ()) -> YangNode:
         """Return the root of the schema for a release and platform. Schemas share the subtrees that are equal.
 
         If the release or platform is empty, the result stands for all of them. It then has every node and accepts every
         value that one of them does, and a leaf has a default only if that is the same for all.
+
+        It also has the `extra_nodes`, each named `parent/name`, as the releases and platforms that have them do.
         """
-        return self._load_root(release, platform)
+        return self._load_root(release, platform, extra_nodes)
+
+    def is_dropped(self, node: str, release: str) -> bool:
+        """Return True if a node, named `parent/name`, is only in the models before a release."""
+        if not release:
+            return False
+        releases = [name for name, _ in self.targets]
+        since = {target for target in self.targets if releases.index(target[0]) <= releases.index(release)}
+        return all(since <= self.select_targets(words) for words in self.optional_nodes.get(node, ()))
+
+    @cached_property
+    def optional_nodes(self) -> Mapping[str, set[str]]:
+        """The nodes that some releases or platforms lack, named `parent/name`, with the words that say which."""
+        nodes = self._stored.nodes
+        found: dict[str, set[str]] = {}
+        for parent in nodes.values():
+            for name, child_id in parent.children.items():
+                if words := nodes[child_id].missing:
+                    found.setdefault(f"{parent.name}/{name}", set()).add(words)
+        return found
 
     @cached_property
     def _stored(self) -> FactsFile:
         return msgspec.json.decode(self._file.read_bytes(), type=FactsFile)
 
-    def _build_root(self, release: str, platform: str) -> YangNode:
+    def _build_root(self, release: str, platform: str, extra_nodes: tuple[str, ...]) -> YangNode:
         stored = self._stored
         selected = {target for target in self.targets if release in ("", target[0]) and platform in ("", target[1])}
         built: dict[tuple[str, frozenset[Target]], YangNode] = {}
@@ -112,7 +133,8 @@ class YangFacts:
                 for name, child_id in record.children.items():
                     words = stored.nodes[child_id].missing
                     below = present - self.select_targets(words) if words else present
-                    (missing if below.isdisjoint(targets) else children)[name] = build(child_id, below)
+                    is_missing = below.isdisjoint(targets) and f"{record.name}/{name}" not in extra_nodes
+                    (missing if is_missing else children)[name] = build(child_id, below)
                 forms = self._list_forms(record, targets)
                 identity = (node_id, forms, *children.values(), None, *missing.values())
                 node = built[node_id, present] = self._shared.get(identity) or self._shared.setdefault(

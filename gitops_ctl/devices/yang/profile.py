@@ -9,11 +9,14 @@ setting in a second node. A driver supplies such knowledge in two places: `NodeR
 
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, ClassVar, Final
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
+
+from lxml import etree
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
+from gitops_ctl.devices.yang.extra_nodes import list_extra_nodes
 from gitops_ctl.devices.yang.facts import YangFacts
 from gitops_ctl.devices.yang.links import DeviceLinks
 from gitops_ctl.devices.yang.partial.modes import CommandModes
@@ -43,6 +46,7 @@ class DeviceProfile:
     Attributes:
         release: as announced or declared, such as `17.12` or `17.09.04a`.
         platform: one of `platform_names`.
+        extra_nodes: what the device has beyond the model of that release and platform, as sorted `parent/name`.
     """
 
     product: ClassVar[str]
@@ -52,12 +56,31 @@ class DeviceProfile:
 
     release: str = ""
     platform: str = ""
+    extra_nodes: tuple[str, ...] = ()
 
     @property
     def schema(self) -> YangNode:
-        return self.dialect.facts.load(
-            self.model_release, self.platform if self.platform in self.platform_names else ""
-        )
+        platform = self.platform if self.platform in self.platform_names else ""
+        return self.dialect.facts.load(self.model_release, platform, self.extra_nodes)
+
+    def add_nodes(self, nodes: Iterable[str]) -> Self:
+        """Return the profile with further `extra_nodes`."""
+        return replace(self, extra_nodes=tuple(sorted({*self.extra_nodes, *nodes})))
+
+    def add_shown_nodes(self, running: object) -> Self:
+        """Return the profile with the nodes that a device's XML configuration has beyond its model.
+
+        A node that the release has made obsolete does not count, because a device can show it without acting on it.
+        """
+        if not isinstance(running, etree._Element):
+            return self
+        shown = list_extra_nodes(running, self.schema)
+        return self.add_nodes(node for node in shown if not self.dialect.facts.is_dropped(node, self.model_release))
+
+    def format_declaration(self) -> dict[str, Any]:
+        """Return the `yang_profile` of a device's data."""
+        values = {"release": self.release, "platform": self.platform, "extra_nodes": list(self.extra_nodes)}
+        return {key: value for key, value in values.items() if value}
 
     @property
     def model_release(self) -> str:

@@ -405,7 +405,7 @@ def _check_resolved(node: Node) -> None:
 
 
 def _read_yang_profile(sections: Iterable[Section], module: DeviceModule) -> dict[str, Node]:
-    """Return the validated `release` and `platform` from the sections' `yang_profile`; a later section wins.
+    """Return the validated values from the sections' `yang_profile`; a later section wins.
 
     The key is an extension to Cisco's data model. Raises NacError for an invalid one.
     """
@@ -415,8 +415,12 @@ def _read_yang_profile(sections: Iterable[Section], module: DeviceModule) -> dic
             if node.value is not None:
                 values[key] = node.replace_value(str(node.value)) if type(node.value) is float else node
     for key, node in values.items():
-        if key not in ("release", "platform"):
-            raise NacError(f"unknown key {key[:60]!r} in yang_profile", node.origin, hint="use release and platform")
+        if key not in ("release", "platform", "extra_nodes"):
+            hint = "use release, platform and extra_nodes"
+            raise NacError(f"unknown key {key[:60]!r} in yang_profile", node.origin, hint=hint)
+        if key == "extra_nodes" and not (type(node.value) is list and all(type(n.value) is str for n in node.value)):
+            hint = "write it like [process-id/passive-interface-config]"
+            raise NacError("yang_profile.extra_nodes must be a list of names", node.origin, hint=hint)
         if key == "release" and not (type(node.value) is str and re.fullmatch(patterns.RELEASE, node.value)):
             raise NacError("yang_profile.release must be a version", node.origin, hint='write it like "17.12"')
         if key == "platform" and not module.platforms:

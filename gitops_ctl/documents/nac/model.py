@@ -164,7 +164,7 @@ class ResolvedDevice:
         configuration: plain data without nulls, with `SECRET_PLACEHOLDER` at the pointer of each secret.
         load_tree: returns `tree`, the same data with origins.
         cli: in the order in which the blocks are sent.
-        yang_profile: the declared `release` and `platform`.
+        yang_profile: the declared `release`, `platform` and `extra_nodes`.
         product: the top-level key of its data.
         model_version: the version of the upstream module that the data is written for.
     """
@@ -198,8 +198,12 @@ class ResolvedDevice:
         return tuple(secret.pointer for secret in self.secrets)
 
     @property
-    def declared_profile(self) -> dict[str, str]:
-        return {key: node.value for key, node in sorted(self.yang_profile.items())}
+    def declared_profile(self) -> dict[str, Any]:
+        """The `yang_profile` as `spec.yangProfile` has it."""
+        declared = {key: node.value for key, node in sorted(self.yang_profile.items())}
+        if nodes := declared.pop("extra_nodes", None):
+            declared["extraNodes"] = [node.value for node in nodes]
+        return declared
 
     def find_origin(self, pointer: str) -> Origin:
         """Return the origin of the value at `pointer`, or of the nearest value above it that exists."""

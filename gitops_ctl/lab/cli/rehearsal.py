@@ -116,7 +116,7 @@ def _plan_switches(
         seen = observed.get(name, ObservedDevice())
         profile = Profile(
             seen.release or spec.profile.release or _NEWEST_RELEASE, seen.platform or spec.profile.platform
-        )
+        ).add_nodes(spec.profile.extra_nodes)
         try:
             invented = invent_secrets(spec.configuration, spec.secrets, profile)
             native = render_seed(spec.configuration, profile, invented)

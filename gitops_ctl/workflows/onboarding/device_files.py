@@ -2,7 +2,7 @@
 
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -172,7 +172,7 @@ def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> No
 def _describe_import(device: OnboardedDevice, groups: Sequence[str]) -> ImportedDevice:
     assert device.facts is not None
     imported = device.facts.imported
-    profile = asdict(device.facts.profile)
+    profile = device.facts.profile.format_declaration()
     return ImportedDevice(device.name, imported.configuration, profile=profile, groups=(*device.listed.groups, *groups))
 
 

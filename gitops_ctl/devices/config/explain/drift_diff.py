@@ -13,7 +13,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RES
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.driver import read_status_profile
 from gitops_ctl.devices.config.explain import device_data
 from gitops_ctl.devices.config.explain.device_data import list_path_keys, parse_trail
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
@@ -55,7 +55,7 @@ class DriftReader:
     def from_object(cls, obj: JsonObject) -> "DriftReader":
         spec = read_device_spec(obj)
         status = view_config(obj).status
-        profile = build_profile(spec.driver, status.device_release or "", status.device_platform or "")
+        profile = read_status_profile(spec.driver, status)
         return cls(spec.configuration, spec.secrets, profile)
 
     @property

@@ -22,7 +22,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.driver import read_status_profile
 from gitops_ctl.devices.config.explain.device_diff import UNKNOWN_WRITE_NOTE, DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
@@ -77,7 +77,7 @@ def read_observation(
         return replace(empty, notes=tuple(notes))
     secrets = {ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs}
     driver = config.spec.driver if isinstance(config, DeviceConfig) else DRIVER_BY_CONFIG_KIND[config.kind]
-    profile = build_profile(driver, status.device_release or "", status.device_platform or "")
+    profile = read_status_profile(driver, status)
     reader = DriftReader(get_inline(config), secrets, profile)
     if drift.last_changed_by:
         notes.append(f"the device was last changed by {drift.last_changed_by}")

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject, get_object
@@ -134,7 +134,7 @@ def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:
 def format_raw_data(device: str, imported: ImportResult, profile: DeviceProfile) -> str:
     """Return a data file with one device, in which every placeholder of a secret is an `!env` reference."""
     configuration = _convert(imported.configuration, "", name_secret_keys(device, imported))
-    declared = {key: value for key, value in asdict(profile).items() if value}
+    declared = profile.format_declaration()
     item = {"name": device, **({"yang_profile": declared} if declared else {}), "configuration": configuration}
     return format_yaml({profile.dialect.data_key: {"devices": [item]}})
 

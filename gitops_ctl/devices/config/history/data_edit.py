@@ -12,18 +12,19 @@ from functools import lru_cache, reduce
 from itertools import pairwise
 from typing import Any, Final
 
-from gitops_ctl.core.json_value import get_list, get_object
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object
+from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.explain.raw_data import build_raw_value
 from gitops_ctl.devices.config.history.states import StoredState, list_differences_without_data, list_masked_lists
 from gitops_ctl.devices.yang.data.diff import diff_data
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree, format_key
 from gitops_ctl.devices.yang.partial.entries import list_incomplete_nodes, list_pointers
-from gitops_ctl.devices.yang.partial.groups import find_lost_groups
+from gitops_ctl.devices.yang.partial.groups import find_lost_groups, find_partial_groups
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.devices.yang.secret_mask import has_masked
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.engine import list_needed_nodes, render_configuration, validate_and_render
 from gitops_ctl.devices.yang.tables.table import TableSet
 from gitops_ctl.devices.yang.tree import DesiredConfig, format_path
 from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, read_documents, splice
@@ -52,6 +53,7 @@ class DeviceEntry:
     pointer: str
     configuration: Any
     data: DataNode
+    yang_profile: JsonObject | None
 
 
 class DataEditor:
@@ -76,6 +78,7 @@ class DataEditor:
         self._edit = DataEdit()
         self._accepted: list[DataKey] = []
         self._latest: StoredState | None = None
+        self._needed_nodes = list_needed_nodes(target.imported.configuration, target.profile)
 
     def plan_adoption(self, before: StoredState) -> DataEdit:
         """Return the edit that writes into the data what changed on the device from `before` to the target state."""
@@ -179,6 +182,9 @@ class DataEditor:
         try:
             for key in keys:
                 self._write_key(key, files)
+            for entry in self._list_entries(files)[:1]:
+                for edit in plan_extra_nodes(entry, self._device, self._needed_nodes):
+                    self._splice(files, entry, edit)
         except SpliceRefused as error:
             return f"{error.subject} cannot be edited in place: {error.message}"
         accepted = [*self._accepted, *keys]
@@ -190,21 +196,27 @@ class DataEditor:
             _is_met(data, key, self._target.data.find(key), before=self._declared) for key in accepted
         ):
             return self._explain_failure(keys[0])
-        if device and (lost := self._describe_lost_groups(device) - self._describe_lost_groups(self._device)):
-            return min(lost)
+        if device and (partial := self._describe_partial_groups(device) - self._describe_partial_groups(self._device)):
+            return min(partial)
 
         self._accepted = accepted
         self._edit.files = files
         self._edit.changes = changes
         return ""
 
-    def _describe_lost_groups(self, device: ResolvedDevice) -> set[str]:
-        """Describe each group of lines that a restore of this data would bring back in part, such as an access list."""
-        if self._latest is None or not self._target.imported.partial_groups:
-            return set()
-        latest = self._latest.parse()
-        groups = find_lost_groups(self._render(device), self._target.parse(), latest, self._dialect.modes)
-        return {group.describe_write() for group in groups}
+    def _describe_partial_groups(self, device: ResolvedDevice) -> set[str]:
+        """Describe each group of lines of the target state that this data must not have in part."""
+        desired, _ = validate_and_render(
+            device.configuration, self._target.profile, secret_pointers=device.secret_pointers
+        )
+        target = self._target.parse()
+        modes = self._dialect.modes
+        groups = [
+            item for item in find_partial_groups(desired, target, modes.groups) if not item.group.is_imported_in_part
+        ]
+        if self._latest is not None:
+            groups += find_lost_groups(desired, target, self._latest.parse(), modes)
+        return {f"it is only a part of {group.path}" for group in groups}
 
     def _explain_failure(self, key: DataKey) -> str:
         if (declared := self._declared.find(key)) is None:
@@ -277,8 +289,25 @@ def list_device_entries(files: Files, name: str, dialect: Dialect) -> list[Devic
                 if isinstance(item, dict) and str(item.get("name")) == name:
                     own = get_object(item, "configuration")
                     tree = build_data_tree(dialect.tables, own)
-                    entries.append(DeviceEntry(file, number, f"/{root}/devices/{index}", own, tree))
+                    entries.append(
+                        DeviceEntry(file, number, f"/{root}/devices/{index}", own, tree, item.get("yang_profile"))
+                    )
     return entries
+
+
+def plan_extra_nodes(entry: DeviceEntry, device: ResolvedDevice, needed: Sequence[str]) -> list[YamlEdit]:
+    """Return the edit, if any, after which `check` accepts the `needed` nodes that the device has shown."""
+    declared = read_profile(device.driver, device.declared_profile)
+    nodes = list(declared.add_nodes(needed).extra_nodes)
+    own = entry.yang_profile or {}
+    if not device.yang_profile or nodes in (list(declared.extra_nodes), own.get("extra_nodes")):
+        return []
+
+    pointer = f"{entry.pointer}/yang_profile"
+    if entry.yang_profile is None:
+        return [YamlEdit(entry.document, pointer, "add", after={"extra_nodes": nodes})]
+    operation: Any = "replace" if "extra_nodes" in own else "add"
+    return [YamlEdit(entry.document, f"{pointer}/extra_nodes", operation, after=nodes)]
 
 
 def build_device_tree(device: ResolvedDevice, tables: TableSet) -> DataNode:

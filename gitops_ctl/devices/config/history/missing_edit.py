@@ -17,6 +17,7 @@ from gitops_ctl.devices.config.history.data_edit import (
     count_steps,
     get_value,
     list_device_entries,
+    plan_extra_nodes,
 )
 from gitops_ctl.devices.config.history.missing_settings import MissingSetting, MissingSettings
 from gitops_ctl.devices.yang.data.diff import diff_data
@@ -117,6 +118,10 @@ class _DeviceTrial:
             file = item.entry.file
             if edits := list(item.list_edits()):
                 edited[file] = _splice_additions(edited.get(file, self._files[file]), edits)
+
+        for entry in self._entries[:1] if settings else ():
+            if edits := plan_extra_nodes(entry, self._missing.device, self._missing.needed_nodes):
+                edited[entry.file] = _splice_additions(edited.get(entry.file, self._files[entry.file]), edits)
 
     def _leave_out(self, batch: _Batch, cause: str) -> None:
         self.left_out.update((format_key(setting.imported.key), cause) for group in batch for setting in group)

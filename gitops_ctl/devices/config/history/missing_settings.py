@@ -12,7 +12,7 @@ from gitops_ctl.devices.yang.partial.entries import list_incomplete_nodes
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import has_masked
-from gitops_ctl.devices.yang.tables.engine import validate_and_render
+from gitops_ctl.devices.yang.tables.engine import list_needed_nodes, validate_and_render
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, format_path
 from gitops_ctl.documents.nac.model import ResolvedDevice
 
@@ -33,6 +33,7 @@ class MissingSettings:
         groups: what the data lacks. The values of one mapping are one group, since they can be words of one command.
         left_out: the cause for each key that cannot be added.
         notes: on the groups of lines that the device has, and that the data cannot hold whole.
+        needed_nodes: the YANG nodes beyond the model of its release that its import uses.
     """
 
     def __init__(self, device: ResolvedDevice, state: StoredState) -> None:
@@ -41,6 +42,7 @@ class MissingSettings:
         self.declared = build_device_tree(device, self.dialect.tables)
         self.left_out: dict[str, str] = {}
         self.notes = list(state.imported.partial_groups.values())
+        self.needed_nodes = list_needed_nodes(state.imported.configuration, state.profile)
         self._state = state
 
         self._desired, self._known_problems = self._inspect(device)

@@ -31,10 +31,11 @@ class StoredState:
     content: bytes
     stored_lines: str = ""
 
-    @property
+    @cached_property
     def profile(self) -> DeviceProfile:
         origin = self.entry.origin
-        return build_profile(origin.driver, origin.release, origin.platform)
+        running = load_driver(origin.driver).decode(self.content)
+        return build_profile(origin.driver, origin.release, origin.platform).add_shown_nodes(running)
 
     @cached_property
     def lines(self) -> list[str]:

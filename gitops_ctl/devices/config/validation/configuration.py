@@ -80,6 +80,15 @@ def check_release(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagno
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, profile.release_note, pointer, hint, "warning")
 
 
+def check_extra_nodes(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagnostic]:
+    """Yield a warning at `pointer` for each declared extra node that no known release lacks, and that has no effect."""
+    for node in profile.extra_nodes:
+        if node not in profile.dialect.facts.optional_nodes:
+            hint = "remove it, or write it as the error of the key that needs it does"
+            message = f"the extra node {node[:80]!r} has no effect"
+            yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, pointer, hint, "warning")
+
+
 def check_cli(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagnostic]:
     """Yield a warning at `pointer` if the profile's driver cannot send CLI templates.
 

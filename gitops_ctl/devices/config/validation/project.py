@@ -10,6 +10,7 @@ from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.validation.configuration import (
     check_cli,
+    check_extra_nodes,
     check_literal_secrets,
     check_mapping,
     check_release,
@@ -25,6 +26,7 @@ _NAMED_DEVICES: Final = 3
 _DEVICES_PER_PROCESS: Final = 100
 """Each process loads the tables and the YANG facts, which takes as long as validating about that many."""
 _RELEASE: Final = "/yang_profile/release"
+_EXTRA_NODES: Final = "/yang_profile/extra_nodes"
 _CLI: Final = "/cli_templates"
 
 
@@ -75,6 +77,7 @@ def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> It
     ]
     yield from diagnostics
     yield from check_release(profile, _RELEASE)
+    yield from check_extra_nodes(profile, _EXTRA_NODES)
     if device.cli:
         yield from check_cli(profile, _CLI)
     yield from check_literal_secrets(configuration, profile, secret_pointers=secrets, hint=_SECRET_HINT)
@@ -86,7 +89,9 @@ def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> It
 def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:
     if pointer == _CLI:
         return device.cli[0].origin
-    return device.yang_profile["release"].origin if pointer == _RELEASE else device.find_origin(pointer)
+    if pointer in (_RELEASE, _EXTRA_NODES):
+        return device.yang_profile[pointer.rpartition("/")[2]].origin
+    return device.find_origin(pointer)
 
 
 def _find_last_key(pointer: str) -> str:

@@ -67,6 +67,7 @@ def _build_profile_schema(profile: DeviceProfile) -> Schema:
     properties = {
         "release": {"type": ["string", "number", "null"], "examples": list(profile.releases)},
         "platform": {"enum": [*profile.platform_names, None]},
+        "extra_nodes": {"type": ["array", "null"], "items": {"type": "string"}},
     }
     return {"type": ["object", "null"], "additionalProperties": False, "properties": properties}
 

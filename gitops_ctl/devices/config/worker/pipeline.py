@@ -20,7 +20,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver
+from gitops_ctl.devices.config.driver import add_declared_nodes, build_profile, describe_unusable_driver, read_profile
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.decision import (
@@ -573,7 +573,9 @@ async def _observe_device(
     observation = current.get(device.driver.encode(subtree)) or await device.read(subtree)
     await device.identify(observation, chassis)
     release = (observation.release or known.release).strip()[:_MAX_RELEASE_LENGTH]
-    profile = build_profile(store.driver, release, observation.platform)
+    shown = build_profile(store.driver, release, observation.platform).add_shown_nodes(observation.payload)
+    declared = store.spec.yang_profile.model_dump(by_alias=True) if store.spec.yang_profile else {}
+    profile = add_declared_nodes(shown, read_profile(store.driver, declared))
 
     if profile != known or profile != rendered:
         first = subtree

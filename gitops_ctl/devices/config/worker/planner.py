@@ -320,7 +320,7 @@ class ConfigPlanner:
 
     def _digest_inputs(self, *more: object) -> str:
         """Return a cache key: the digest of the spec, its secrets, the release, the stored ownership, and `more`."""
-        inputs = (self._spec_digest, self._profile.release, self._profile.platform, self._store.status.ownership, more)
+        inputs = (self._spec_digest, self._profile, self._store.status.ownership, more)
         return digest_bytes(msgspec.json.encode(inputs))
 
     def _digest_read(self, payload: Payload | None) -> str:

@@ -167,9 +167,13 @@ def set_differences(
     return status.model_copy(update={"families": families, "drift": drift, "rewritten": rewritten})
 
 
-def format_profile(profile: DeviceProfile) -> dict[str, str | None]:
+def format_profile(profile: DeviceProfile) -> dict[str, str | list[str] | None]:
     """Return the status fields for a device's release and platform."""
-    return {"device_release": profile.release or None, "device_platform": profile.platform or None}
+    return {
+        "device_release": profile.release or None,
+        "device_platform": profile.platform or None,
+        "device_extra_nodes": list(profile.extra_nodes) or None,
+    }
 
 
 def set_last_users(status: IOSXEConfigStatus, users: Sequence[str] | None) -> IOSXEConfigStatus:

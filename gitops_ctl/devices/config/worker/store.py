@@ -30,7 +30,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object
 from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.suppression import log_and_suppress
-from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver
+from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver, read_status_profile
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.events import list_events
@@ -123,7 +123,7 @@ class ConfigStore:
 
     def get_profile(self) -> DeviceProfile:
         """Return the profile for the release and platform in the status, which the stored ownership also uses."""
-        return build_profile(self.driver, self.status.device_release or "", self.status.device_platform or "")
+        return read_status_profile(self.driver, self.status)
 
     def suppress(self, *kinds: type[Exception], action: str) -> log_and_suppress:
         """Suppress errors of these kinds, and log them with the object's device."""

@@ -51,7 +51,8 @@ async def read_settings(session: NetconfSession) -> DeviceReading[dict[str, Devi
 
 def parse_settings(native: etree._Element) -> dict[str, DeviceSetting]:
     """Return the settings of a configuration that the mapping tables know, by key."""
-    tree = IMPORTER.parse(native, IMPORTER.build_profile(native.findtext("{*}version", ""), ""))
+    profile = IMPORTER.build_profile(native.findtext("{*}version", ""), "")
+    tree = IMPORTER.parse(native, profile.add_shown_nodes(native))
     shown = _list_values(tree)
     _drop_defaults(tree)
     chosen = _list_values(tree)

@@ -119,7 +119,7 @@ def digest_independent_keys(
     device's driver, release and platform.
     """
     with_secrets = {pointer[1:].partition("/")[0] for pointer in secret_pointers}
-    device = (profile.dialect.data_key, profile.release, profile.platform)
+    device = (profile.dialect.data_key, profile)
     return {
         key: digest_bytes(msgspec.json.encode((device, key, configuration[key])))
         for key in _list_independent(frozenset(configuration), profile)
@@ -131,7 +131,7 @@ def digest_branches(
     desired: DesiredConfig, configuration: JsonObject, profile: DeviceProfile, secrets: Mapping[str, str | None]
 ) -> Iterator[tuple[ConfigNode, bytes]]:
     """Yield each branch of a rendered tree with a digest of its data, the secrets, the mask's key and the profile."""
-    shared = (profile.dialect.data_key, profile.release, profile.platform, sorted(secrets.items()))
+    shared = (profile.dialect.data_key, profile, sorted(secrets.items()))
     start = desired.mask.fingerprint(msgspec.json.encode(shared).decode()).encode()
 
     digests: dict[str, bytes] = {}

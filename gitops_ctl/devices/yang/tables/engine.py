@@ -225,7 +225,7 @@ def _finish_tree(node: ConfigNode, profile: DeviceProfile) -> Iterator[MappingDi
     for node_id, child in list(node.children.items()):
         if node_id[0] in node.schema.missing:
             del node.children[node_id]
-            hint = profile.dialect.suggest_removal("remove the key for this device")
+            hint = _suggest_for_missing(f"{node.schema.name}/{node_id[0]}", profile)
             for pointer in _list_sources(child):
                 yield MappingDiagnostic(
                     pointer, f"{describe_pointer(pointer)} is not in the YANG model of {profile}", hint
@@ -240,6 +240,30 @@ def _finish_tree(node: ConfigNode, profile: DeviceProfile) -> Iterator[MappingDi
                 message = f"{describe_pointer(child.pointer)} cannot be combined with {describe_pointer(other.pointer)}"
                 yield MappingDiagnostic(child.pointer, message, "keep one of the two")
             in_choices[child.schema.cases] = child
+
+
+def _suggest_for_missing(node: str, profile: DeviceProfile) -> str:
+    hint = profile.dialect.suggest_removal("remove the key for this device")
+    if profile.dialect.facts.is_dropped(node, profile.model_release):
+        return hint
+    return f"{hint}. If its maintenance release has it, add {node} to yang_profile.extra_nodes"
+
+
+def list_needed_nodes(
+    configuration: JsonObject, profile: DeviceProfile, *, secret_pointers: Iterable[str] = ()
+) -> list[str]:
+    """Return those `extra_nodes` of a profile without which the configuration has an error."""
+    secrets = tuple(secret_pointers)
+
+    def count_errors(nodes: Iterable[str]) -> int:
+        found = validate_configuration(
+            configuration, replace(profile, extra_nodes=tuple(nodes)), secret_pointers=secrets
+        )
+        return sum(item.severity == "error" for item in found)
+
+    nodes = profile.extra_nodes
+    known = count_errors(nodes) if nodes else 0
+    return [node for node in nodes if count_errors(other for other in nodes if other != node) > known]
 
 
 def _list_sources(node: ConfigNode) -> Iterator[str]:

@@ -34,14 +34,14 @@ class ImportedDevice:
 
     Attributes:
         secret_keys: the Secret key for each JSON pointer whose value is to be written as an `!env` reference.
-        profile: `release` and `platform`.
+        profile: its `yang_profile`.
         groups: the groups that the user's list of devices assigns it to.
     """
 
     name: str
     configuration: JsonObject
     secret_keys: Mapping[str, str] = field(default_factory=dict)
-    profile: Mapping[str, str] = field(default_factory=dict)
+    profile: Mapping[str, Any] = field(default_factory=dict)
     groups: Sequence[str] = ()
     host: str = ""
 

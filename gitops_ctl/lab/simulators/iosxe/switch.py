@@ -200,6 +200,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         clock = clock or SystemClock()
         super().__init__(name, SwitchDatastores({}, clock), capabilities, clock)
         self.platform = platform
+        self._extra_nodes: dict[str, tuple[str, ...]] = {}
         self.far_ends: dict[str, tuple[CabledSwitch, str]] = {}
         self.management = management
         device = new_device(serial)
@@ -240,6 +241,8 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
             if is_checked:
                 check_users(datastores.running, edited)
             datastores.set_running(edited, sync_s=sync_s)
+            # What the console takes, this maintenance release has.
+            self._extra_nodes[self.profile.release] = self.profile.add_shown_nodes(native).extra_nodes
 
     def set_power(self, *, is_on: bool) -> None:
         """Turn the switch on or off. When it goes off, its sessions end and all that was not saved is lost."""
@@ -271,7 +274,8 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
 
         The release is the `version` in running, so an edit of that leaf is an upgrade.
         """
-        return Profile(get_node(self._datastores.running, "native", "version") or "", self.platform)
+        release = get_node(self._datastores.running, "native", "version") or ""
+        return Profile(release, self.platform, self._extra_nodes.get(release, ()))
 
     @property
     def is_up(self) -> bool:

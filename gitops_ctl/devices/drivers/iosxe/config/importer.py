@@ -43,7 +43,7 @@ class NativeImporter(NetconfImporter):
         if len(found) != 1:
             raise ValueError(f"the file has {len(found)} <native> elements of {NATIVE_MODULE}; one is required")
         join_roots([native := found[0], *document.iter(TELEMETRY_TAG)])
-        return native, self.build_profile(native.findtext("{*}version", ""), "")
+        return native, self.build_profile(native.findtext("{*}version", ""), "").add_shown_nodes(native)
 
     def parse(self, running: etree._Element | None, profile: DeviceProfile) -> ConfigNode:
         if running is not None:

@@ -1,10 +1,13 @@
 """The declared release and platform in `check`, `nac diff`, `nac render` and `nac import`."""
 
+import json
+
 import pytest
 
 from gitops_ctl.cli.nac.options import load_project
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE
+from tests.support.devices.config.history import record_state
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, build_config
 
 pytestmark = pytest.mark.ci
@@ -83,3 +86,37 @@ def test_an_import_reads_and_declares_the_release_of_the_device(checkout, tmp_pa
     (device,) = load_project(checkout.root / "imported").devices
     assert device.declared_profile == {"platform": "ISR", "release": "17.10"}
     assert device.configuration == {"logging": {"buffered_size": 8192}}
+
+
+EXCEPTIONS = "process-id/passive-interface-config"
+OSPF = {
+    "id": 5,
+    "passive_interface_default": True,
+    "non_passive_interfaces": [{"interface_type": "Vlan", "interface_id": 905}],
+}
+
+
+def test_the_error_of_a_newer_key_names_the_extra_node_that_allows_it(checkout):
+    configure(checkout, json.dumps({"routing": {"ospf_processes": [OSPF]}}))
+    declare(checkout, '{release: "17.15"}')
+    assert EXCEPTIONS in checkout.run("check").out
+
+    checkout.edit(GROUP, '"17.15"', f'"17.15", extra_nodes: [{EXCEPTIONS}, no/such-node]')
+    checkout.resolve()
+
+    assert checkout.check() == [(INVALID, "warning", GROUP, 6)]
+
+
+@pytest.mark.parametrize("option", [(), ("--missing",)], ids=["a change", "what is missing"])
+def test_adopting_a_shown_node_declares_it(checkout, tmp_path, option):
+    declare(checkout, '{release: "17.15"}')
+    checkout.resolve()
+    history = tmp_path / "history.git"
+    record_state(history, {}, device="net/sw2", release="17.15")
+    record_state(history, {"routing": {"ospf_processes": [OSPF]}}, device="net/sw2", release="17.15")
+
+    done = checkout.run("nac", "adopt", "sw2", "--history", str(history), *option)
+
+    device = load_project(checkout.root / "nac").find_device("sw2")
+    assert (done.code, device.declared_profile["extraNodes"]) == (0, [EXCEPTIONS])
+    assert device.configuration["routing"] == {"ospf_processes": [OSPF]}
