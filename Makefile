@@ -158,7 +158,7 @@ peers: test-tools .venv/.synced
 # Each input is optional, and the tests that need a missing one are left out.
 CONFORMANCE_FILES := $(or $(FILES),$(wildcard tests/conformance/test_*.py tests/conformance/*/test_*.py))
 WITHOUT_INPUT := $(addprefix tests/conformance/,$(if $(YANG),,test_%) $(if $(CONTROLLERS),,network_controllers/%) \
-	$(if $(YANG_XR),,iosxr/%) $(if $(YANG_OPER),,test_operational.py test_upgrade.py) $(if $(RELEASES),,test_releases.py test_health.py test_unmapped_leaves.py))
+	$(if $(YANG_XR),,iosxr/%) $(if $(YANG_OPER),,test_operational.py test_upgrade.py) $(if $(RELEASES),,test_releases.py test_health.py test_stages.py test_unmapped_leaves.py))
 
 conformance: .venv/.synced
 ifneq ($(CONTROLLERS),)

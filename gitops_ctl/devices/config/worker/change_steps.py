@@ -17,6 +17,7 @@ from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.partial_reads import list_overwritten
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
+from gitops_ctl.devices.yang.plan.temporary import claim_temporary
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, format_path
 
@@ -77,6 +78,10 @@ class _StagedEdit:
         assert self._stages is not None
         return self._driver.build_edit(self._stages.build())
 
+    def _add_precautions(self, change: PreparedChange) -> PreparedChange:
+        assert self._stages is not None
+        return replace(change, needs_sync=self._stages.needs_sync, is_undone_in_stages=self._stages.is_undone_in_stages)
+
 
 class PlanSteps(_StagedEdit):
     """Supplies a transaction with the staged edits of one plan, and judges what the device shows afterwards.
@@ -97,7 +102,9 @@ class PlanSteps(_StagedEdit):
         is_repair: bool = False,
         parse: Callable[[Payload | None], ConfigNode] | None = None,
     ) -> None:
-        super().__init__(driver, driver.split_edit(plan.edit))
+        stages = driver.split_edit(plan.edit)
+        super().__init__(driver, stages)
+        self._temporary = stages.list_temporary()
         self._plan = plan
         self._parse = parse or partial(driver.parse, mask=plan.desired.mask, profile=profile)
         self._reverse = ReversePlanner(driver, plan, profile)
@@ -109,12 +116,12 @@ class PlanSteps(_StagedEdit):
     @property
     def pending_ownership(self) -> Ownership:
         """The record of the nodes that the configuration owns, to be stored before the first edit is sent."""
-        return self._review.pending_ownership
+        return claim_temporary(self._review.pending_ownership, self._temporary, self._plan.desired.mask)
 
     def prepare(self, cli: tuple[OutgoingCliBlock, ...] = ()) -> PreparedChange:
         """Return the change for the transaction: the edit's first stage, `cli`, and how to verify and reverse it."""
         edit = self._build_stage() if self._plan.changes else None
-        return PreparedChange(edit, self._is_applied, self._build_reverse, cli, self)
+        return self._add_precautions(PreparedChange(edit, self._is_applied, self._build_reverse, cli, self))
 
     def review(self, before: Payload | None, after: Payload | None, *, is_locked: bool) -> WriteVerdict:
         """Decide what to do if the device lacks a part of the change after the write: resend it, roll back, or accept.
@@ -186,7 +193,9 @@ class UndoSteps(_StagedEdit):
             raise UndoImpossible("the device does not show the values that the change has replaced")
 
         self._stages = self._driver.split_edit(edit)
-        return PreparedChange(self._build_stage(), self.is_applied, self._build_reverse, steps=self)
+        return self._add_precautions(
+            PreparedChange(self._build_stage(), self.is_applied, self._build_reverse, steps=self)
+        )
 
     def is_applied(self, payload: Payload | None) -> bool:
         """Return True if a read shows the earlier configuration. The read is kept for `review`."""

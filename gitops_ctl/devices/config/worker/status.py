@@ -78,13 +78,16 @@ class FinishedWrite:
     def result(self) -> OutcomeResult:
         """The transaction's result as status names it: Applied, Failed, RolledBack or Blocked.
 
-        An applied write counts as Failed if a CLI block failed, the network was not checked, or it was reported so
-        before.
+        An applied write counts as Failed if a CLI block failed, the network was not checked, the write could not be
+        verified, or it was reported so before.
         """
         match self.outcome.result:
             case TransactionResult.APPLIED:
                 # Someone may have rescued a device that the change cut off, so its return must not pass a canary.
-                is_unproven = self.outcome.reason is TransactionReason.NETWORK_UNCHECKED
+                is_unproven = self.outcome.reason in (
+                    TransactionReason.NETWORK_UNCHECKED,
+                    TransactionReason.VERIFICATION_FAILED,
+                )
                 is_failed = is_unproven or self.outcome.cli_failed or self.record.reported == "Failed"
                 return "Failed" if is_failed else "Applied"
             case TransactionResult.REJECTED | TransactionResult.FAILED:

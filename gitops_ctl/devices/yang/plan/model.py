@@ -158,6 +158,20 @@ class EditStages:
     def is_last(self) -> bool:
         return True
 
+    @property
+    def needs_sync(self) -> bool:
+        """True if the device may drop a part of the edit, while its datastore shows it until the next device sync."""
+        return False
+
+    @property
+    def is_undone_in_stages(self) -> bool:
+        """True if the device cannot take the edit back at once, so its own rollback is only the last resort."""
+        return False
+
+    def list_temporary(self) -> list[tuple[ConfigNode, ...]]:
+        """Return the paths of the entries that one stage adds and a later one removes."""
+        return []
+
     def build(self) -> EditNode:
         """Return the edit of the current stage."""
         return self._edit

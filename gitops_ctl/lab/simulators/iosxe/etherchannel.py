@@ -36,7 +36,7 @@ def copy_to_members(old: Tree, new: Tree) -> Tree:
             value = get_node(new, *channel, *path)
             is_untouched = get_node(old, *member, *path) == get_node(new, *member, *path)
             if is_untouched and value != get_node(old, *channel, *path):
-                new = _set_node(new, (*member, *path), value)
+                new = set_node(new, (*member, *path), value)
     return new
 
 
@@ -55,11 +55,11 @@ def _list_members(tree: Tree) -> Iterator[tuple[TreePath, TreePath]]:
                 yield (*_INTERFACES, kind, name), (*_INTERFACES, "Port-channel", number)
 
 
-def _set_node(tree: Tree, path: TreePath, value: Any) -> Tree:
+def set_node(tree: Tree, path: TreePath, value: Any) -> Tree:
     """Return a tree with `value` at `path`. None removes the node, and the containers that it leaves empty."""
     changed: dict[Any, Any] = dict(tree)
     if path[1:]:
-        value = _set_node(changed.get(path[0], {}), path[1:], value) or None
+        value = set_node(changed.get(path[0], {}), path[1:], value) or None
     changed[path[0]] = value
     return {name: child for name, child in changed.items() if child is not None}
 

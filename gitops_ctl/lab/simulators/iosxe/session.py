@@ -125,7 +125,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         return "".join(f'<{name} xmlns="{CISCO_IA}">{str(flag).lower()}</{name}>' for name, flag in flags.items())
 
     def _sync_from(self, datastores: SwitchDatastores, _request: etree._Element) -> str:
-        datastores.set_running(datastores.running)
+        datastores.sync_from_ios()
         return f'<result xmlns="{CISCO_IA}">Sync started</result>'
 
     def _save_config(self, datastores: SwitchDatastores, _request: etree._Element) -> str:

@@ -2,7 +2,7 @@
 
 `server.SwitchServer` serves it over SSH. It knows the YANG nodes of the mapping tables, but no `must` rules or
 references between nodes, and it has no command parser: CLI blocks are kept as text.
-The modules `ios` and `rewrites` do what users report of real devices, and cite those reports.
+The modules `ios`, `rewrites` and `sequenced_lists` do what users report of real devices, and cite those reports.
 """
 
 from collections import deque
@@ -18,11 +18,12 @@ from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots, list_roots
 from gitops_ctl.lab.simulators.gnoi import switch as software
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, render_xml
-from gitops_ctl.lab.simulators.iosxe.etherchannel import copy_to_members
+from gitops_ctl.lab.simulators.iosxe.etherchannel import TreePath, copy_to_members
 from gitops_ctl.lab.simulators.iosxe.ios import IosState, check_commands, check_users, estimate_seconds, starts_sync
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.peering import CabledSwitch, observe_peering
 from gitops_ctl.lab.simulators.iosxe.release_change import convert_configuration
+from gitops_ctl.lab.simulators.iosxe.sequenced_lists import check_entries, drop_entries, keep_ignored, list_ignored
 from gitops_ctl.lab.simulators.iosxe.state import advance_time, new_device
 from gitops_ctl.lab.simulators.links import follow_switch_links
 from gitops_ctl.lab.simulators.netconf.datastores import Datastores, PendingCommit
@@ -52,6 +53,7 @@ class SwitchDatastores(Datastores):
 
     Attributes:
         rewrites_at_once: running shows the form of IOS right after each change.
+        ignored: the list entries that running shows and IOS lacks. Only `sync_from_ios` and a reload reveal that.
         commit_s: how long a commit takes that has changes. One that only confirms takes no time.
     """
 
@@ -60,6 +62,7 @@ class SwitchDatastores(Datastores):
         self.startup = initial
         self._uncommitted: Tree | None = None
         self.ios = self._ios_backup = IosState()
+        self.ignored: frozenset[TreePath] = frozenset()
         self.rewrites_at_once = False
         self.commit_s = 0.0
         self._is_stale = False
@@ -85,6 +88,7 @@ class SwitchDatastores(Datastores):
         """
         tree = copy_to_members(self.running, tree)
         self.ios = self.ios.enter(self.running, tree)
+        self.ignored = keep_ignored(self.running, tree, self.ignored)
         self.running = tree
         self._is_stale = True
         self._pending_sync_s = max(self._pending_sync_s, sync_s)
@@ -93,8 +97,19 @@ class SwitchDatastores(Datastores):
 
     def _send_commands(self, tree: Tree) -> None:
         check_commands(self.running, tree)
+        check_entries(self.running, tree, self.ignored)
+        ignored = list_ignored(self.running, tree, self.ignored)
         self.work_s += estimate_seconds(self.running, tree)
         self.set_running(tree, sync_s=FULL_SYNC_S if starts_sync(self.running, tree) else 0.0)
+        self.ignored = ignored
+
+    def sync_from_ios(self) -> None:
+        """Read all of IOS's configuration again, as the RPC `sync-from` does."""
+        self.set_running(self.show_entered())
+
+    def show_entered(self) -> Tree:
+        """Return running without the list entries that IOS has ignored."""
+        return drop_entries(self.running, self.ignored)
 
     def _copy_from_ios(self) -> None:
         self.running = self.ios.show(self.running)
@@ -126,7 +141,7 @@ class SwitchDatastores(Datastores):
 
     def show_ios(self) -> Tree:
         """Return the running configuration as IOS holds and saves it, which the datastore shows only after a sync."""
-        return self.ios.show(self.running) if self._is_stale else self.running
+        return self.ios.show(self.show_entered()) if self._is_stale else self.show_entered()
 
     def lock(self, name: str, session_id: int) -> None:
         if name in self.locks:
@@ -169,11 +184,13 @@ class SwitchDatastores(Datastores):
         self._uncommitted = None
         self.pending = None
         self.ios = IosState()
+        self.ignored = frozenset()
 
     def _roll_back(self) -> None:
         assert self.pending is not None
         self.ios = replace(self.ios, lost_addresses=self._ios_backup.lost_addresses)
         self._is_stale = True
+        self.ignored = list_ignored(self.running, self.pending.backup, self.ignored)
         self.running = self.pending.backup
         self._uncommitted = None
         self.pending = None
@@ -334,7 +351,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         if self._is_reloading:
             return False
         with self.access() as datastores:
-            return self.management is None or self.management.is_open(datastores.running.get("native", {}))
+            return self.management is None or self.management.is_open(datastores.show_entered().get("native", {}))
 
     def _select_cabled(self, running: Tree) -> Tree:
         native: Tree = running.get("native", {})

@@ -84,6 +84,8 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     check_s: int = 0
     """By how much that check, and a device that is slow to read, extend the rollback timer."""
     group_stage: GroupStage = GroupStage.NONE
+    needs_sync: bool = False
+    """Only a read after a device sync tells whether the device has the change, or has taken it back."""
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
@@ -231,6 +233,10 @@ class PreparedChange:
     """How long the check's read took before the change."""
     may_cut_access: Callable[[Payload | None], bool] | None = None
     """Given the whole configuration before it, returns True if the change touches the way to the device."""
+    needs_sync: bool = False
+    """The device may drop a part of the edit, while its datastore shows it until the next device sync."""
+    is_undone_in_stages: bool = False
+    """The device cannot take the edit back at once, so a rollback first reverses its stages one by one."""
 
 
 Prepare = Callable[[RunningConfig], Awaitable[PreparedChange | None]]

@@ -29,6 +29,8 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     list_uncommitted,
     report_restored,
     save_and_report,
+    sync_before_verifying,
+    sync_datastore,
 )
 from gitops_ctl.devices.drivers.base import ConfigSession, SessionKiller
 from gitops_ctl.devices.drivers.model import TransactionMode
@@ -62,6 +64,8 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
                 settled = await _settle(state, session)
                 is_confirmed = isinstance(settled, DatastoreSnapshot)
                 await session.unlock()
+                if isinstance(settled, TransactionOutcome):
+                    settled = await _verify_restored(state, session, settled)
 
             if isinstance(settled, TransactionOutcome):
                 return settled
@@ -81,6 +85,18 @@ def _is_urgent(state: TransactionState) -> bool:
     return state.attempt.step is TransactionStep.SENDING_CLI
 
 
+async def _verify_restored(
+    state: TransactionState, session: ConfigSession, outcome: TransactionOutcome
+) -> TransactionOutcome:
+    """Return the outcome, unless a device sync shows that the device's own rollback has dropped something."""
+    if not (outcome.is_restored and state.attempt.needs_sync):
+        return outcome
+
+    await sync_datastore(state, session)
+    running = await state.read(session)
+    return outcome if state.is_old(running) else await _report_not_restored(state, running)
+
+
 async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> TransactionOutcome:
     """Log in anew, save a change that turned out to be permanent to startup, and return the outcome.
 
@@ -91,6 +107,9 @@ async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> 
     while True:
         try:
             async with state.connect() as session:
+                if state.attempt.needs_sync:
+                    await sync_before_verifying(state, session)
+                    running = await state.read(session)
                 return await save_and_report(state, session, running)
         except GitopsError as error:
             if not await retries.wait(error):
@@ -102,6 +121,9 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
     if state.attempt.cli_current and state.attempt.cause is None:
         detail = f"CLI block {state.attempt.cli_current} got no reply and may be in effect; it is not sent again"
         state.update(cause=TransactionReason.CLI_UNKNOWN, detail=detail)
+
+    if state.attempt.needs_sync and state.attempt.cause is None:
+        await sync_before_verifying(state, session)
 
     running = await state.read(session)
     if state.is_old(running) and not await state.is_new(running):

@@ -64,6 +64,7 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     report_restored,
     require_clean_candidate,
     save_and_report,
+    sync_before_verifying,
 )
 from gitops_ctl.devices.drivers.base import CliSession, ConfigDriver, ConfigSession, is_read_current
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
@@ -336,6 +337,7 @@ class _Transaction:
                 filter_digest=state.filter_digest,
                 before_digest=before.filtered.digest,
                 check_s=compute_extension_s(change.check, before.took_s + change.check_read_s),
+                needs_sync=change.needs_sync,
             )
         )
 
@@ -422,7 +424,9 @@ class _Transaction:
     async def _read_after_sync(self) -> DatastoreSnapshot:
         """Wait until the unlocked device has synchronized its datastore, and read running."""
         state = self._state
-        if state.options.force_sync:
+        if state.attempt.needs_sync:
+            await sync_before_verifying(state, self._session)
+        elif state.options.force_sync:
             with state.suppress(NetconfRefused, action="start a sync"):
                 await self._session.start_sync()
 

@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     find_busy_reason,
     lock_device,
     require_clean_candidate,
+    sync_datastore,
 )
 from gitops_ctl.devices.drivers.base import ConfigSession
 from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload
@@ -27,6 +28,8 @@ MAX_EXTENSION_S: Final = 540
 """The most by which the rollback timer is extended, because the mutation Lease must outlast it."""
 _GENERAL_TAGS: Final = ("operation-failed", "invalid-value", "access-denied")
 """Error tags that do not blame the change: devices also use them for trouble of their own, or of their AAA servers."""
+_MIN_REVERSAL_S: Final = 10
+"""With less time on the rollback timer, no further stage is taken back under it."""
 _MAX_REVERSALS: Final = 3
 """The most reverse edits in one rollback. A reverse edit has side effects too, which the next one mends."""
 
@@ -62,12 +65,14 @@ class EditSender:
         self._writes = 0
         self._took_s = 0.0
         self._is_pending = False
+        self._is_confirmed = False
         self._may_have_run = False
         self._timer_end_s = math.inf
         self._refusal: NetconfRefused | None = None
 
     def note_confirmed(self) -> None:
         self._is_pending = False
+        self._is_confirmed = True
 
     async def send(self, edit: Payload) -> None:
         """Bring an edit into the running configuration, and then each later stage of it; raises ChangeFailed.
@@ -96,8 +101,8 @@ class EditSender:
         if self._is_pending and self._took_s > _SLOW_COMMIT_S:
             await self._restart_timer(has_next_stage=stage is not None)
 
-        # Without a timer, reverse edits take the stages back one by one.
-        if stage is not None and not self._mode.has_rollback_timer:
+        # Reverse edits take the stages back one by one, where the device's own rollback cannot.
+        if stage is not None and (self._change.is_undone_in_stages or not self._mode.has_rollback_timer):
             self._stages.append(await self._state.read_all(self._session))
         return stage
 
@@ -236,6 +241,7 @@ class EditSender:
             await state.wait_while_busy(session.discard_changes)
 
         if self._mode.has_rollback_timer:
+            await self._reverse_under_timer()
             # Also after a refusal: some servers start the timer although the commit failed.
             await cancel_commit(state, session)
         else:
@@ -249,6 +255,25 @@ class EditSender:
         if self._mode.has_rollback_timer and state.is_old(running):
             await discard_own_changes(state, session, running)
         return running
+
+    async def _reverse_under_timer(self) -> None:
+        """Take back the stages of a pending commit that the device cannot cancel at once. Its timer keeps its end."""
+        state = self._state
+        if not (self._change.is_undone_in_stages and self._is_pending) or self._is_confirmed:
+            return
+
+        try:
+            for target in (*reversed(self._stages), self.before):
+                left_s = int(self._timer_end_s - state.context.clock.boot_s())
+                if left_s < _MIN_REVERSAL_S:
+                    break
+                commit = partial(
+                    self._session.commit_confirmed, left_s, persist_id=state.attempt.persist_id, follows=True
+                )
+                await self._reverse(target, commit=commit)
+        except NetconfRefused as refusal:
+            state.note_suppressed("take a stage back", refusal)
+            await state.wait_while_busy(self._session.discard_changes)
 
     def _is_covered_by_timer(self) -> bool:
         """Return True if the device's own rollback takes back all that was written."""
@@ -288,14 +313,21 @@ class EditSender:
 
     async def _read_synced(self) -> DatastoreSnapshot:
         await self._session.unlock()
+        if self._state.attempt.needs_sync and not self._state.is_never_live:
+            await sync_datastore(self._state, self._session)
         await await_sync(self._state, self._session)
         return await self._state.read(self._session)
 
-    async def _reverse(self, target: Payload | None, within: DatastoreSnapshot | None = None) -> None:
+    async def _reverse(
+        self,
+        target: Payload | None,
+        within: DatastoreSnapshot | None = None,
+        commit: Callable[[], Awaitable[None]] | None = None,
+    ) -> None:
         """Send an edit that takes the running configuration back to `target`, a whole earlier one.
 
         If `within`, a filtered read, is given or running is not locked, others may have written too. Then only the
-        filtered part is restored, to its state before the change.
+        filtered part is restored, to its state before the change. `commit` replaces the plain commit.
         """
         state = self._state
         build = self._change.build_reverse
@@ -312,4 +344,4 @@ class EditSender:
             datastore: Final = "candidate" if self._mode.has_candidate else "running"
             await state.wait_while_busy(partial(self._session.edit, datastore, state.driver.drop_unreadable(edit)))
             if self._mode.has_candidate:
-                await state.wait_while_busy(self._session.commit)
+                await state.wait_while_busy(commit or self._session.commit)

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
 )
 from gitops_ctl.devices.config.worker.transaction.retries import FIRST_DELAY_S
 from gitops_ctl.devices.config.worker.transaction.state import (
+    BUSY_POLLS,
     SYNC_POLL_S,
     SYNC_POLLS,
     DatastoreSnapshot,
@@ -65,6 +66,33 @@ async def await_sync(state: TransactionState, session: ConfigSession) -> None:
             if await session.read_sync_state() is not DeviceSyncState.BUSY:
                 return
             await state.context.clock.sleep(SYNC_POLL_S)
+
+
+async def sync_datastore(state: TransactionState, session: ConfigSession) -> str:
+    """Make the device copy its running configuration into its datastore, and wait for that. The caller holds no lock.
+
+    Return what the device did instead, or "".
+    """
+    clock = state.context.clock
+    state.note("synchronizing the datastore")
+    try:
+        await state.wait_while_busy(session.start_sync)
+        for _ in range(BUSY_POLLS):
+            # The reply only says that the sync will start, so the first question waits too.
+            await clock.sleep(SYNC_POLL_S)
+            if await session.read_sync_state() is DeviceSyncState.DONE:
+                return ""
+    except NetconfRefused as refusal:
+        state.note_suppressed("synchronize the datastore", refusal)
+        return f"refused to synchronize its datastore: {refusal.message}"
+    return "did not finish synchronizing its datastore"
+
+
+async def sync_before_verifying(state: TransactionState, session: ConfigSession) -> None:
+    """Synchronize the datastore after a confirmed change. If that fails, note that the change is not verified."""
+    if problem := await sync_datastore(state, session):
+        detail = f"the change is written, but the device may have ignored a part of it, and it {problem}"
+        state.update(cause=TransactionReason.VERIFICATION_FAILED, detail=detail)
 
 
 async def cancel_commit(state: TransactionState, session: ConfigSession) -> None:

@@ -29,7 +29,7 @@ from gitops_ctl.devices.drivers.iosxe.config.partial_trunks import list_unknown_
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import list_suspensions
 from gitops_ctl.devices.drivers.iosxe.config.port_security import drop_learned_addresses
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
-from gitops_ctl.devices.drivers.iosxe.config.stages import OrderedStages
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.stages import SequencedStages
 from gitops_ctl.devices.drivers.iosxe.config.stored_forms import StoredFormResends
 from gitops_ctl.devices.drivers.iosxe.session import IosXeSession, is_sync_refusal
 from gitops_ctl.devices.drivers.netconf import NetconfDriver
@@ -82,7 +82,7 @@ class IosXeDriver(NetconfDriver):
     list_implied = staticmethod(list_implied)
 
     def split_edit(self, edit: EditNode) -> EditStages:
-        return OrderedStages(edit)
+        return SequencedStages(edit)
 
     def list_resends(self, plan: ConfigPlan) -> list[tuple[ResendCause, Change]]:
         return StoredFormResends(plan).list_resends()

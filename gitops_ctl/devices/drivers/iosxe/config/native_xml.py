@@ -12,7 +12,11 @@ from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX, load_facts
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import read_older_nodes
-from gitops_ctl.devices.drivers.iosxe.config.port_security import drop_learned_addresses, rename_older_port_security
+from gitops_ctl.devices.drivers.iosxe.config.port_security import (
+    drop_learned_addresses,
+    remember_learned_addresses,
+    rename_older_port_security,
+)
 from gitops_ctl.devices.drivers.iosxe.config.second_nodes import (
     SecondElement,
     fold_second_nodes,
@@ -53,6 +57,7 @@ def parse_native(
     known, second_nodes = read_known_nodes(native, profile)
     tree = parse_tree(known, load_facts(profile), mask, skipped)
     remember_second_nodes(tree, second_nodes)
+    remember_learned_addresses(tree, native)
     return tree
 
 

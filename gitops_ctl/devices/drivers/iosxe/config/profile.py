@@ -26,6 +26,7 @@ from gitops_ctl.devices.drivers.iosxe.config.port_channels.data import (
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import copy_to_members
 from gitops_ctl.devices.drivers.iosxe.config.port_import import complete_switchports
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import read_secret_setting
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import check_repeated_entries, describe_moves
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
 from gitops_ctl.devices.drivers.iosxe.config.stopped_vlans import describe_stopped_vlans
@@ -99,6 +100,7 @@ class _IosXeDialect(Dialect):
         yield from check_routing(configuration)
         yield from check_monitor_sessions(configuration)
         yield from check_local_logins(configuration)
+        yield from check_repeated_entries(configuration)
         yield from check_detect_causes(configuration, profile)
         yield from check_references(configuration, secret_pointers=secret_pointers)
 
@@ -112,6 +114,7 @@ class _IosXeDialect(Dialect):
         yield from describe_member_effects(before, after)
         yield from describe_new_destinations(before, after)
         yield from describe_passive_defaults(before, after)
+        yield from describe_moves(before, after, Profile())
 
     def read_links(self, configuration: JsonObject) -> DeviceLinks:
         return read_links(configuration)

@@ -5,7 +5,7 @@ known node counts. If it shows only the second, that is read in its place. A rem
 would otherwise seem to stay.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
@@ -256,6 +256,25 @@ def remember_second_nodes(tree: ConfigNode, elements: Sequence[SecondElement]) -
             parent.stored += (element.node,)
 
 
+def remember_dependent(
+    tree: ConfigNode, parent: etree._Element, element: etree._Element, keys: Sequence[str], needs: Iterable[NodePath]
+) -> None:
+    """Note in a parsed tree that `element`, which it lacks, must be removed with any of the nodes `needs`.
+
+    `parent` is an ancestor of `element` in the XML that the tree was parsed from. The paths `needs` start below it.
+    `keys` are the names of the element's keys.
+    """
+    ancestors = list(element.iterancestors())
+    native = next(ancestor for ancestor in ancestors if ancestor.tag == tree.schema.tag)
+    schema, place = _locate(parent, native, tree.schema)
+    if schema is None or (node := _find(tree, place)) is None:
+        return
+
+    steps = (*reversed(ancestors[: ancestors.index(parent)]), element)
+    pair = _Pair("", "/".join(etree.QName(step).localname for step in steps), "", keys=tuple(keys))
+    node.stored += tuple(_build_node(element, pair, path) for path in needs if _find(node, path))
+
+
 def remove_second_nodes(edit: EditNode) -> EditNode:
     """Return the edit of `native`, with a removal of each second node whose known node it removes."""
     children = [_add_removals(child) if child.node.node_id == ("interface",) else child for child in edit.children]
@@ -288,7 +307,8 @@ def _add_removal(edit: EditNode, node: _SecondNode) -> None:
             container = EditNode("merge", None, ConfigNode(schema, (schema.name,)))
             edit.children.insert(0, container)
         edit = container
-    edit.children.insert(0, EditNode("remove", None, node))
+    if all(child.node.node_id != node.node_id for child in edit.children):
+        edit.children.insert(0, EditNode("remove", None, node))
 
 
 def _find(node: ConfigNode | None, path: NodePath) -> ConfigNode | None:

@@ -1,13 +1,14 @@
 """Splits an edit into stages where a device takes its parts only one after the other. No I/O.
 
 A device turns an edit into commands, and does not always run them in an order that works. `_ORDER` has the known cases,
-whose later parts go into a second stage from the start. If the device still refuses a command, `postpone` moves it to a
-later stage, provided that the rest of the edit may be what it needs.
+whose later parts go into a later stage from the start. Each stage is a commit, so it must also leave a configuration that
+the YANG model allows; `_NOT_BEFORE` sees to that. If the device still refuses a command, `postpone` moves it to a later
+stage, provided that the rest of the edit may be what it needs.
 """
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -15,11 +16,13 @@ from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import SPANNING_TREE
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.overlay import Trail, find_entry, find_node, find_trail
-from gitops_ctl.devices.yang.plan.ownership import NodePath, hash_content
+from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _PORT: Final = "interface/.+?/"
+_LAYER: Final = f"{_PORT}switchport-conf/switchport/"
+_OTHER_THAN_LAYER: Final = "interface/[^/]+/(?!switchport-conf/)."
 _MODE: Final = f"{_PORT}switchport(-config/switchport)?/mode/"
 _PORT_SECURITY: Final = f"{_PORT}port-security-conf/"
 _SECURITY_SETTINGS: Final = f"{_PORT}port-security-config/"
@@ -60,6 +63,25 @@ _ORDER: Final = tuple(
     )
 )
 """What must be in effect before what. `+` sets the node at a path, `-` removes it."""
+
+_NOT_BEFORE: Final = tuple(
+    (re.compile(first), re.compile(then), is_same_entry)
+    for first, then, is_same_entry in (
+        # A port is switched or routed. It has no setting of the other kind when that changes, as a `must` of
+        # Cisco-IOS-XE-interfaces demands for its address and its VRF.
+        (f"-{_OTHER_THAN_LAYER}", f".{_LAYER}", True),
+        (f".{_LAYER}", rf"\+{_OTHER_THAN_LAYER}", True),
+        # A port that differs from its port channel is suspended.
+        (f".{_PORT}switchport-conf", rf"\+{_PORT}channel-group/", True),
+        # An address may move to another interface, but two cannot be in one subnet.
+        (f"-{_PORT}ip/address/primary/", rf"\+{_PORT}ip/address/primary/", False),
+    )
+)
+"""As `_ORDER`, but the two may share a stage, in which the device orders them."""
+_DEFINITION_REMOVAL: Final = re.compile(
+    "-(vrf/definition|ip/vrf|interface/Port-channel|(ip|ipv6)/access-list/[^/]+|policy/policy-map|route-map|key/chain"
+    "|template/template_details|flow/monitor)/$"
+)
 
 _DROPS_ADDRESSES: Final = re.compile(f".{_PORT}(ip/)?vrf/forwarding/")
 """https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/183"""
@@ -130,19 +152,44 @@ class OrderedStages(EditStages):
                 self._stages[part.edit] = 1
             elif part.label == _RECEIVER_PROTOCOL and part.edit.observed:
                 self._edit = self._remove_and_rewrite(self._edit, tuple(node.node_id for node in part.trail[:-1]))
+        self._apply_order(parts)
+        self._keep_definitions(parts)
+
+    def _apply_order(self, parts: Sequence[_Part]) -> None:
+        """Give each part the first stage that `_ORDER` and `_NOT_BEFORE` allow."""
         labels = defaultdict(list)
         for part in parts:
             labels[part.label].append(part)
-        for first, then, is_same_entry in _ORDER:
-            earlier, later = (
-                [p for label in filter(side.match, labels) for p in labels[label]] for side in (first, then)
-            )
-            entries = {_find_interface(part.trail) for part in earlier}
-            self._stages |= {
-                part.edit: 1
-                for part in later
-                if entries and (not is_same_entry or _find_interface(part.trail) in entries)
-            }
+
+        links = []
+        for rules, distance in ((_ORDER, 1), (_NOT_BEFORE, 0)):
+            for first, then, is_same_entry in rules:
+                earlier, later = (_group_parts(labels, side, is_same_entry=is_same_entry) for side in (first, then))
+                links += [(earlier[entry], later[entry], distance) for entry in earlier if entry in later]
+
+        # A part that is delayed delays those that wait for it. No chain has a rule twice.
+        for _ in range(len(_ORDER) + len(_NOT_BEFORE)):
+            before = dict(self._stages)
+            for earlier_parts, later_parts, distance in links:
+                self._delay(later_parts, max(self._stages.get(part.edit, 0) for part in earlier_parts) + distance)
+            if self._stages == before:
+                break
+
+    def _keep_definitions(self, parts: Sequence[_Part]) -> None:
+        """Delay the removal of each definition, such as a VRF, until no interface names it any more."""
+        last_use: dict[str, int] = {}
+        for part in parts:
+            old = part.edit.observed
+            if old and part.edit in self._stages and part.trail[0].node_id == ("interface",):
+                for text in (old.value, *_list_texts(replace(old, atomic=True))):
+                    last_use[text] = max(last_use.get(text, 0), self._stages[part.edit])
+
+        for part in _list_parts(self._edit) if last_use else ():
+            if _DEFINITION_REMOVAL.match(part.label) and part.edit.node.keys:
+                self._delay([part], last_use.get(part.edit.node.keys[0], 0))
+
+    def _delay(self, parts: Iterable[_Part], stage: int) -> None:
+        self._stages |= {part.edit: stage for part in parts if stage > self._stages.get(part.edit, 0)}
 
     def _remove_and_rewrite(self, edit: EditNode, path: NodePath) -> EditNode:
         """Return the edit with the node at `path` removed in the first stage and written again in the second.
@@ -176,6 +223,10 @@ class OrderedStages(EditStages):
     def is_last(self) -> bool:
         return self._stage >= max(self._stages.values(), default=0)
 
+    @property
+    def needs_sync(self) -> bool:
+        return bool(self.rewritten_addresses)
+
     def build(self) -> EditNode:
         return self._edit if not self._stages else replace(self._edit, children=self._select(self._edit, 0))
 
@@ -207,17 +258,24 @@ class OrderedStages(EditStages):
         if self._postponements >= _MAX_POSTPONEMENTS or not refused:
             return False
         if any(part.edit.desired and part.edit.desired.atomic for part in refused):
-            # Never apply a list without one of its entries, unless it is only renumbered.
-            if not (renumbered := _find_renumbered(current, refused[0])):
-                return False
-            self._cleared |= {part.edit: self._stage for part in renumbered if part.edit.observed}
-            refused = renumbered
-        elif not any(_may_need(part, other) for part in refused for other in others):
+            return False  # never apply a list without one of its entries
+        if not any(_may_need(part, other) for part in refused for other in others):
             return False
         self._postponements += 1
         self._stages = {edit: stage + (stage > self._stage) for edit, stage in self._stages.items()}
         self._stages |= {part.edit: self._stage + 1 for part in refused}
         return True
+
+
+def _group_parts(
+    labels: Mapping[str, list[_Part]], pattern: re.Pattern[str], *, is_same_entry: bool
+) -> dict[NodePath, list[_Part]]:
+    """Return the parts whose label matches: by their interface, or all in one group."""
+    groups = defaultdict(list)
+    for label in filter(pattern.match, labels):
+        for part in labels[label]:
+            groups[_find_interface(part.trail) if is_same_entry else ()].append(part)
+    return groups
 
 
 def _find_interface(trail: Trail) -> tuple[NodeId, ...]:
@@ -273,18 +331,6 @@ def _may_need(refused: _Part, other: _Part) -> bool:
     is_global = not any(node.keys for node in other.trail)
     is_beside = bool(find_entry(refused.trail)) and _find_interface(refused.trail) == _find_interface(other.trail)
     return is_global or is_beside or not _list_values(refused).isdisjoint(_list_values(other) | mentioned)
-
-
-def _find_renumbered(parts: Sequence[_Part], refused: _Part) -> list[_Part]:
-    """Return the edited entries of the refused part's list if one has the same content as an entry on the device.
-
-    Otherwise the result is empty. A device refuses an ACL entry that it still has under another number:
-    https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/207
-    """
-    siblings = [part for part in parts if part.trail[:-1] == refused.trail[:-1] and part.edit.node.keys]
-    old = {hash_content(part.edit.observed) for part in siblings if part.edit.observed}
-    is_renumbered = any(hash_content(part.edit.desired) in old for part in siblings if part.edit.desired)
-    return siblings if is_renumbered else []
 
 
 def _list_moved_interfaces(parts: Iterable[_Part]) -> list[NodePath]:

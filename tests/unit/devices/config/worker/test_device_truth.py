@@ -300,21 +300,6 @@ def test_a_refused_command_is_tried_after_the_rest_and_all_or_nothing_stays(
     run_with_worker(tmp_path, scenario, capabilities=mode)
 
 
-@pytest.mark.quick
-def test_renumbered_acl_entries_are_removed_before_they_are_added(tmp_path, add_behavior):
-    def parser(old, new):
-        ports = [[node.text for node in side.iter("{*}dst-eq")] for side in (old, new)]
-        if ports == [["80", "22"], ["443", "80", "22"]]:
-            raise build_refusal("20 permit tcp any any eq 80", "% Duplicate entry")
-
-    async def scenario(rig):
-        await commit(rig, acl(web(80), web(22)))
-        assert (await commit(rig, acl(web(443), web(80), web(22))))["phase"] == "InSync"
-
-    add_behavior(parser=parser)
-    run_with_worker(tmp_path, scenario)
-
-
 @BOTH_MODES
 @pytest.mark.parametrize(("is_declared", "is_killed"), [(True, False), (False, False), (False, True)])
 def test_D26_an_interface_keeps_its_address_in_another_vrf(tmp_path, mode, is_declared, is_killed):

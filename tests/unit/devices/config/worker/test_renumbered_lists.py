@@ -1,0 +1,182 @@
+"""The worker gives the entries of an ACL other numbers, on a switch that ignores an entry which it still has."""
+
+import pytest
+from lxml import etree
+
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.lists import EditedList
+from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.lab.simulators.iosxe.datastore import render_xml
+from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
+from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault, SwitchDatastores
+from tests.support.devices.config.engine import render_configuration
+from tests.support.devices.config.sequenced_lists import build_list, read_entries
+from tests.support.devices.config.undo import undo, write
+from tests.support.devices.config.worker import build_vlans, run_with_worker
+from tests.unit.devices.config.worker.test_device_truth import BOTH_MODES, commit
+from tests.unit.devices.drivers.iosxe.config.test_sequenced_lists import (
+    NO_SMB,
+    NOBODY_ELSE,
+    REPLIES,
+    REST,
+    find_wrong_actions,
+    number,
+    permit_host,
+)
+
+pytestmark = pytest.mark.ci
+
+OLD = build_list("extended", number(REPLIES, NO_SMB, REST))
+NEW = build_list("extended", number(NO_SMB, REPLIES, REST))
+
+
+def read_ios(rig):
+    """Return the entries that IOS has, whatever the datastore shows."""
+    return read_entries(etree.fromstring(render_xml(rig.switch._datastores.show_entered())))
+
+
+def list_actions(rig):
+    return {number: dict(entry)["action"] for number, entry in read_ios(rig).items()}
+
+
+def watch_ios(rig):
+    """Return a list that gets each version of the entries from now on."""
+    versions = [read_ios(rig)]
+    rig.on_point = lambda _point: versions.append(now) if (now := read_ios(rig)) != versions[-1] else None
+    return versions
+
+
+@pytest.fixture
+def in_one_commit(monkeypatch):
+    """Stands for a duplicate that the driver does not foresee."""
+    monkeypatch.setattr(EditedList, "has_moves", False)
+
+
+@pytest.mark.parametrize("mode", [pytest.param(CONFIRMED_COMMIT, marks=pytest.mark.quick), WRITABLE_RUNNING])
+def test_two_entries_are_swapped_without_a_gap(tmp_path, mode):
+    async def scenario(rig):
+        await commit(rig, OLD)
+        versions = watch_ios(rig)
+        assert (await commit(rig, NEW))["phase"] == "InSync"
+        assert list_actions(rig) == {10: "deny", 20: "permit", 30: "permit"}
+        assert find_wrong_actions("extended", versions) == set()
+
+    run_with_worker(tmp_path, scenario, capabilities=mode)
+
+
+def test_the_entry_of_the_worker_moves_without_cutting_its_session(tmp_path):
+    line = {
+        "line": {
+            "vtys": [{"number_from": 0, "number_to": 4, "access_classes": [{"direction": "in", "access_list": "EDGE"}]}]
+        }
+    }
+
+    async def scenario(rig):
+        rig.switch.cuts_open_sessions = True
+        await commit(rig, build_list("standard", number(permit_host(1), NOBODY_ELSE)) | line)
+        assert "<access-list>EDGE" in rig.read_xml()
+        status = await commit(rig, build_list("standard", number(permit_host(7), permit_host(1), NOBODY_ELSE)) | line)
+        assert (status["phase"], list(read_ios(rig))) == ("InSync", [10, 20, 30])
+
+    run_with_worker(tmp_path, scenario)
+
+
+@BOTH_MODES
+def test_a_rollback_takes_the_steps_back(tmp_path, mode, monkeypatch):
+    send = SwitchDatastores._send_commands
+
+    def refuse_the_vlan(datastores, tree):
+        if "vlan" in tree["native"]:
+            raise build_refusal("vlan 77", "% no")
+        send(datastores, tree)
+
+    async def scenario(rig):
+        await commit(rig, OLD)
+        versions = watch_ios(rig)
+        assert (await commit(rig, NEW | build_vlans(77)))["phase"] == "Failed"
+        assert versions[-1] == versions[0]
+        turn = len(versions) // 2
+        assert versions[turn].keys() == versions[0].keys()
+        assert find_wrong_actions("extended", versions[turn:]) == set()
+        assert not rig.switch.has_pending_commit()
+
+    monkeypatch.setattr(SwitchDatastores, "_send_commands", refuse_the_vlan)
+    run_with_worker(tmp_path, scenario, capabilities=mode)
+
+
+def test_an_undo_swaps_the_entries_back(tmp_path):
+    async def scenario(rig):
+        await write(rig, OLD)
+        before = read_ios(rig)
+        await write(rig, NEW)
+        versions = watch_ios(rig)
+        assert ((await undo(rig))["undo"]["result"], read_ios(rig)) == ("Undone", before)
+        assert find_wrong_actions("extended", versions) == set()
+
+    run_with_worker(tmp_path, scenario)
+
+
+@BOTH_MODES
+@pytest.mark.parametrize("commits", [1, 3, 5])
+def test_no_temporary_entry_outlives_a_killed_worker(tmp_path, mode, commits):
+    async def scenario(rig):
+        await commit(rig, OLD)
+        versions = watch_ios(rig)
+        note = rig.on_point
+        rig.on_point = lambda point: note(point) or (rig.kill() if len(versions) > commits else None)
+        await rig.declare(NEW, grant={"allowUnconfirmedWrites": True})
+        await rig.clock.sleep(2)
+        assert rig.is_killed
+
+        rig.on_point = lambda _point: None
+        await rig.restart(after_s=1)
+        await rig.wait_for(lambda status: "attempt" not in status and status["phase"] == "InSync", within_s=1500)
+        assert list_actions(rig) == {10: "deny", 20: "permit", 30: "permit"}
+
+    run_with_worker(tmp_path, scenario, capabilities=mode)
+
+
+def test_a_rollback_of_the_device_that_loses_an_entry_is_not_called_a_restore(tmp_path):
+    async def scenario(rig):
+        await commit(rig, OLD)
+        is_swapped = lambda: list_actions(rig) == {10: "deny", 20: "permit", 30: "permit"}  # noqa: E731
+        rig.on_point = lambda _point: rig.kill() if is_swapped() else None
+        await rig.declare(NEW)
+        await rig.clock.sleep(2)
+        rig.on_point = lambda _point: None
+        await rig.restart(after_s=600)
+
+        status = await rig.wait_for(lambda status: "attempt" not in status and status["phase"] == "Failed")
+        assert (status["outcome"]["reason"], list(read_ios(rig))) == ("RollbackFailed", [20, 30])
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.quick
+@pytest.mark.usefixtures("in_one_commit")
+def test_an_entry_that_ios_has_ignored_shows_after_the_sync_and_is_sent_again(tmp_path):
+    async def scenario(rig):
+        await commit(rig, OLD)
+        versions = watch_ios(rig)
+        assert (await commit(rig, NEW))["phase"] == "InSync"
+        assert [sorted(version) for version in versions] == [[10, 20, 30], [20, 30], [10, 20, 30]]
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_an_entry_that_repeats_an_unmanaged_one_is_not_in_sync(tmp_path):
+    async def scenario(rig):
+        await commit(rig, build_list("extended", {30: REST}))
+        rig.switch.edit(build_xml(render_configuration(build_list("extended", {25: NO_SMB})), redact=False))
+        status = await commit(rig, build_list("extended", {10: NO_SMB, 30: REST}))
+        assert (status["phase"] != "InSync", sorted(read_ios(rig))) == (True, [25, 30])
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_write_has_failed_if_the_device_refuses_the_sync(tmp_path):
+    async def scenario(rig):
+        rig.switch.inject(Fault("refuse", on="sync-from", tag="access-denied"))
+        status = await commit(rig, OLD)
+        assert (status["phase"], status["outcome"]["reason"]) == ("Failed", "VerificationFailed")
+
+    run_with_worker(tmp_path, scenario)
