@@ -8,6 +8,7 @@ from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.lab.simulators.iosxe.datastore import render_xml
 from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault, SwitchDatastores
+from tests.support.devices.config.consents import apply_with_consents
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.sequenced_lists import build_list, read_entries
 from tests.support.devices.config.undo import undo, write
@@ -180,3 +181,21 @@ def test_a_write_has_failed_if_the_device_refuses_the_sync(tmp_path):
         assert (status["phase"], status["outcome"]["reason"]) == ("Failed", "VerificationFailed")
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_router_swaps_two_entries_in_one_commit(tmp_path):
+    """IOS XR takes an entry twice: https://github.com/ansible-collections/cisco.iosxr/issues/309"""
+
+    def build(*rules):
+        entries = [{"sequence": sequence, **rule} for sequence, rule in number(*rules).items()]
+        return {"access_lists": {"ipv4": [{"name": "EDGE", "entries": entries}]}}
+
+    async def scenario(rig):
+        await apply_with_consents(rig, build(REST, NO_SMB))
+        rig.switch.requests.clear()
+        await apply_with_consents(rig, build(NO_SMB, REST))
+        entries = etree.fromstring(rig.read_xml()).iter("{*}sequence")
+        denied = {entry.findtext("{*}sequence-number"): entry.find("{*}deny") is not None for entry in entries}
+        assert (denied, list(rig.switch.requests).count("edit-config")) == ({"10": True, "20": False}, 1)
+
+    run_with_worker(tmp_path, scenario, driver="XR")

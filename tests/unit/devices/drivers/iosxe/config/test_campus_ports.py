@@ -172,13 +172,13 @@ def test_a_helper_address_leaves_both_nodes_of_26_1():
     assert len(build_edit(plan).find(".//{*}helper-address-address")) == 1
 
 
-def test_a_learned_address_is_not_imported_compared_removed_or_undone():
+def test_a_learned_address_is_not_imported_compared_or_undone_and_leaves_with_sticky_learning():
     learned = build_secure_port(LEARNED)
     data = build_data(switchport=SECURE)
     assert import_data(learned) == data
     assert plan_change(learned, data, owned=data).changes == ()
-    removed = [name for _, name in list_operations(plan_change(learned, build_data(), owned=data))]
-    assert removed == ["access", "port-security-conf", "sticky"]
+    removed = [name for _, name, *_ in list_operations(plan_change(learned, build_data(), owned=data))]
+    assert removed == ["access", "hw-address-access", "port-security-conf", "sticky"]
     assert plan_reverse(parse_native(build_secure_port()), parse_native(learned), None).children == []
     assert CONFIG_DRIVER.compute_digest(learned, b"key") == CONFIG_DRIVER.compute_digest(build_secure_port(), b"key")
 
