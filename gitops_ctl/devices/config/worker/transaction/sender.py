@@ -68,6 +68,7 @@ class EditSender:
         self._is_confirmed = False
         self._may_have_run = False
         self._timer_end_s = math.inf
+        self._earliest_timer_end_s = math.inf
         self._refusal: NetconfRefused | None = None
 
     def note_confirmed(self) -> None:
@@ -87,10 +88,22 @@ class EditSender:
             else:
                 refusal = await self._change_running(partial(self._session.edit, "running", stage))
 
+            await self._require_not_rolled_back()
             if refusal is None:
                 stage = await self._prepare_next_stage()
             else:
                 stage = await self._postpone(refusal)
+
+    async def _require_not_rolled_back(self) -> None:
+        """Raise ChangeFailed if the device has answered only after its timer ended, and is as before.
+
+        A change that cuts the path holds the reply back, until the rollback opens the path again.
+        """
+        state = self._state
+        is_late = self._is_pending and state.context.clock.boot_s() >= self._earliest_timer_end_s
+        if is_late and state.is_old(await state.read(self._session)):
+            detail = "the device did not answer after the commit, until its timer had rolled the change back"
+            raise ChangeFailed(TransactionReason.MANAGEMENT_LOST, detail)
 
     async def _prepare_next_stage(self) -> Payload | None:
         """Return the stage after the one that running has just taken, or None, and keep the way back open for it."""
@@ -150,8 +163,10 @@ class EditSender:
 
         timeout_s = self._state.timer_s
         persist_id = self._state.attempt.persist_id
+        sent_s = self._state.context.clock.boot_s()
         await self._session.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
         self._is_pending = True
+        self._earliest_timer_end_s = sent_s + timeout_s
         self._timer_end_s = self._state.context.clock.boot_s() + timeout_s
 
     async def _edit_candidate(self, edit: Payload) -> None:

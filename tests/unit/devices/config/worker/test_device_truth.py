@@ -350,6 +350,24 @@ def test_a_kill_between_two_stages_ends_with_all_of_the_change_or_none(tmp_path,
         run_with_worker(tmp_path / str(index), lambda rig, index=index: scenario(rig, index), capabilities=mode)
 
 
+def test_a_reply_that_comes_only_after_the_rollback_is_a_lost_management_path(tmp_path):
+    async def scenario(rig):
+        call_late = rig._call_late
+
+        async def hold_reply(call, operation, **options):
+            reply = await call_late(call, operation, **options)
+            if operation.find("{*}confirmed") is not None:
+                await rig.clock.sleep(400)
+            return reply
+
+        rig._call_late = hold_reply
+        before = rig.read_xml()
+        status = await commit(rig, WITNESS)
+        assert (status["outcome"]["reason"], rig.read_xml()) == ("ManagementPathLost", before)
+
+    run_with_worker(tmp_path, scenario)
+
+
 @BOTH_MODES
 def test_a_commit_that_outlasts_the_timer_and_the_lease_is_applied(tmp_path, mode):
     async def scenario(rig):

@@ -191,9 +191,10 @@ def test_a_router_swaps_two_entries_in_one_commit(tmp_path):
         return {"access_lists": {"ipv4": [{"name": "EDGE", "entries": entries}]}}
 
     async def scenario(rig):
-        await apply_with_consents(rig, build(REST, NO_SMB))
+        rest = REST | {"protocol": "ipv4"}
+        await apply_with_consents(rig, build(rest, NO_SMB))
         rig.switch.requests.clear()
-        await apply_with_consents(rig, build(NO_SMB, REST))
+        await apply_with_consents(rig, build(NO_SMB, rest))
         entries = etree.fromstring(rig.read_xml()).iter("{*}sequence")
         denied = {entry.findtext("{*}sequence-number"): entry.find("{*}deny") is not None for entry in entries}
         assert (denied, list(rig.switch.requests).count("edit-config")) == ({"10": True, "20": False}, 1)

@@ -3,8 +3,6 @@
 from collections.abc import Iterator
 from typing import Final
 
-import structlog
-
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_objects
@@ -16,8 +14,6 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.shape import ObjectDiagnostic
-
-log = structlog.get_logger(__name__)
 
 _LISTS: Final = (
     (("access_lists", "standard"), "entries", "sequence"),
@@ -44,7 +40,7 @@ def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile
     try:
         old, new = (_render({key: data[key] for key in changed}, profile) for data in (before, after))
     except InvalidConfiguration as error:
-        log.debug("the moves of list entries are not described", cause=error.message)
+        yield f"the steps for renumbered entries of {format_list(changed)}, if any, are not known: {error.message}"
         return
 
     for found in list_edited_lists(plan_reverse(new, old, None)):
