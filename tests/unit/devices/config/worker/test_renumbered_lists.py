@@ -195,7 +195,7 @@ def test_a_router_swaps_two_entries_in_one_commit(tmp_path):
         await apply_with_consents(rig, build(rest, NO_SMB))
         rig.switch.requests.clear()
         await apply_with_consents(rig, build(NO_SMB, rest))
-        entries = etree.fromstring(rig.read_xml()).iter("{*}sequence")
+        entries = rig.switch.read().iter("{*}sequence")
         denied = {entry.findtext("{*}sequence-number"): entry.find("{*}deny") is not None for entry in entries}
         assert (denied, list(rig.switch.requests).count("edit-config")) == ({"10": True, "20": False}, 1)
 

@@ -187,11 +187,10 @@ def test_dependent_commands_are_sent_in_turn(before, after, first):
     assert (list(list_edits(stages.build())), stages.is_last) == ([first], False)
 
 
-def test_an_ipv6_entry_that_is_refused_as_a_duplicate_is_removed_first():
-    stages = OrderedStages(plan_edit(ACL % 10, ACL % 20).edit)
+def test_a_list_is_never_sent_without_an_entry_that_the_device_has_refused():
+    stages = OrderedStages(plan_edit(PLAIN, ACL % 20 + FILTERED).edit)
 
-    assert stages.postpone(["sequence 20 deny udp any object-group HOSTS"])
-    assert list(list_edits(stages.build())) == ["remove access-list-seq-rule[sequence=10]"]
+    assert not stages.postpone(["sequence 20 deny udp any object-group HOSTS"])
 
 
 @pytest.mark.parametrize(

@@ -4,11 +4,16 @@ from itertools import combinations, pairwise
 from random import Random
 
 import pytest
+from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, Profile
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.bridge import Gap
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.lists import list_edited_lists
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxe.sequenced_lists import list_ignored
 from tests.support.devices.config.sequenced_lists import (
     KINDS,
@@ -200,3 +205,28 @@ def test_a_repeated_entry_is_a_warning():
     data = build_list("extended", number(NO_SMB, REST, NO_SMB | {"log": False}))
     found = [(item.pointer, item.severity) for item in IOS_XE.check_data(data, PROFILE, ())]
     assert found == [("/access_lists/extended/0/entries/2", "warning")]
+
+
+def test_a_move_is_found_in_the_spelling_of_a_switch():
+    """A switch shows a name for a port, and a host in a second node too."""
+    words = (
+        "<action>permit</action><protocol>tcp</protocol><host-address>192.0.2.1</host-address><host>192.0.2.1</host>"
+    )
+    rule = f"<sequence>10</sequence><ace-rule>{words}<dst-any/><dst-eq>www</dst-eq></ace-rule>"
+    acl = f'<extended xmlns="{NAMESPACE_PREFIX}acl"><name>EDGE</name><access-list-seq-rule>{rule}</access-list-seq-rule></extended>'
+    native = etree.fromstring(
+        f'<native xmlns="{NAMESPACE_PREFIX}native"><ip><access-list>{acl}</access-list></ip></native>'
+    )
+    target = {"any": True, "port_type": "equal", "port": 80}
+    web = {"action": "permit", "protocol": 6, "source": {"host": "192.0.2.1"}, "destination": target}
+
+    desired = render_configuration(build_list("extended", number(NO_SMB, web)), PROFILE)
+    plan = compute_plan(desired, CONFIG_DRIVER.parse(native, desired.mask, PROFILE), Ownership())
+    (found,) = list_edited_lists(plan.edit)
+    assert (found.has_moves, len(found.bridge.temporary), found.bridge.gaps) == (True, 2, [])
+
+
+def test_remarks_move_with_their_list():
+    remark = {"remark": "guests"}
+    _, lists = renumber("extended", number(remark, NO_SMB, REST), number(REPLIES, remark, NO_SMB, REST))
+    assert lists[-1][20] == (("remark", "guests"),)
