@@ -16,7 +16,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.documents.files.nac_data import is_data_file, is_terraform_file
+from gitops_ctl.documents.files.nac_data import is_ansible_file, is_data_file, is_schema_file, is_terraform_file
 from gitops_ctl.documents.files.renderers import RENDER_FIRST
 from gitops_ctl.documents.parsing.json_parser import parse_json, split_json
 from gitops_ctl.documents.parsing.nulls import restore_nulls
@@ -203,13 +203,13 @@ def load(
 ) -> Loaded:
     """Parse the YAML or JSON file named `file` into documents. Errors are returned as diagnostics, never raised.
 
-    Network as Code data and Terraform files give no documents. A document that is encrypted with SOPS is an error,
-    unless `allow_encrypted` is set. `blob` is the file's Git blob ID, if any.
+    Network as Code data and the files of Terraform and Ansible give no documents. A document that is encrypted with
+    SOPS is an error, unless `allow_encrypted` is set. `blob` is the file's Git blob ID, if any.
     """
     limits = limits or LoadLimits()
     if not data.startswith(_LFS) and is_data_file(file, data) and not _BLANK.match(data):
         return Loaded((), (), is_data=True)
-    if is_terraform_file(file, data):
+    if is_terraform_file(file, data) or is_ansible_file(file, data) or is_schema_file(data):
         return Loaded((), ())
     rejection = _check_file(data, file=file, limits=limits)
     if rejection is not None:

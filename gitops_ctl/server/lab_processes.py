@@ -12,12 +12,12 @@ from gitops_ctl.server.state import SystemDirectory, default_directory, find_loc
 from gitops_ctl.server.supervisor import stop_process
 from gitops_ctl.server.system import take_down
 
-LabKind: TypeAlias = Literal["example", "rehearsal", "recording"]
-LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording")
+LabKind: TypeAlias = Literal["example", "rehearsal", "recording", "controller"]
+LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording", "controller")
 
 
 class LabProcesses:
-    """The paths of one lab of simulated switches, and a lookup of their server process.
+    """The paths of one lab of simulated switches or a network controller, and a lookup of their server process.
 
     `system` is the directory of the local system that a lab of the kind `rehearsal` also runs.
     """
@@ -26,7 +26,7 @@ class LabProcesses:
         self.kind = kind
         self.path = get_state_home() / "lab" / kind
         self.lock = self.path / "lock"
-        self.log = self.path / "switches.log"
+        self.log = self.path / ("controller.log" if kind == "controller" else "switches.log")
         self.system = SystemDirectory(self.path / "system")
 
     def find_server(self) -> int | None:

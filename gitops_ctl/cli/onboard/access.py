@@ -237,12 +237,13 @@ def _ask_login(devices: Sequence[OnboardedDevice], options: AccessOptions, store
             raise click.UsageError("the user name on the devices is missing: pass --username")
         username = click.prompt("User name on the devices", err=True).strip()
     accounts = " and ".join(sorted({name or username for name in names}))
-    password = _read_password_file(options.password_file) if options.password_file else ""
+    password = read_password_file(options.password_file) if options.password_file else ""
     data = read_login(accounts, options.private_key, PASSWORD_VARIABLE, "--password-file", password)
     return parse_login(data, name=str(options.private_key or accounts), username=username)
 
 
-def _read_password_file(name: str) -> str:
+def read_password_file(name: str) -> str:
+    """Return the one line of a file, or of stdin for `-`."""
     data = sys.stdin.buffer.readline() if name == "-" else Path(name).read_bytes()
     try:
         password = data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig").rstrip("\r\n")

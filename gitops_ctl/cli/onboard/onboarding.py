@@ -12,25 +12,21 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import Final
 
 import click
 
-from gitops_ctl.api.gitops.git_source import GitSource
-from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
-from gitops_ctl.api.view import view_as
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
 from gitops_ctl.cli.onboard.publishing import DeviceCommitPlan
-from gitops_ctl.cli.onboard.system import choose_system, require_usable
+from gitops_ctl.cli.onboard.setup import SetupRequest, SystemSetup
+from gitops_ctl.cli.onboard.system import choose_system
 from gitops_ctl.cli.output import confirm, echo
-from gitops_ctl.cli.tenant_options import GitAccess, TenantOptions, parse_tenant
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
-from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.devices.onboarding.identity import list_declared_devices, match_devices, require_distinct_chassis
 from gitops_ctl.devices.onboarding.leftovers import is_onboarded
@@ -42,9 +38,7 @@ from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.server.cluster_install import install_product
 from gitops_ctl.trust.checkout import open_checkout
-from gitops_ctl.workflows.bootstrap.install import Tenant, build_sync
-from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster, record_checkout_cluster
-from gitops_ctl.workflows.checkout.repository import push_branch
+from gitops_ctl.workflows.bootstrap.install import build_sync
 from gitops_ctl.workflows.onboarding.comparison import wait_for_comparisons
 from gitops_ctl.workflows.onboarding.device_files import (
     DraftEditor,
@@ -52,31 +46,20 @@ from gitops_ctl.workflows.onboarding.device_files import (
     stop_enforcing,
 )
 from gitops_ctl.workflows.onboarding.editor import EditorSetup, plan_editor_setup, write_editor_files
-from gitops_ctl.workflows.onboarding.installation import LiveState, follow_repository
+from gitops_ctl.workflows.onboarding.installation import follow_repository
 from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
-
-_LOCAL_INTERVAL: Final = "5s"
-"""A fetch from the same machine costs almost nothing."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OnboardRequest:
-    """The options of `onboard`. `git_access` has the `--git-*` options: the cluster's credentials for `url`."""
+    """The options of `onboard` for switches."""
 
     lists: tuple[DeviceList, ...]
     list_files: tuple[Path, ...]
     port: int
     access: AccessOptions
-    key: Path | None
-    timeout_s: float
-    path: str | None
-    namespace: str
-    kubeconfig: Path | None
-    context: str | None
-    url: str
-    image: str
-    git_access: GitAccess
+    setup: SetupRequest
     groups: tuple[str, ...] = ()
 
 
@@ -89,41 +72,22 @@ class Onboarding:
     def __init__(self, repository: DraftRepository, request: OnboardRequest) -> None:
         self._repository = repository
         self._request = request
-        self._system = choose_system(repository.checkout, kubeconfig=request.kubeconfig, context=request.context)
-        running = self._system.get_running_state()
-        fallback = (running.devices if running else "") or DEFAULT_NAMESPACE
+        options = request.setup
+        system = choose_system(repository.checkout, kubeconfig=options.kubeconfig, context=options.context)
+        running = system.get_running_state()
+        fallback = ((running.devices or running.controllers) if running else "") or DEFAULT_NAMESPACE
         self.layout = choose_layout(
-            repository.contents, namespace=request.namespace, path=request.path, fallback=fallback
+            repository.contents, namespace=options.namespace, path=options.path, fallback=fallback
         )
         self._commits = DeviceCommitPlan(
-            repository, inventory=self.layout.inventory, configs=self.layout.configs, key=request.key
+            repository, inventory=self.layout.inventory, configs=self.layout.configs, key=options.key
         )
-        self._tenant = self._build_tenant()
-        self._live = LiveState()
+        self._setup = SystemSetup(repository, options, system, self.layout)
         self._released: list[str] = []
         report = partial(report_problems, base=repository.checkout)
         self._editor = DraftEditor(repository, report, show=lambda lines: echo(*lines, err=True))
         self._in_data = self._editor.list_data_devices()
         self.devices = self._list_devices()
-
-    def _build_tenant(self) -> Tenant:
-        layout = self.layout
-        request = self._request
-        is_here = self._system.local is not None and not request.url
-        url = self._repository.checkout.as_uri() if is_here else request.url
-        if request.url:
-            parse_url(url, allow_file=True)
-        options = TenantOptions(
-            namespace=layout.namespace,
-            name=layout.sync,
-            url=url,
-            branch=self._repository.branch,
-            path=layout.path,
-            service_account=layout.service_account,
-            policy_path=POLICY_PATH,
-        )
-        tenant = replace(parse_tenant(options, request.git_access), source=layout.source)
-        return replace(tenant, interval=_LOCAL_INTERVAL) if is_here else tenant
 
     def _list_devices(self) -> list[OnboardedDevice]:
         repository = self._repository
@@ -170,8 +134,8 @@ class Onboarding:
         if not self._request.access.confirmed and not sys.stdin.isatty():
             raise click.UsageError("there is no terminal to ask in: pass --yes, and pin host keys with --known-hosts")
         # 1. Read the stored host keys. A system that has never run is not started yet, since the login may fail.
-        if self._system.has_stored_state():
-            run_async(self._inspect_system())
+        if self._setup.system.has_stored_state():
+            run_async(self._setup.inspect())
         # 2. Read the devices.
         if not (read := self.read_devices()):
             return ""
@@ -185,40 +149,22 @@ class Onboarding:
             if not self._request.access.confirmed:
                 confirm("Go on?", hint="in a script, pass --yes", err=True)
         # 4. Start the system, and commit.
-        run_async(self._system.start(self.layout.namespace))
+        run_async(self._setup.system.start(self.layout.namespace))
         head = self.commit(files, read)
-        record_checkout_cluster(self._repository.checkout, self._system.build_record(self.layout.namespace))
+        self._setup.record()
         self._write_schemas(schemas)
-        if self._needs_push():
-            push_branch(self._repository, self._tenant.url)
+        self._setup.push()
         # 5. Have the system follow the repository, and wait for its comparisons.
         run_async(self._compare(read, secrets, head))
-        if (named := os.environ.get("KUBECONFIG")) and Path(named).absolute() != self._system.kubeconfig:
-            echo("warning: KUBECONFIG names another cluster; unset it for the commands in this directory", err=True)
+        self._setup.warn_of_other_kubeconfig()
         return head
-
-    async def _inspect_system(self) -> None:
-        await self._system.start_if_stopped(self.layout.namespace)
-        self._live = await self._system.fetch_state(self._tenant)
-        followed = view_as(GitSource, self._live.existing.source).spec.url
-        # The local system can follow another checkout, to which nothing may be pushed.
-        is_ours = followed in self._repository.list_remotes() or (self._system.local is None and self._is_recorded())
-        if not self._request.url and followed and is_ours:
-            self._tenant = replace(self._tenant, url=followed)
-        if not self._tenant.url:
-            raise click.UsageError("a cluster needs --url, the address at which it reads this repository")
-        require_usable(self._system, self._live, self._tenant, self.layout, self._request.image)
-
-    def _is_recorded(self) -> bool:
-        return read_checkout_cluster(self._repository.checkout) == self._system.build_record(self.layout.namespace)
-
-    def _needs_push(self) -> bool:
-        return self._tenant.url != self._repository.checkout.as_uri()
 
     def read_devices(self) -> list[OnboardedDevice]:
         """Verify the host keys, ask for the login, and return the devices that could be read."""
         access = self._request.access
-        prepare_access(self.devices, access, {name: decode_secret(item) for name, item in self._live.secrets.items()})
+        prepare_access(
+            self.devices, access, {name: decode_secret(item) for name, item in self._setup.live.secrets.items()}
+        )
         with open_progress(sys.stderr) as progress:
             run_async(read_devices(self.devices, parallel=get_parallel_sessions(access), progress=progress))
         require_distinct_chassis(self.devices, self._repository.contents.devices)
@@ -235,14 +181,14 @@ class Onboarding:
         """
         self._released = stop_enforcing(self._repository, devices)
         self._editor.write_device_files(
-            self.layout, devices, sync=build_sync(self._tenant), groups=self._request.groups
+            self.layout, devices, sync=build_sync(self._setup.tenant), groups=self._request.groups
         )
         ignore_inventories(self._repository, self._request.list_files)
         return self._repository.list_changes()
 
     def _plan_secrets(self, devices: Sequence[OnboardedDevice]) -> list[JsonObject]:
         namespace = self.layout.namespace
-        live = self._live.secrets
+        live = self._setup.live.secrets
         configs = self._repository.list_secret_users(self.layout.configs)
         values = plan_value_secrets(configs, live, os.environ, namespace=namespace)
         return [*plan_login_secrets(devices, live, namespace=namespace), *values]
@@ -260,47 +206,32 @@ class Onboarding:
             echo(f"note: {schemas.note}", err=True)
 
     def _describe_steps(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> Iterator[str]:
-        repository = self._repository
-        live = self._live
-        where = "the local system" if self._system.local else f"the cluster {live.host}"
-        yield from self._commits.describe()
-        if files:
-            places = sorted({name.partition("/")[0] + "/" * ("/" in name) for name in files})
-            yield self._commits.describe_commit(f"{len(files)} files ({format_list(places)})")
-        if adopted := sorted(repository.adopted & files.keys()):
-            yield f"include your uncommitted {format_list(adopted)}"
+        where = self._setup.place
+        yield from self._setup.describe_commit(self._commits, files)
         for name in self._released:
             yield f"stop enforcing {name}; `gitops-ctl device replace {name} --enforce` then configures a new chassis"
-        if self._needs_push():
-            remote = "" if self._repository.has_remote() else ", which becomes the remote origin"
-            yield f"push that branch to {self._tenant.url}{remote}"
-        yield from self._system.describe_start()
-        if self._needs_installing():
-            yield f"install gitops-ctl into {where}, from {self._request.image}"
-        if not live.existing.source:
-            yield f"have {where} trust the last commit, and apply {self.layout.path or 'the repository'} from then on"
-            if enforced := list(repository.contents.list_enforced()):
-                yield f"enforce the committed data on {format_list(enforced)}, as their driftPolicy says"
+        yield from self._setup.describe_system()
         if logins := [secret for secret in secrets if secret["type"] == "Opaque"]:
             yield f"store the login for {len(logins)} host{'s' * (len(logins) > 1)} in {where}, not in Git"
         for secret in (secret for secret in secrets if secret["type"] != "Opaque"):
             yield f"store the values of {format_list(sorted(get_object(secret, 'data')))} in {where}"
 
-    def _needs_installing(self) -> bool:
-        return self._system.local is None and bool(self._request.image) and not self._live.has_manager_deployment
-
     def commit(self, files: Mapping[str, bytes], devices: Sequence[OnboardedDevice]) -> str:
         """Commit `files` with a signature, after any change that the trust policy needs. Return the ID of HEAD."""
         added = [device.name for device in devices if not device.declared] or [device.name for device in devices]
-        self._commits.commit(files, message=f"Onboard {format_list(added)}", target=self._system.target)
+        self._commits.commit(files, message=f"Onboard {format_list(added)}", target=self._setup.system.target)
         return run_git("rev-parse", "HEAD", directory=self._repository.checkout)
 
     async def _compare(self, devices: Sequence[OnboardedDevice], secrets: Sequence[JsonObject], head: str) -> None:
-        async with connect(self._system.target) as client:
+        async with connect(self._setup.system.target) as client:
             with open_progress(sys.stderr) as progress, open_checkout(self._repository.checkout) as checkout:
                 progress.update("setting up the comparison")
-                if self._needs_installing():
-                    await install_product(client, image=self._request.image, namespace=self.layout.namespace)
-                await follow_repository(client, checkout, self._tenant, self._live, secrets, kinds=self._list_kinds())
-                limit_s = self._request.timeout_s
-                await wait_for_comparisons(client, self._tenant, devices, head=head, limit_s=limit_s, progress=progress)
+                if self._setup.needs_installing:
+                    await install_product(client, image=self._request.setup.image, namespace=self.layout.namespace)
+                await follow_repository(
+                    client, checkout, self._setup.tenant, self._setup.live, secrets, kinds=self._list_kinds()
+                )
+                limit_s = self._request.setup.timeout_s
+                await wait_for_comparisons(
+                    client, self._setup.tenant, devices, head=head, limit_s=limit_s, progress=progress
+                )

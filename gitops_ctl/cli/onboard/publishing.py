@@ -1,4 +1,4 @@
-"""Plans the signed commits of `gitops-ctl onboard`, with the trust rules that devices need."""
+"""Plans the signed commits of `gitops-ctl onboard`, with the trust rules that devices and network controllers need."""
 
 from collections.abc import Iterable
 from pathlib import Path
@@ -8,13 +8,32 @@ from gitops_ctl.cli.setup.commit_plan import CommitPlan, CommitPurpose
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
 from gitops_ctl.trust.policy.parser import load_policy
-from gitops_ctl.trust.policy.template import DEVICE_RULES
-from gitops_ctl.workflows.onboarding.policy_rules import list_missing_rules, list_rules_to_extend
+from gitops_ctl.trust.policy.template import CONTROLLER_RULES, DEVICE_RULES
+from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
+from gitops_ctl.workflows.onboarding.policy_rules import (
+    list_missing_controller_rules,
+    list_missing_rules,
+    list_rules_to_extend,
+)
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
 
 _PURPOSE = CommitPurpose(
     "devices", DEVICE_RULES, "Then run this `onboard` command again. It stores the logins, and compares the devices."
 )
+_CONTROLLER_PURPOSE = CommitPurpose(
+    "network controllers", CONTROLLER_RULES, "Then run this `onboard` command again. It stores the login, and compares."
+)
+
+
+class ControllerCommitPlan(CommitPlan):
+    """The commits of `onboard` for a network controller. An existing trust policy gets the rules that it lacks."""
+
+    def __init__(self, repository: DraftRepository, layout: RepositoryLayout, *, key: Path | None) -> None:
+        file = repository.draft / POLICY_PATH
+        super().__init__(repository, _CONTROLLER_PURPOSE, policy=file.read_bytes() if file.exists() else b"", key=key)
+        if self._policy:
+            directories = {"NetworkController": layout.inventory, "NetworkControllerConfig": layout.configs}
+            self._rules = list(list_missing_controller_rules(load_policy(self._policy, path=POLICY_PATH), directories))
 
 
 class DeviceCommitPlan(CommitPlan):

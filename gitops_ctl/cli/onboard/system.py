@@ -7,6 +7,7 @@ import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
@@ -33,16 +34,30 @@ from gitops_ctl.workflows.checkout.scope import is_within
 from gitops_ctl.workflows.onboarding.installation import LiveState
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 
-_WORKERS_ROLE = "gitops-ctl-device-workers"
+Workers: TypeAlias = Literal["devices", "controllers"]
+_WORKER_NOUNS: Final = {"devices": "device", "controllers": "controller"}
 
 
 @dataclass(frozen=True, slots=True)
 class TargetSystem:
-    """The cluster that `onboard` sets up: a kubeconfig and its context. `local` is set only for the local system."""
+    """The cluster that `onboard` sets up: a kubeconfig and its context.
+
+    Attributes:
+        local: set only for the local system.
+        workers: what is onboarded, and so which workers it needs.
+    """
 
     kubeconfig: Path
     context: str
     local: SystemDirectory | None
+    workers: Workers = "devices"
+
+    @property
+    def worker_noun(self) -> str:
+        return f"{_WORKER_NOUNS[self.workers]} worker"
+
+    def _get_served_namespace(self, state: SystemState | SystemOptions) -> str:
+        return state.devices if self.workers == "devices" else state.controllers
 
     @property
     def target(self) -> ClusterTarget:
@@ -63,28 +78,32 @@ class TargetSystem:
     def describe_start(self) -> Iterator[str]:
         """Yield a phrase for the user if `start` would start or restart the local system."""
         if self.local is not None and (state := self.get_running_state()) is None:
-            yield f"start the local system, which compares the devices with Git, in {self.local.path}"
-        elif self.local is not None and state and not state.devices:
-            yield "restart the local system with its device worker"
+            yield f"start the local system, which compares the {self.workers} with Git, in {self.local.path}"
+        elif self.local is not None and state and not self._get_served_namespace(state):
+            yield f"restart the local system with its {self.worker_noun}"
 
     async def start_if_stopped(self, namespace: str) -> None:
-        """Start the local system if it is stopped. A running one is left alone, even without a device worker."""
+        """Start the local system if it is stopped. A running one is left alone, even without the worker."""
         if self.get_running_state() is None:
             await self.start(namespace)
 
     async def start(self, namespace: str) -> None:
-        """Start the local system with the device worker, or restart it to add the worker. For a cluster, do nothing.
+        """Start the local system with the worker, or restart it to add the worker. For a cluster, do nothing.
 
         Its data and its other parts are kept.
         """
         if self.local is None:
             return
         earlier = SystemOptions.load(self.local)
-        options = replace(earlier, devices=namespace).with_default_history(earlier)
-        if (state := self.get_running_state()) and not state.devices and state.kind == "processes":
+        options = earlier
+        if (state := self.get_running_state()) and not self._get_served_namespace(state) and state.kind == "processes":
             options = replace(options, nodes=state.nodes, audit=bool(state.audit_log), forge=bool(state.forge))
-            options = replace(options, controllers=state.controllers)
+            options = replace(options, devices=state.devices, controllers=state.controllers)
             await take_down(self.local, purge=False)
+        if self.workers == "devices":
+            options = replace(options, devices=namespace).with_default_history(earlier)
+        else:
+            options = replace(options, controllers=namespace)
         request = replace(options.build_request(self.local.path), provider=Provider.PROCESSES)
         with open_progress(sys.stderr) as progress:
             await bring_up(request, progress=progress, clock=SystemClock())
@@ -99,11 +118,12 @@ class TargetSystem:
             except KindNotServed:
                 existing = LiveState().existing
             secrets = (await client.list_all(SECRET.path(tenant.namespace))).items
+            role = f"gitops-ctl-{_WORKER_NOUNS[self.workers]}-workers"
             return LiveState(
                 config.host,
                 existing,
                 {get_str(secret, "metadata", "name"): secret for secret in secrets},
-                await client.find(ROLE.path(tenant.namespace, _WORKERS_ROLE)) is not None,
+                await client.find(ROLE.path(tenant.namespace, role)) is not None,
                 bool(await fetch_installed_image(client)),
             )
 
@@ -124,7 +144,7 @@ def choose_system(checkout: Path, *, kubeconfig: Path | None, context: str | Non
 def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout: RepositoryLayout, image: str) -> None:
     """Refuse to onboard into a cluster that follows another repository, branch or directory under the same names.
 
-    An external cluster is also refused if its gitops-ctl runs no device workers for the namespace, or if it lacks
+    An external cluster is also refused if its gitops-ctl runs no workers for the namespace, or if it lacks
     gitops-ctl and there is no `image` to install.
     """
     source = live.existing.source
@@ -141,8 +161,12 @@ def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout
         raise Refused(
             f"the system applies the directory {path or '.'}", code=ErrorCode.USAGE, subject=subject, hint=hint
         )
-    if system.local is not None or live.has_device_workers:
+    if system.local is not None or live.has_workers:
         return
+    if system.workers == "controllers":
+        message = f"this cluster runs no workers for network controllers in the namespace {tenant.namespace}"
+        hint = f"install or upgrade the chart with {tenant.namespace} in the value networkControllers.namespaces"
+        raise Refused(message, code=ErrorCode.USAGE, subject=live.host, hint=hint)
     if live.has_manager_deployment:
         # Overwriting an installation would reset its settings.
         values = f"managedTopology.enabled, .createFleetPolicy, and {tenant.namespace} in .namespaces"

@@ -60,7 +60,7 @@ def plan_login_secrets(
         if name and (existing is None or is_own_secret(existing)):
             before = decode_secret(existing or {})
             if (data := _build_login_data(list(endpoints), before.get("known_hosts", b""))) != before:
-                secrets.append(_build_secret(namespace, name, data, "Opaque"))
+                secrets.append(build_secret(namespace, name, data, "Opaque"))
     return secrets
 
 
@@ -108,10 +108,11 @@ def plan_value_secrets(
         missing = sorted(key for key in keys - before.keys() if environment.get(key) and (name, key) not in enforced)
         if missing and existing.get("type") == CONFIG_SECRET_TYPE:
             data = before | {key: os.fsencode(environment[key]) for key in missing}
-            yield _build_secret(namespace, name, data, CONFIG_SECRET_TYPE)
+            yield build_secret(namespace, name, data, CONFIG_SECRET_TYPE)
 
 
-def _build_secret(namespace: str, name: str, data: Mapping[str, bytes], kind: str) -> JsonObject:
+def build_secret(namespace: str, name: str, data: Mapping[str, bytes], kind: str) -> JsonObject:
+    """Build a Secret of the type `kind`, marked as one that `onboard` stored."""
     return {
         "apiVersion": "v1",
         "kind": "Secret",

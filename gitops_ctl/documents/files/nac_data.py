@@ -36,6 +36,11 @@ _PRODUCT: Final = re.compile(
     rb"""^(?:["']?defaults["']?[ \t]*:(?:\s|\#[^\n]*\n)*+)?(?:\{\s*)?["']?(?:%b)["']?[ \t]*:""" % b"|".join(_WORDS),
     re.MULTILINE,
 )
+_SCHEMA: Final = re.compile(rb"^(?:%b)[ \t]*:[ \t]*include\(" % b"|".join(_WORDS), re.MULTILINE)
+_ANSIBLE_PATH: Final = re.compile(r"(?:^|/)(?:group_vars|host_vars|roles/[^/]+/(?:tasks|handlers|defaults|vars|meta))/")
+_ANSIBLE_KEY: Final = re.compile(
+    rb"^(?:- |  )(?:hosts|(?:ansible\.builtin\.)?import_playbook):|^(?:all|collections|roles):", re.MULTILINE
+)
 _TEMPLATE_FILE: Final = re.compile(rb"""\bfile["']?[ \t]*:[ \t]*["']?(?:\.\.?/)*([^\s"',}]+\.(?:ya?ml|json))\b""")
 _DOCUMENT_START: Final = re.compile(rb"^(---(?=\s))", re.MULTILINE)
 _FIRST_CONTENT: Final = re.compile(rb"^(?!---|%)( *+)[^\s#]", re.MULTILINE)
@@ -51,17 +56,29 @@ def is_data_file(path: str, content: bytes) -> bool:
     has_word = any(word in content for word in _WORDS)
     if not path.endswith(_DATA_SUFFIXES) and (not has_word or path.endswith(".json")):
         return False
-    if _is_manifest(content):
+    if is_manifest(content) or is_schema_file(content):
         return False
     if path.endswith(_DATA_SUFFIXES):
         return True
     content = _remove_indent(content)
-    return not _is_manifest(content) and _PRODUCT.search(content) is not None
+    return not is_manifest(content) and _PRODUCT.search(content) is not None
 
 
 def is_terraform_file(path: str, content: bytes) -> bool:
     """Return True for a `*.tf.json` or `*.tfvars.json` file, unless it looks like a Kubernetes manifest."""
-    return path.endswith(_TERRAFORM_SUFFIXES) and not _is_manifest(content)
+    return path.endswith(_TERRAFORM_SUFFIXES) and not is_manifest(content)
+
+
+def is_ansible_file(path: str, content: bytes) -> bool:
+    """Return True for a playbook, an inventory, requirements or variables of Ansible, unless it looks like a manifest."""
+    is_in_layout = _ANSIBLE_PATH.search(path) is not None
+    is_candidate = is_in_layout or any(word in content for word in (b"hosts", b"collections", b"roles", b"playbook"))
+    return is_candidate and not is_manifest(content) and (is_in_layout or _ANSIBLE_KEY.search(content) is not None)
+
+
+def is_schema_file(content: bytes) -> bool:
+    """Return True for a schema of `nac-validate`, which has the keys of the data but no values."""
+    return b"include(" in content and _SCHEMA.search(content) is not None and not is_manifest(content)
 
 
 def drop_template_problems(
@@ -83,7 +100,7 @@ def drop_template_problems(
         }
     )
     templates = {
-        file for file in suspects if f"/{file}".endswith(names) and not _is_manifest(_to_ascii_compatible(read(file)))
+        file for file in suspects if f"/{file}".endswith(names) and not is_manifest(_to_ascii_compatible(read(file)))
     }
     return [problem for problem in all_problems if problem.file not in templates]
 
@@ -96,7 +113,8 @@ def _to_ascii_compatible(content: bytes) -> bytes:
     return content
 
 
-def _is_manifest(content: bytes) -> bool:
+def is_manifest(content: bytes) -> bool:
+    """Return True if a file may declare a Kubernetes object, because it has an `apiVersion` or a top-level `kind`."""
     if b"\0" in content:
         return True  # not text: assume a manifest, so that the loader reports the encoding
     has_word = b"apiVersion" in content or b"kind" in content

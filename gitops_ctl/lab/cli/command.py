@@ -21,6 +21,7 @@ from gitops_ctl.devices.drivers.netconf import select_mode
 from gitops_ctl.devices.recording.file import read_recording, write_report
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.lab.cli import failures
+from gitops_ctl.lab.cli.controller_command import controller
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration
 from gitops_ctl.lab.devices.control import start_switches
@@ -36,9 +37,9 @@ class _LabGroup(DefaultGroup):
     default = "start"
 
 
-@click.group(cls=_LabGroup, commands=[failures.configure, failures.down, failures.up, failures.replace])
+@click.group(cls=_LabGroup, commands=[controller, failures.configure, failures.down, failures.up, failures.replace])
 def lab() -> None:
-    """Start simulated switches on this machine, to try things without hardware. `lab` alone is `lab start`."""
+    """Start simulated switches or a controller here, to try things without hardware. `lab` alone is `lab start`."""
 
 
 @lab.command()
@@ -215,7 +216,7 @@ def show(name: str, output: str) -> None:
 @lab.command()
 @click.argument("kind", type=click.Choice(LAB_KINDS), required=False)
 def stop(kind: str | None) -> None:
-    """Stop the example, the rehearsal, the recorded device, or by default all. The switches forget their configuration.
+    """Stop the example, the rehearsal, the recorded device, the controller, or by default all. They forget their configuration.
 
     The checkout of a rehearsal is kept, with its commits.
     """

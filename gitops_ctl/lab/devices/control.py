@@ -1,12 +1,14 @@
-"""Starts the background process that serves the simulated switches of a lab."""
+"""Starts the background process that serves the simulated switches or the controller of a lab."""
 
 import os
 import signal
+from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan
+from gitops_ctl.server.lab_processes import LabProcesses
 from gitops_ctl.server.processes import read_log_tail
 from gitops_ctl.server.supervisor import is_running, spawn_detached
 
@@ -20,16 +22,22 @@ async def start_switches(lab: LabDirectory, plan: LabPlan, *, clock: Clock) -> i
         TerminalError: LOCAL_SYSTEM, the process ended before that.
     """
     lab.write_plan(plan)
-    for file in (lab.known_hosts, lab.requests, lab.log):
+    lab.requests.unlink(missing_ok=True)
+    return await start_server("gitops_ctl.lab.devices.server", lab, ready=lab.known_hosts, clock=clock)
+
+
+async def start_server(module: str, lab: LabProcesses, *, ready: Path, clock: Clock) -> int:
+    """Run `module` in the background for a lab, and return its process id once it has written the file `ready`."""
+    for file in (ready, lab.log):
         file.unlink(missing_ok=True)
-    pid = spawn_detached("gitops_ctl.lab.devices.server", lab.kind, log=lab.log)
+    pid = spawn_detached(module, lab.kind, log=lab.log)
     try:
         while is_running(pid):
-            if lab.known_hosts.exists():
+            if ready.exists():
                 return pid
             await clock.sleep(_POLL_S)
     except BaseException:
         os.kill(pid, signal.SIGTERM)
         raise
-    message = f"the simulated switches did not start: {read_log_tail(lab.log, lines=1)}"
+    message = f"the lab did not start: {read_log_tail(lab.log, lines=1)}"
     raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(lab.log))

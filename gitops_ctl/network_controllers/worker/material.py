@@ -63,7 +63,7 @@ def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
         ControllerError: CertificateRefused, if the bundle is missing or has no certificate.
     """
     try:
-        context = build_client_context((ca / "ca.crt").read_bytes() if ca and verify else None)
+        context = build_trusting_context((ca / "ca.crt").read_bytes() if ca and verify else None)
     except (OSError, ValueError):
         raise ControllerError(
             "CertificateRefused", "the key in spec.tls.caConfigMapRef is missing or holds no PEM certificate"
@@ -71,6 +71,19 @@ def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
     if not verify:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
+    return context
+
+
+def build_trusting_context(certificates: bytes | None) -> ssl.SSLContext:
+    """Return a context that trusts these PEM certificates, or else the system's CAs. Raises OSError or ValueError.
+
+    If none of them is a CA, they are pins: only a server with one of these very certificates is accepted. Its name then
+    adds nothing, and a controller's factory certificate seldom has the right one.
+    """
+    context = build_client_context(certificates)
+    if certificates and not context.cert_store_stats()["x509_ca"]:
+        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+        context.check_hostname = False
     return context
 
 

@@ -6,7 +6,7 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import CISCO_GROUP
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.documents.dumper import DocumentDumper
 from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG
@@ -46,6 +46,15 @@ DEVICE_RULES: Final[tuple[JsonObject, ...]] = (
     {"kinds": [_CONFIG_KIND], "verbs": ["mass-removal", "management-change"], "roles": ["approver"]},
 )
 """What configuring devices needs beyond the initial rules."""
+CONTROLLER_RULES: Final[tuple[JsonObject, ...]] = (
+    {"kinds": [f"NetworkController.{CISCO_GROUP}"], "verbs": ["endpoint"], "roles": ["policy-admin"]},
+    {
+        "kinds": [f"NetworkControllerConfig.{CONFIG_GROUP}"],
+        "verbs": ["enforce", "prune", "secret"],
+        "roles": ["policy-admin"],
+    },
+)
+"""The same for network controllers."""
 
 
 def render_initial_policy(

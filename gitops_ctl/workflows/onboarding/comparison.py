@@ -58,7 +58,7 @@ async def wait_for_comparisons(
     request: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     await client.patch_merge(GIT_SOURCE.path(tenant.namespace, tenant.source), request, manager=TENANT_MANAGER)
     progress.update("verifying the commit")
-    if problem := await _wait_for_commit(client, tenant, head=head, limit_s=limit_s):
+    if problem := await wait_for_commit(client, tenant, head=head, limit_s=limit_s):
         for device in devices:
             device.comparison = Comparison(problem=problem)
         return
@@ -74,7 +74,7 @@ async def wait_for_comparisons(
                 deadline_s = clock.boot_s() + limit_s
 
 
-async def _wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limit_s: float) -> str:
+async def wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limit_s: float) -> str:
     """Wait until the Sync has applied `head`, and return "". If it does not in time, return the reason."""
     clock = client.clock
     end_s = deadline_s = clock.boot_s() + limit_s

@@ -22,14 +22,12 @@ from gitops_ctl.devices.yang.data.diff import diff_data, format_data_changes
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
 from gitops_ctl.documents.edit.location import find_document
-from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.layout.files import GroupMisfit, ImportedDevice, plan_data_files
 from gitops_ctl.documents.nac.model import NacError
-from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.trust.committing import write_files
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
@@ -88,10 +86,10 @@ class DraftEditor:
         added = [device for device in devices if not device.declared]
         for device in added:
             name = posixpath.join(layout.inventory, f"{device.listed.object_name}.yaml")
-            _write_new(self.repository, name, build_cisco_device(device, layout.namespace))
+            self.repository.write_new(name, build_cisco_device(device, layout.namespace))
         if not layout.has_sync:
             spec = {**get_object(sync, "spec"), "devicesAtOnce": DEFAULT_DEVICES_AT_ONCE}
-            _write_new(self.repository, posixpath.join(layout.path, "sync.yaml"), {**sync, "spec": spec})
+            self.repository.write_new(posixpath.join(layout.path, "sync.yaml"), {**sync, "spec": spec})
         options = ExportOptions(namespace=layout.namespace, first_check_mode="undo")
         for root in roots or [""]:
             project = resolve_files(DirectoryFiles(self.repository.draft), root)
@@ -157,16 +155,11 @@ def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevic
 
 def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> None:
     """Add the checkout's Ansible inventories to the ignore file, so that `check` does not read them as objects."""
-    ignore_file = repository.draft / IGNORE_FILE
-    before = ignore_file.read_text(encoding="utf-8").splitlines() if ignore_file.is_file() else []
-    lines = dict.fromkeys(before)
     for file in (file.resolve() for file in files):
         for path in (file, file.with_name("group_vars"), file.with_name("host_vars")):
             is_read = path.is_dir() or path.suffix.lower() in (".yaml", ".yml", ".json")
             if is_read and repository.checkout in path.parents:
-                lines[f"/{path.relative_to(repository.checkout).as_posix()}"] = None
-    if added := [line for line in lines if line not in before]:
-        repository.write(IGNORE_FILE, "".join(f"{line}\n" for line in (*before, *added)))
+                repository.ignore([f"/{path.relative_to(repository.checkout).as_posix()}"])
 
 
 def _describe_import(device: OnboardedDevice, groups: Sequence[str]) -> ImportedDevice:
@@ -174,13 +167,6 @@ def _describe_import(device: OnboardedDevice, groups: Sequence[str]) -> Imported
     imported = device.facts.imported
     profile = device.facts.profile.format_declaration()
     return ImportedDevice(device.name, imported.configuration, profile=profile, groups=(*device.listed.groups, *groups))
-
-
-def _write_new(repository: DraftRepository, name: str, document: JsonObject) -> None:
-    if (repository.draft / name).exists():
-        message = f"this file is needed for a {document['kind']}, and holds something else"
-        raise Refused(message, code=ErrorCode.USAGE, subject=name, hint="rename it, and commit that")
-    repository.write(name, format_yaml(document))
 
 
 def _is_enforced(repository: DraftRepository, config: Document) -> bool:

@@ -28,12 +28,15 @@ from gitops_ctl.workflows.bootstrap.update import ExistingObjects, build_desired
 
 @dataclass(frozen=True, slots=True)
 class LiveState:
-    """What a cluster already has in the namespace that devices are onboarded to. Empty if it is not running yet."""
+    """What a cluster already has in the namespace of `onboard`. Empty if it is not running yet.
+
+    `has_workers` tells whether it runs the workers for what is onboarded: devices, or network controllers.
+    """
 
     host: str = ""
     existing: ExistingObjects = field(default_factory=lambda: ExistingObjects(EMPTY, EMPTY, EMPTY))
     secrets: Mapping[str, JsonObject] = field(default_factory=dict, repr=False)
-    has_device_workers: bool = False
+    has_workers: bool = False
     has_manager_deployment: bool = False
 
 

@@ -1,4 +1,4 @@
-"""Finds the rules that an existing trust policy lacks for configuring devices. No I/O."""
+"""Finds the rules that an existing trust policy lacks for configuring devices or network controllers. No I/O."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
@@ -8,7 +8,7 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
 from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, PolicyRule, TrustPolicy
-from gitops_ctl.trust.policy.template import DEVICE_RULES
+from gitops_ctl.trust.policy.template import CONTROLLER_RULES, DEVICE_RULES
 
 
 def list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> Iterator[tuple[PolicyRule, GroupKind]]:
@@ -46,6 +46,19 @@ def list_missing_rules(
         for kind, verb in product(more_kinds if first == IOSXE_CONFIG else (), verbs):
             if (model := find_rule(verb, first)) and not find_rule(verb, kind):
                 yield _copy_rule(model, kind, str(verb))
+
+
+def list_missing_controller_rules(policy: TrustPolicy, directories: Mapping[str, str]) -> Iterator[JsonObject]:
+    """Yield new trust rules for the verbs on network controllers that no rule covers yet, for the policy's admins."""
+    admins = policy.find_rule(path=POLICY_PATH, verb="trust", kind=POLICY_KIND)
+    for needed in CONTROLLER_RULES:
+        kind = GroupKind.parse(str(get_list(needed, "kinds")[0]))
+        path = f"{directories[kind.kind]}/controller.yaml"
+        missing = [
+            verb for verb in get_list(needed, "verbs") if not policy.find_rule(path=path, verb=str(verb), kind=kind)
+        ]
+        if admins and missing:
+            yield {**needed, "verbs": missing, "roles": sorted(admins.roles)}
 
 
 def _copy_rule(rule: PolicyRule, kind: GroupKind, verb: str) -> JsonObject:

@@ -9,7 +9,7 @@ import shutil
 import tempfile
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
@@ -30,6 +30,7 @@ from gitops_ctl.documents.nac.controllers.products import list_file_products, se
 from gitops_ctl.documents.nac.export import find_source, is_same_source
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.terraform import guess_root
+from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.workflows.checkout.repository import UserRepository, find_user_repository
 from gitops_ctl.workflows.projects.resolve import resolve_files
 
@@ -122,13 +123,32 @@ class DraftRepository(UserRepository):
         (self.draft / name).parent.mkdir(parents=True, exist_ok=True)
         (self.draft / name).write_text(text, encoding="utf-8")
 
+    def write_new(self, name: str, document: JsonObject) -> None:
+        """Write a document into a new file of the draft. Raise Refused if the path is taken."""
+        if (self.draft / name).exists():
+            message = f"this file is needed for a {document['kind']}, and holds something else"
+            raise Refused(message, code=ErrorCode.USAGE, subject=name, hint="rename it, and commit that")
+        self.write(name, format_yaml(document))
+
+    def ignore(self, patterns: Iterable[str]) -> None:
+        """Add the patterns that it lacks to the draft's ignore file."""
+        file = self.draft / IGNORE_FILE
+        before = file.read_text(encoding="utf-8").splitlines() if file.is_file() else []
+        if added := [pattern for pattern in dict.fromkeys(patterns) if pattern not in before]:
+            self.write(IGNORE_FILE, "".join(f"{line}\n" for line in (*before, *added)))
+
+    def adopt(self, names: Iterable[str]) -> "DraftRepository":
+        """Copy these files into the draft as they are in the working tree, with the trust policy and the ignore file."""
+        copied = frozenset(_copy_edited(self.checkout, self.draft, (POLICY_PATH, IGNORE_FILE, *names)))
+        return replace(self, adopted=self.adopted | copied)
+
 
 @contextmanager
-def open_draft(directory: Path) -> Iterator[DraftRepository]:
+def open_draft(directory: Path, *, adopts_devices: bool = True) -> Iterator[DraftRepository]:
     """Yield the repository that contains `directory`, with a temporary clone in which to prepare its next commit.
 
-    An empty directory is a new repository of its own. If no CiscoDevice is committed yet, the uncommitted data and
-    documents are copied into the clone.
+    An empty directory is a new repository of its own. With `adopts_devices`, and if no CiscoDevice is committed
+    yet, the uncommitted data and documents of devices are copied into the clone.
     """
     found = find_user_repository(directory)
     checkout = found.checkout
@@ -138,7 +158,7 @@ def open_draft(directory: Path) -> Iterator[DraftRepository]:
         command = ("clone", "--quiet", "--shared", *settings, str(checkout), ".") if found.head else ("init", "--quiet")
         run_git(*command, directory=draft)
         contents = read_contents(draft)
-        adopted = frozenset(() if contents.devices else _adopt_working_tree(checkout, draft))
+        adopted = frozenset(() if contents.devices or not adopts_devices else _adopt_working_tree(checkout, draft))
         if adopted:
             contents = read_contents(draft)
         yield DraftRepository(checkout, found.branch, found.head, draft, contents, adopted)
@@ -158,6 +178,10 @@ def _adopt_working_tree(checkout: Path, draft: Path) -> Iterator[str]:
     }
     for root in contents.list_roots():
         names.update(resolve_files(DirectoryFiles(checkout), root).input_files)
+    return _copy_edited(checkout, draft, names)
+
+
+def _copy_edited(checkout: Path, draft: Path, names: Iterable[str]) -> Iterator[str]:
     for name in names:
         file = checkout / name
         copy = draft / name

@@ -46,7 +46,7 @@ def select_device_files(files: ProjectFiles, data_files: Collection[str]) -> lis
     """Return those of `data_files` that may hold data for devices, as opposed to network controllers.
 
     A file with a device product as a top-level key is kept. A file without any product, such as one with only
-    `defaults`, is kept unless its project has data for controllers alone.
+    `defaults`, is kept unless it or its project has data for controllers alone.
     """
     products = {path: list_file_products(files, path) for path in data_files}
     directories = {posixpath.dirname(path) for path in data_files}
@@ -59,5 +59,17 @@ def select_device_files(files: ProjectFiles, data_files: Collection[str]) -> lis
     return [
         path
         for path, keys in products.items()
-        if keys & KIND_BY_PRODUCT.keys() or not (keys or (roots and guess_root(files, path, directories) in roots))
+        if keys & KIND_BY_PRODUCT.keys()
+        or not (
+            keys or (roots and guess_root(files, path, directories) in roots) or _names_only_controllers(files, path)
+        )
     ]
+
+
+def _names_only_controllers(files: ProjectFiles, path: str) -> bool:
+    """Return True for a file such as one with `defaults`, whose products at any depth are all network controllers."""
+    try:
+        keys = {key for _, key in _TOP_LEVEL_KEY.findall(read_text(files, path))}
+    except NacError:
+        return False
+    return "defaults" in keys and keys.isdisjoint(KIND_BY_PRODUCT) and not keys.isdisjoint(CONTROLLER_PRODUCTS)

@@ -56,7 +56,7 @@ def test_values_come_from_the_environment_unless_stored_or_enforced():
         (
             LiveState(
                 existing=replace(LiveState().existing, source=build_git_source(replace(TENANT, branch="other"))),
-                has_device_workers=True,
+                has_workers=True,
             ),
             "",
         ),
