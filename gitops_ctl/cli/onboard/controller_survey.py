@@ -54,7 +54,10 @@ async def write_survey(access: ControllerAccess, candidates: Sequence[Registrati
     if form.is_table:
         echo("", f"{descriptor.display_name} {release} at {access.endpoint}: {inventory}", "")
     table = Table(("KIND", "COUNT", "NAMES"), rows)
-    write_result(CommandResult("ControllerSurvey", data, table, tuple(map(str, keys))), form=form)
+    if keys or not form.is_table:
+        write_result(CommandResult("ControllerSurvey", data, table, tuple(map(str, keys))), form=form)
+    else:
+        echo("It has no object of a kind that gitops-ctl manages.")
     if form.is_table:
         echo(
             "",
