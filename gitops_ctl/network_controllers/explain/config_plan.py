@@ -2,8 +2,8 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
-from typing import Final
+from dataclasses import dataclass, replace
+from typing import Final, cast
 
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
 from gitops_ctl.api.view import view_as
@@ -52,19 +52,20 @@ def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -
     for name, old, new in _list_changed_configs(change):
         live = change.live.get_object(NETWORK_CONTROLLER_CONFIG, name.namespace or change.namespace, name.name)
         try:
-            declared = _parse_revision(name, new, change.read_after, adapters)
+            declared = parse_revision(name, new, change.read_after, adapters)
         except Refused as error:
             yield ObjectPlan(f"Network controller config {name.name}", risks=(f"Not planned: {error.message}.",))
             continue
         try:
-            earlier = _parse_revision(name, old, change.read_before, adapters)
+            earlier = parse_revision(name, old, change.read_before, adapters)
         except Refused as error:
             # The commit may be the one that repairs it. Every entry then counts as new.
             earlier = None
             if declared is None:
                 yield ObjectPlan(f"Network controller config {name.name}", risks=(f"Not planned: {error.message}.",))
                 continue
-        yield plan_config(ConfigRevisions(name.name, earlier, declared, live))
+        observed = cast("Mapping[Key, Observed] | None", change.observed.get(name))
+        yield plan_config(ConfigRevisions(name.name, earlier, declared, live, observed))
 
 
 def _list_changed_configs(change: DeclaredChange) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:
@@ -80,9 +81,10 @@ def _name_source(name: ObjectId, config: JsonObject) -> ObjectId:
     return ObjectId("", "ConfigMap", name.namespace, get_str(config, "spec", "source", "configMapRef", "name"))
 
 
-def _parse_revision(
+def parse_revision(
     name: ObjectId, config: JsonObject, read_documents: Callable[[], Documents], adapters: AdapterRegistry
 ) -> DeclaredConfig | None:
+    """Parse one revision of a config, with its ConfigMap among that revision's documents. None if it is empty."""
     if not config:
         return None
     text = None
@@ -108,23 +110,34 @@ def _list_writes(revisions: ConfigRevisions) -> list[EntryChange]:
     if new is None:
         return []
     comparer = EntryComparer(new, ValueFormatter.build([new] if old is None else [old, new]))
-    if revisions.observed is not None:
-        changes = {change.key: change for change in comparer.compare_observed(revisions.observed)}
-    else:
-        changes = {change.key: change for change in comparer.compare_revisions(old.entries if old else {})}
+    changes = {change.key: change for change in comparer.compare_revisions(old.entries if old else {})}
 
     # What differed while the config was only compared is written too.
-    if revisions.starts_enforcing and revisions.observed is None:
-        for change in comparer.compare_drift(view_as(NetworkControllerConfig, revisions.live).status.drift):
-            edited = changes.setdefault(change.key, change)
-            if change.sign == ADDED or edited.sign == STAYS:
-                changes[change.key] = change
-            elif edited is not change and edited.sign == CHANGED:
-                labels = {line.partition(": ")[0] for line in edited.values}
-                edited.values += (line for line in change.values if line.partition(": ")[0] not in labels)
+    if revisions.starts_enforcing:
+        for drifted in comparer.compare_drift(view_as(NetworkControllerConfig, revisions.live).status.drift):
+            edited = changes.get(drifted.key)
+            if edited is None or edited.sign == STAYS or drifted.sign == ADDED:
+                changes[drifted.key] = drifted
+            else:
+                edited.add_values(drifted.values)
+
+    # The controller itself tells more exactly, except for what cannot be read back.
+    if revisions.observed is not None:
+        expected = [change for change in changes.values() if change.sign == CHANGED]
+        changes = {change.key: change for change in comparer.compare_observed(revisions.observed)}
+        for change in expected:
+            secrets = [line for line in change.values if line.is_secret]
+            if secrets or not change.values:
+                changes.setdefault(change.key, replace(change, values=[])).add_values(secrets)
 
     changes |= {change.key: change for change in comparer.list_pushes(changes)}
-    return [changes[key] for key in new.entries if key in changes]
+    return [changes[key] for key in new.entries if key in changes and not _is_state(new, key)]
+
+
+def _is_state(config: DeclaredConfig, key: Key) -> bool:
+    """Return True for an entry that only shows the result of writing others, such as a router's status."""
+    kind = config.kinds[key.kind]
+    return not kind.changes and kind.section in config.descriptor.apply_sections
 
 
 def _list_removals(revisions: ConfigRevisions) -> Iterator[EntryChange]:

@@ -1,17 +1,19 @@
 """Finds what a new revision of a config changes on the controller, entry by entry."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from graphlib import TopologicalSorter
 from typing import Final
 
 from gitops_ctl.api.cisco.network_controller_config_status import ControllerDrift
-from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 from gitops_ctl.network_controllers.adapters.model import Entry, Key, Observed
 from gitops_ctl.network_controllers.explain.declared import DeclaredConfig
 from gitops_ctl.network_controllers.explain.removals import STAYS
 from gitops_ctl.network_controllers.explain.values import (
     ValueFormatter,
+    ValueLine,
+    is_readable,
     describe_changed_values,
     describe_new_values,
     format_text,
@@ -34,7 +36,7 @@ class EntryChange:
 
     sign: str
     key: Key
-    values: list[str] = field(default_factory=list)
+    values: list[ValueLine] = field(default_factory=list)
     note: str = ""
     obstacle: str = ""
 
@@ -42,10 +44,15 @@ class EntryChange:
     def is_written(self) -> bool:
         return self.sign in (ADDED, CHANGED) and not self.obstacle
 
+    def add_values(self, lines: Iterable[ValueLine]) -> None:
+        """Add the lines about values that this change does not name yet."""
+        labels = {line.label for line in self.values}
+        self.values += [line for line in lines if line.label not in labels]
+
     def format_lines(self) -> list[str]:
         note = f"not written: {self.obstacle}" if self.obstacle else self.note
         head = f"{self.sign} {self.key.kind} {format_text(self.key.name)}{note and f' ({note})'}"
-        return [head, *(f"    {line}" for line in self.values)]
+        return [head, *(f"    {line.label}: {line.text}" for line in self.values)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +84,7 @@ class EntryComparer:
             leaves = self.formatter.list_leaves(entry).values()
             differing = (leaf for leaf in leaves if item.path and f"{leaf.pointer}/".startswith(f"{item.path}/"))
             change = changes.setdefault(entry.key, self._hold(EntryChange(CHANGED, entry.key), entry))
-            change.values += (f"{leaf.label}: {_NOT_READ} -> {leaf.text}" for leaf in differing if leaf.is_set)
+            change.values += (ValueLine(leaf.label, f"{_NOT_READ} -> {leaf.text}", leaf.is_secret) for leaf in differing if leaf.is_set)
             change.note = change.note or item.message
         yield from changes.values()
 
@@ -86,19 +93,24 @@ class EntryComparer:
         for key, entry in self.new.entries.items():
             if key not in observed:
                 yield self._add(entry)
-                continue
-            kind = self.new.kinds[key.kind]
-            if pointers := list_changed_leaves(kind, entry.values, observed[key].values):
-                below = tuple(f"{pointer}/" for pointer in pointers)
-                old, new = (
-                    {name: leaf for name, leaf in leaves.items() if f"{format_pointer(leaf.path)}/".startswith(below)}
-                    for leaves in (
-                        self.formatter.list_leaves(entry, observed[key].values),
-                        self.formatter.list_leaves(entry),
-                    )
-                )
-                lines, _ = describe_changed_values(old, new, unordered=kind.unordered)
-                yield self._hold(EntryChange(CHANGED, key, lines), entry)
+            elif change := self._correct(entry, observed[key]):
+                yield change
+
+    def _correct(self, entry: Entry, current: Observed) -> EntryChange | None:
+        kind = self.new.kinds[entry.key.kind]
+        pointers = set(list_changed_leaves(kind, entry.values, current.values))
+        if not pointers:
+            return None
+        declared = self.formatter.list_leaves(entry)
+        pointers -= {format_pointer(leaf.path) for leaf in declared.values() if not is_readable(leaf)}
+        below = tuple(f"{pointer}/" for pointer in pointers)
+        old, new = (
+            {name: leaf for name, leaf in leaves.items() if f"{format_pointer(leaf.path)}/".startswith(below)}
+            for leaves in (self.formatter.list_leaves(entry, current.values), declared)
+        )
+        lines, _ = describe_changed_values(old, new, unordered=kind.unordered)
+        fixed = kind.immutable.intersection(parse_pointer(pointer)[0] for pointer in pointers)
+        return self._hold(EntryChange(CHANGED, entry.key, lines), entry, fixed) if pointers else None
 
     def list_pushes(self, changes: Mapping[Key, EntryChange]) -> Iterator[EntryChange]:
         """Yield the deployments that are sent again because something that they use changes.
@@ -126,20 +138,20 @@ class EntryComparer:
         kind = self.new.kinds[new.key.kind]
         leaves = (self.formatter.list_leaves(old), self.formatter.list_leaves(new))
         changed, kept = describe_changed_values(*leaves, unordered=kind.unordered)
-        lines = [*changed, *(f"{line} (no longer managed; it stays on the controller)" for line in kept)]
+        lines = [*changed, *kept]
         if not changed:
             return EntryChange(STAYS, new.key, lines) if kept else None
 
-        change = EntryChange(CHANGED, new.key, lines)
-        if fixed := sorted(name for name in kind.immutable if new.values.get(name) not in (None, old.values.get(name))):
-            change.obstacle = f"the controller cannot change {', '.join(fixed)} of an existing {kind.name}"
-        return self._hold(change, new)
+        fixed = [name for name in kind.immutable if new.values.get(name) not in (None, old.values.get(name))]
+        return self._hold(EntryChange(CHANGED, new.key, lines), new, fixed)
 
-    def _hold(self, change: EntryChange, entry: Entry) -> EntryChange:
-        """Note on a change why the worker would not write it, if so."""
+    def _hold(self, change: EntryChange, entry: Entry, fixed: Collection[str] = ()) -> EntryChange:
+        """Note on a change why the worker would not write it, if so. `fixed` has its changed immutable keys."""
         kind = self.new.kinds[entry.key.kind]
         if kind.section not in self.new.descriptor.apply_sections or not kind.changes:
             change.obstacle = "gitops-ctl only compares this kind"
+        elif fixed:
+            change.obstacle = f"the controller cannot change {', '.join(sorted(fixed))} of an existing {kind.name}"
         elif entry.hold:
             change.obstacle = entry.hold
         return change

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.secret_names import is_secret_name
-from gitops_ctl.documents.nac.secrets import find_secret_key
+from gitops_ctl.documents.nac.secrets import contains_secret, find_secret_key
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 from gitops_ctl.network_controllers.adapters.model import Entry, EntryKind, LeafPath
 from gitops_ctl.network_controllers.explain.declared import DeclaredConfig
@@ -27,12 +27,14 @@ class Leaf(NamedTuple):
         path: its place in the values.
         pointer: its place in the data, relative to the entry.
         text: what a plan shows of it.
+        is_secret: `text` does not show the value.
     """
 
     path: LeafPath
     pointer: str
     value: JsonValue
     text: str
+    is_secret: bool
 
     @property
     def label(self) -> str:
@@ -43,6 +45,14 @@ class Leaf(NamedTuple):
     @property
     def is_set(self) -> bool:
         return self.value not in (None, "", [], ())
+
+
+class ValueLine(NamedTuple):
+    """What a plan says of one value. If it `is_secret`, it cannot be compared with the controller's."""
+
+    label: str
+    text: str
+    is_secret: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,11 +91,13 @@ class ValueFormatter:
         A list item is identified by its name if it has one, so that an inserted item does not change those after it.
         """
         values = entry.values if values is None else values
+        # The controller has the real value where the data has a reference to a secret.
+        referring = {path[-1] for path, value in _walk(entry.values) if _refers_to_secret(value)}
         leaves = {}
         for path, value in _walk(values):
             pointer = entry.locate(format_pointer(path))
-            text = self._format(value, is_hidden=self._is_hidden(entry, path, pointer))
-            leaves[_identify(values, path)] = Leaf(path, pointer, value, text)
+            is_hidden = path[-1] in referring or self._is_hidden(entry, path, pointer)
+            leaves[_identify(values, path)] = Leaf(path, pointer, value, self._format(value, is_hidden=is_hidden), is_hidden)
         return leaves
 
     def _is_hidden(self, entry: Entry, path: LeafPath, pointer: str) -> bool:
@@ -107,6 +119,16 @@ class ValueFormatter:
         return format_text(value) if isinstance(value, str) else json.dumps(value)
 
 
+def _refers_to_secret(value: JsonValue) -> bool:
+    items = value if isinstance(value, (list, tuple)) else (value,)
+    return any(isinstance(item, str) and contains_secret(item) for item in items)
+
+
+def is_readable(leaf: Leaf) -> bool:
+    """Return False for a declared value that only the worker knows, because it comes from a Secret."""
+    return not _refers_to_secret(leaf.value)
+
+
 def format_text(text: str) -> str:
     """Return a text for a line of a plan, quoted as JSON if it would be ambiguous or could forge a line."""
     is_plain = text.isprintable() and text == text.strip() and "->" not in text and ", " not in text
@@ -115,15 +137,15 @@ def format_text(text: str) -> str:
     return json.dumps(text, ensure_ascii=not text.replace("\n", "").isprintable())
 
 
-def describe_new_values(leaves: Iterable[Leaf], *, name: str) -> list[str]:
+def describe_new_values(leaves: Iterable[Leaf], *, name: str) -> list[ValueLine]:
     """Return a line for each value of a new entry, except those that are not set or only repeat its `name`."""
     shown = (leaf for leaf in leaves if leaf.is_set and (leaf.label, leaf.value) != ("name", name))
-    return list(dict.fromkeys(f"{leaf.label}: {leaf.text}" for leaf in shown))
+    return list(dict.fromkeys(ValueLine(leaf.label, leaf.text, leaf.is_secret) for leaf in shown))
 
 
 def describe_changed_values(
     old: Mapping[LeafPath, Leaf], new: Mapping[LeafPath, Leaf], *, unordered: Collection[str]
-) -> tuple[list[str], list[str]]:
+) -> tuple[list[ValueLine], list[ValueLine]]:
     """Return a line for each value that changes, and one for each that leaves the data but stays on the controller.
 
     A key that the data does not name is not written. A list is written whole, so it does lose an item.
@@ -132,7 +154,7 @@ def describe_changed_values(
     for identity, leaf in new.items():
         earlier = old.get(identity)
         if leaf.is_set if earlier is None else not _is_same(earlier, leaf, unordered):
-            changed.append(f"{leaf.label}: {earlier.text if earlier else NOT_SET} -> {leaf.text}")
+            changed.append(ValueLine(leaf.label, f"{earlier.text if earlier else NOT_SET} -> {leaf.text}", leaf.is_secret))
 
     kept = []
     parents = {identity[:length] for identity in new for length in range(len(identity) + 1)}
@@ -141,12 +163,12 @@ def describe_changed_values(
             continue
         first_missing = next(index for index in range(len(identity)) if identity[: index + 1] not in parents)
         if isinstance(leaf.path[first_missing], int):
-            changed.append(f"{leaf.label}: {leaf.text} -> {NOT_SET}")
+            changed.append(ValueLine(leaf.label, f"{leaf.text} -> {NOT_SET}"))
         else:
-            kept.append(f"{leaf.label}: {leaf.text}")
+            kept.append(ValueLine(leaf.label, f"{leaf.text} (no longer managed; it stays on the controller)"))
 
     if not changed and _list_item_order(old, new) != _list_item_order(new, old):
-        changed.append("the order of its items changes")
+        changed.append(ValueLine("items", "their order changes"))
     return list(dict.fromkeys(changed)), kept
 
 
