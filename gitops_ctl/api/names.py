@@ -248,3 +248,6 @@ ENV_DRIVERS: Final = "GITOPS_CTL_DRIVERS"
 
 ENV_RENDER_PLUGINS: Final = "GITOPS_CTL_RENDER_PLUGINS"
 """The directory of render plugins. As a variable, it also reaches the manager that `up` starts."""
+
+PRODUCT_BY_ADAPTER: Final = {"catalyst_center": "catalyst_center", "nexus_dashboard": "vxlan", "sdwan": "sdwan"}
+"""The adapters for network controllers: the name of each one's package, and the top-level key of its data."""

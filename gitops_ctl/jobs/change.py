@@ -1,7 +1,7 @@
 """The documents that a commit changes, and a job's answer to "what will it do?"."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from gitops_ctl.core.ids import ObjectId
@@ -22,6 +22,7 @@ class DeclaredChange:
         read_before, read_after: return all documents of a revision. That may read the whole tree.
         namespace: for documents that name none.
         live: the objects of the changed kinds, as far as the cluster could be read.
+        observed: by object, what a command has read from the system behind it. Only that object's job knows the type.
     """
 
     old: Documents
@@ -30,6 +31,7 @@ class DeclaredChange:
     read_after: Callable[[], Documents]
     namespace: str
     live: LiveObjects
+    observed: Mapping[ObjectId, object] = field(default_factory=dict)
 
     def list_changed(self, resource: Resource) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:
         """Yield the ID, the old and the new document of each changed object of a kind. An absent one is empty."""

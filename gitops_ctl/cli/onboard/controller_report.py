@@ -57,7 +57,7 @@ def _describe_comparison(comparison: ControllerComparison) -> str:
 
 def _describe_next_steps(result: OnboardedController) -> Iterator[str]:
     if owns_declared_objects(result.config):
-        yield "Once it is enforced, an object that you remove from the data is deleted on the controller."
+        yield "While it is enforced, an object that you remove from the data is deleted on the controller."
     elif get_str(result.config.tree, "spec", "prunePolicy") != "Delete":
         yield "An object that you remove from the data stays on the controller. To have it deleted, run this with --own."
     yield "Onboarding changes nothing on the controller. Next:"

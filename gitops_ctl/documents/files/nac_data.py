@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Final
 
-from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, PRODUCT_BY_ADAPTER
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.diagnostic import Diagnostic
 
@@ -18,8 +18,8 @@ KIND_BY_PRODUCT: Final = {
     kind.removesuffix("Config").lower(): kind for kind, name in DRIVER_BY_CONFIG_KIND.items() if name
 }
 """The top-level keys of data for devices, such as `iosxe`, with the kind that holds the result."""
-CONTROLLER_PRODUCTS: Final = ("catalyst_center", "sdwan", "vxlan")
-"""The top-level keys of the controller models. `vxlan` describes a fabric of Nexus Dashboard."""
+CONTROLLER_PRODUCTS: Final = tuple(sorted(PRODUCT_BY_ADAPTER.values()))
+"""The top-level keys of the controller models."""
 PRODUCTS: Final = (*KIND_BY_PRODUCT, *CONTROLLER_PRODUCTS)
 RESOLVED_KINDS: Final = (*DRIVER_BY_CONFIG_KIND, "NetworkControllerConfig")
 """The kinds that `nac resolve` writes."""

@@ -7,7 +7,12 @@ from typing import Any
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.lab.simulators.controllers.nexus_dashboard.server import NexusDashboardSimulator, build_switch
 from gitops_ctl.network_controllers.adapters.model import Intent
-from gitops_ctl.network_controllers.adapters.nexus_dashboard.codec import ItemList, SettingTable, encode_table, read_table
+from gitops_ctl.network_controllers.adapters.nexus_dashboard.codec import (
+    ItemList,
+    SettingTable,
+    encode_table,
+    read_table,
+)
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.settings import TABLES
 
 

@@ -3,20 +3,28 @@
 import asyncio
 import importlib
 import signal
+from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.lab.controllers.state import USERNAME, ControllerLab
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator
 from gitops_ctl.server.state import hold_lock
 
 
+def build_simulator(controller_type: str, directory: Path, sections: JsonObject) -> ControllerSimulator:
+    """Return the simulator of a product, with the devices that `sections` names. `directory` keeps its CA."""
+    product = importlib.import_module(f"gitops_ctl.lab.controllers.{controller_type.replace('-', '_')}")
+    simulator: ControllerSimulator = product.build_simulator(directory, sections)
+    return simulator
+
+
 async def serve(lab: ControllerLab) -> None:
     """Serve the planned controller, on the port of the last start if that is free."""
     plan = lab.read_plan()
-    product = importlib.import_module(f"gitops_ctl.lab.controllers.{plan.type.replace('-', '_')}")
-    simulator: ControllerSimulator = product.build_simulator(lab.tls, plan.sections)
+    simulator = build_simulator(plan.type, lab.tls, plan.sections)
     simulator.username = USERNAME
     simulator.password = lab.password_file.read_text().strip()
 

@@ -33,7 +33,7 @@ async def start_server(module: str, lab: LabProcesses, *, ready: Path, clock: Cl
     pid = spawn_detached(module, lab.kind, log=lab.log)
     try:
         while is_running(pid):
-            if ready.exists():
+            if ready.exists():  # noqa: ASYNC240 - one stat of a local file
                 return pid
             await clock.sleep(_POLL_S)
     except BaseException:

@@ -13,10 +13,10 @@ from gitops_ctl.network_controllers.explain.removals import STAYS
 from gitops_ctl.network_controllers.explain.values import (
     ValueFormatter,
     ValueLine,
-    is_readable,
     describe_changed_values,
     describe_new_values,
     format_text,
+    is_readable,
 )
 from gitops_ctl.network_controllers.worker.plan.diff import list_changed_leaves
 
@@ -84,7 +84,11 @@ class EntryComparer:
             leaves = self.formatter.list_leaves(entry).values()
             differing = (leaf for leaf in leaves if item.path and f"{leaf.pointer}/".startswith(f"{item.path}/"))
             change = changes.setdefault(entry.key, self._hold(EntryChange(CHANGED, entry.key), entry))
-            change.values += (ValueLine(leaf.label, f"{_NOT_READ} -> {leaf.text}", leaf.is_secret) for leaf in differing if leaf.is_set)
+            change.values += (
+                ValueLine(leaf.label, f"{_NOT_READ} -> {leaf.text}", leaf.is_secret)
+                for leaf in differing
+                if leaf.is_set
+            )
             change.note = change.note or item.message
         yield from changes.values()
 

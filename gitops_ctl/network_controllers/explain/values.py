@@ -97,7 +97,9 @@ class ValueFormatter:
         for path, value in _walk(values):
             pointer = entry.locate(format_pointer(path))
             is_hidden = path[-1] in referring or self._is_hidden(entry, path, pointer)
-            leaves[_identify(values, path)] = Leaf(path, pointer, value, self._format(value, is_hidden=is_hidden), is_hidden)
+            leaves[_identify(values, path)] = Leaf(
+                path, pointer, value, self._format(value, is_hidden=is_hidden), is_hidden
+            )
         return leaves
 
     def _is_hidden(self, entry: Entry, path: LeafPath, pointer: str) -> bool:
@@ -154,7 +156,9 @@ def describe_changed_values(
     for identity, leaf in new.items():
         earlier = old.get(identity)
         if leaf.is_set if earlier is None else not _is_same(earlier, leaf, unordered):
-            changed.append(ValueLine(leaf.label, f"{earlier.text if earlier else NOT_SET} -> {leaf.text}", leaf.is_secret))
+            changed.append(
+                ValueLine(leaf.label, f"{earlier.text if earlier else NOT_SET} -> {leaf.text}", leaf.is_secret)
+            )
 
     kept = []
     parents = {identity[:length] for identity in new for length in range(len(identity) + 1)}

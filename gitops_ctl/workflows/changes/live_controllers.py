@@ -53,7 +53,9 @@ async def _read_objects(client: KubeClient, namespace: str, config: DeclaredConf
     kinds = {key.kind for entry in config.entries.values() for key in (entry.key, *entry.needs)}
     async with open_client(access, config.adapter) as api:
         with translate_adapter_errors("read the objects"):
-            return await config.adapter.observe(api, ObserveScope(frozenset(kinds & config.kinds.keys()), config.entries))
+            return await config.adapter.observe(
+                api, ObserveScope(frozenset(kinds & config.kinds.keys()), config.entries)
+            )
 
 
 async def _fetch_access(client: KubeClient, namespace: str, obj: JsonObject) -> ControllerAccess:

@@ -48,6 +48,8 @@ PROJECTS = {
     "catalyst-center": ExampleProject(
         _ROOT / "examples-repo/catalyst-center", "data/ip_pools.nac.yaml", "192.0.2.53", "192.0.2.99"
     ),
-    "sdwan": ExampleProject(Path(__file__).with_name("sdwan_project"), "data/profiles.nac.yaml", "Europe/Oslo", "Europe/Rome"),
+    "sdwan": ExampleProject(
+        Path(__file__).with_name("sdwan_project"), "data/profiles.nac.yaml", "Europe/Oslo", "Europe/Rome"
+    ),
     "nexus-dashboard": ExampleProject(ANSIBLE, "host_vars/east/fabric.nac.yaml", "tenant-one", "tenant-two"),
 }

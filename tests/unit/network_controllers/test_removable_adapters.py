@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.api.names import PRODUCT_BY_ADAPTER
 from gitops_ctl.network_controllers import installed_adapters
 
 PACKAGES = sorted(path.parent.name for path in Path(installed_adapters.__file__).parent.glob("adapters/*/adapter.py"))
@@ -17,16 +18,14 @@ OTHER_PARTS = {
     r"|tests/support/cluster/planted|test_guarantee_09_main_job",
 }
 WITHOUT = """
-import importlib, pathlib, re, sys, types
-import gitops_ctl.app, gitops_ctl.cli, gitops_ctl.network_controllers, gitops_ctl.workflows
+import importlib, pathlib, sys
+import gitops_ctl.api.names, gitops_ctl.app, gitops_ctl.cli, gitops_ctl.network_controllers, gitops_ctl.workflows
 
 removed = sys.argv[1:]
 sys.modules.update({f"gitops_ctl.network_controllers.adapters.{name}": None for name in removed})
-source = (pathlib.Path(gitops_ctl.network_controllers.__file__).parent / "installed_adapters.py").read_text()
 for name in removed:
-    source = re.sub(rf"(?m)^ *{name}\\.REGISTRATION,$|\\b{name}(, |(?=$))", "", source)
-module = sys.modules["gitops_ctl.network_controllers.installed_adapters"] = types.ModuleType("adapters")
-exec(re.sub(r"(?m)^from \\S+ import $|, $", "", source), vars(module))
+    del gitops_ctl.api.names.PRODUCT_BY_ADAPTER[name]
+from gitops_ctl.network_controllers import installed_adapters as module
 
 for package in (gitops_ctl.network_controllers, gitops_ctl.workflows, gitops_ctl.app, gitops_ctl.cli):
     for path in pathlib.Path(package.__file__).parent.rglob("*.py"):
@@ -50,6 +49,11 @@ def run(script, *arguments):
     return done.stdout.strip()
 
 
+def test_the_registry_names_every_package_with_the_key_of_its_data():
+    stripes = {item.descriptor.type.replace("-", "_"): item.descriptor.stripe for item in installed_adapters.ADAPTERS}
+    assert (stripes, sorted(stripes)) == (PRODUCT_BY_ADAPTER, PACKAGES)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "removed", [PACKAGES, *(pytest.param([name], marks=pytest.mark.soak) for name in PACKAGES)], ids=str
@@ -59,7 +63,7 @@ def test_every_other_module_imports_without_the_packages_and_their_lines(removed
 
 
 @pytest.mark.slow
-def test_only_the_parts_of_an_adapter_and_its_registration_import_them():
+def test_only_the_parts_of_an_adapter_import_them():
     paths = (path for top in ("gitops_ctl", "tests", "tools") for path in (ROOT / top).rglob("*.py"))
     imports = {
         path.relative_to(ROOT).as_posix(): re.findall(
@@ -70,9 +74,7 @@ def test_only_the_parts_of_an_adapter_and_its_registration_import_them():
     for name in PACKAGES:
         own = re.compile(f"{name}|{OTHER_PARTS.get(name, name)}")
         users = {path for path, lines in imports.items() if any(own.search(line.replace(".", "/")) for line in lines)}
-        assert {path for path in users if not own.search(path)} == {
-            "gitops_ctl/network_controllers/installed_adapters.py"
-        }
+        assert {path for path in users if not own.search(path)} == set()
 
 
 @pytest.mark.slow
