@@ -13550,6 +13550,7 @@ spec:
                           - OtherWorker
                           - NotManaged
                           - TooMany
+                          - Sampled
                           - StateUnreadable
                           - ChangedNearby
                           - ProtocolNotRead
@@ -13561,7 +13562,8 @@ spec:
                           - Undo
                           type: string
                         names:
-                          description: The first 20 devices, sessions or protocols. Empty if the gap is about the whole change.
+                          description: The first 20 devices, sessions or protocols. Empty for `Sampled`, and if the gap is
+                            about the whole change.
                           items:
                             maxLength: 256
                             type: string
@@ -14883,6 +14885,7 @@ spec:
                           - OtherWorker
                           - NotManaged
                           - TooMany
+                          - Sampled
                           - StateUnreadable
                           - ChangedNearby
                           - ProtocolNotRead
@@ -14894,7 +14897,8 @@ spec:
                           - Undo
                           type: string
                         names:
-                          description: The first 20 devices, sessions or protocols. Empty if the gap is about the whole change.
+                          description: The first 20 devices, sessions or protocols. Empty for `Sampled`, and if the gap is
+                            about the whole change.
                           items:
                             maxLength: 256
                             type: string
@@ -16221,6 +16225,7 @@ spec:
                           - OtherWorker
                           - NotManaged
                           - TooMany
+                          - Sampled
                           - StateUnreadable
                           - ChangedNearby
                           - ProtocolNotRead
@@ -16232,7 +16237,8 @@ spec:
                           - Undo
                           type: string
                         names:
-                          description: The first 20 devices, sessions or protocols. Empty if the gap is about the whole change.
+                          description: The first 20 devices, sessions or protocols. Empty for `Sampled`, and if the gap is
+                            about the whole change.
                           items:
                             maxLength: 256
                             type: string

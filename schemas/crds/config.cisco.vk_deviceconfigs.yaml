@@ -1257,6 +1257,7 @@ spec:
                           - OtherWorker
                           - NotManaged
                           - TooMany
+                          - Sampled
                           - StateUnreadable
                           - ChangedNearby
                           - ProtocolNotRead
@@ -1268,7 +1269,8 @@ spec:
                           - Undo
                           type: string
                         names:
-                          description: The first 20 devices, sessions or protocols. Empty if the gap is about the whole change.
+                          description: The first 20 devices, sessions or protocols. Empty for `Sampled`, and if the gap is
+                            about the whole change.
                           items:
                             maxLength: 256
                             type: string

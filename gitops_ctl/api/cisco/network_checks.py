@@ -27,6 +27,7 @@ GapCause = Literal[
     "OtherWorker",
     "NotManaged",
     "TooMany",
+    "Sampled",
     "StateUnreadable",
     "ChangedNearby",
     "ProtocolNotRead",
@@ -119,7 +120,7 @@ class CheckGap(Model):
     cause: GapCause
     """Why it was left out."""
     names: Annotated[tuple[_Finding, ...], Field(max_length=MAX_GAP_NAMES)] = ()
-    """The first 20 devices, sessions or protocols. Empty if the gap is about the whole change."""
+    """The first 20 devices, sessions or protocols. Empty for `Sampled`, and if the gap is about the whole change."""
     total: Count = 0
     """Number of all of them."""
 

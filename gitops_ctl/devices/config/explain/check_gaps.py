@@ -14,6 +14,7 @@ _TEXTS: Final[dict[GapCause, str]] = {
     "OtherWorker": "{} (served by another worker)",
     "NotManaged": "{} (not managed in this namespace, so only the link was compared)",
     "TooMany": "{} (too many devices to ask)",
+    "Sampled": "{} distant devices (a sample of each management subnet was asked)",
     "StateUnreadable": "the routing sessions of {} (unreadable)",
     "ChangedNearby": "the cause of a loss during another change ({})",
     "ProtocolNotRead": "{} (no state was read)",
@@ -48,6 +49,6 @@ def _describe_gap(gap: CheckGap) -> str:
     shown = gap.names[:_SHOWN_NAMES]
     names = ", ".join(shown)
     if gap.total > len(shown):
-        names += f" and {gap.total - len(shown)} more"
+        names = f"{names} and {gap.total - len(shown)} more" if shown else str(gap.total)
     # A newer worker may know more causes.
     return _TEXTS.get(gap.cause, f"{{}} ({gap.cause})").format(names)

@@ -90,6 +90,7 @@ class ManagedNeighbors:
         self._gaps.add("OtherWorker", scope.elsewhere)
         self._gaps.add("TooMany", scope.too_many)
         self._gaps.add("NotManaged", [entry.name for entry in self._own.entries if self._is_unmanaged(entry)])
+        self._gaps.add_count("Sampled", len(scope.unsampled))
         return [entry for state in self._before.values() for entry in state.entries if self._is_watched(entry)]
 
     def announce_check(self, *, in_s: float, grace_s: float) -> None:

@@ -39,6 +39,8 @@ class CheckScope(NamedTuple):
         behind: those that are further away, on one of its smaller sides.
         distant: the others, or a sample of them.
         elsewhere, too_many: neighbors and devices behind it that another worker serves, or that exceed the limit.
+            In a small network, `elsewhere` has the distant devices of other workers too.
+        unsampled: the distant devices of a large network that are not asked.
     """
 
     neighbors: frozenset[str] = frozenset()
@@ -46,6 +48,7 @@ class CheckScope(NamedTuple):
     distant: frozenset[str] = frozenset()
     elsewhere: frozenset[str] = frozenset()
     too_many: frozenset[str] = frozenset()
+    unsampled: frozenset[str] = frozenset()
 
 
 class _Path(NamedTuple):
@@ -74,7 +77,7 @@ def plan_scope(
 
     sizes = Counter(side for path in paths.values() for side in path.sides)
     small = {side for side, size in sizes.items() if 2 * size <= len(paths)}
-    near = neighbors - may_be_lost
+    near = set(neighbors - may_be_lost)
     if not is_host_change:
         near |= {name for name, path in paths.items() if path.hops == 1 or path.sides <= small}
 
@@ -83,16 +86,19 @@ def plan_scope(
 
     dependents = sorted(near & site.addresses.keys(), key=rank)
     asked = frozenset(dependents[:MAX_DEPENDENTS])
-    others = sorted(site.addresses.keys() - near - may_be_lost, key=rank)
+    others = sorted({*site.addresses, *site.elsewhere} - near - may_be_lost, key=rank)
     if is_host_change:
         others = [name for name in others if not site.links.get(name)]
+    distant = _sample_subnets([name for name in others if name in site.addresses], site.addresses)
+    is_small = len(others) <= MAX_DISTANT
 
     return CheckScope(
         neighbors=asked & neighbors,
         behind=asked - neighbors,
-        distant=_sample_subnets(others, site.addresses),
-        elsewhere=frozenset(near & site.elsewhere),
+        distant=distant,
+        elsewhere=frozenset(near.union(others if is_small else ()) & site.elsewhere),
         too_many=frozenset(dependents[MAX_DEPENDENTS:]),
+        unsampled=frozenset(() if is_small else others) - distant,
     )
 
 

@@ -206,9 +206,9 @@ def test_a_device_that_is_being_upgraded_is_asked_too(tmp_path, name, result, ga
     run_with_worker(tmp_path, scenario)
 
 
-def test_the_neighbors_of_another_worker_and_those_beyond_the_limit_are_named(tmp_path, monkeypatch):
+def test_the_devices_of_another_worker_and_those_beyond_the_limit_are_named(tmp_path, monkeypatch):
     async def scenario(rig):
-        await cable(rig, (DEVICE, "a"), (DEVICE, "b"), (DEVICE, "theirs"))
+        await cable(rig, (DEVICE, "a"), (DEVICE, "b"), ("a", "theirs"))
         await declare(rig, DEVICE)
         assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {"OtherWorker": ["theirs"], "TooMany": ["b"]})
 
@@ -217,6 +217,17 @@ def test_the_neighbors_of_another_worker_and_those_beyond_the_limit_are_named(tm
 
     monkeypatch.setattr(WorkerShare, "has", lambda _share, name: name != "theirs")
     monkeypatch.setattr(scope, "MAX_DEPENDENTS", 1)
+    run_with_worker(tmp_path, scenario)
+
+
+def test_the_devices_that_a_sample_leaves_out_are_counted(tmp_path, monkeypatch):
+    async def scenario(rig):
+        await cable(rig, (DEVICE, "core"), ("core", "a"), ("core", "b"), ("core", "c"))
+        await declare(rig, DEVICE)
+        assert await finish(rig) == APPLIED
+        assert (await rig.read_status())["checkGaps"]["entries"] == [{"cause": "Sampled", "names": [], "total": 2}]
+
+    monkeypatch.setattr(scope, "MAX_DISTANT", 2)
     run_with_worker(tmp_path, scenario)
 
 

@@ -33,6 +33,7 @@ def test_an_access_switch_asks_one_device_of_each_management_subnet():
     scope = plan("access-05")
     assert (scope.neighbors, scope.behind) == ({"dist-0a", "dist-0b"}, set())
     assert scope.distant == {"access-00", "core-a", "dist-1a", "dist-2a"}
+    assert len(scope.unsampled) == 34
 
 
 def test_a_core_asks_every_block():
