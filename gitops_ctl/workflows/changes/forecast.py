@@ -24,6 +24,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_de
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
+from gitops_ctl.devices.config.explain.long_values import complete_texts
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
 from gitops_ctl.devices.config.explain.partial_entries import judge_partial_entries
 from gitops_ctl.devices.config.explain.removals import judge_removals, mark_unenforced
@@ -137,6 +138,7 @@ def build_diffs(
         is_unknown = view.error or key in replaced
         shown = diff if is_unknown else add_comparison(diff, view.configs.get(key), now=SystemClock().wall())
         live = view.configs.get(key, EMPTY)
+        shown = complete_texts(shown, histories[spec.id])
         shown = judge_removals(shown, spec, histories[spec.id], live, is_replaced=key in replaced)
         device = devices.get(NamespacedName(key.namespace, spec.device)) or view.devices.get(key, EMPTY)
         write = PlannedWrite(before.get(spec.id), spec, shown, live, device)

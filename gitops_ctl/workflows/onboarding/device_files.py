@@ -12,13 +12,14 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.devices.config.explain.removals import compare_with_import
+from gitops_ctl.devices.config.explain.text import format_diff
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.onboarding.cluster_objects import build_cisco_device
-from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor, build_device_tree
+from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
-from gitops_ctl.devices.yang.data.diff import diff_data, format_data_changes
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
 from gitops_ctl.documents.edit.location import find_document
@@ -129,9 +130,9 @@ class DraftEditor:
         editor = ProjectEditor(DirectoryFiles(self.repository.draft), root, edits)
         for group, name in ((misfit.group, build_object_name(name)) for misfit in misfits for name in misfit.devices):
             editor.join_group(before := editor.resolve_device(name), group)
-            changes = list(diff_data(build_device_tree(before), build_device_tree(editor.resolve_device(name))))
+            diff = compare_with_import(before, editor.resolve_device(name))
             title = f"{name} takes the values of the group {group}. Once it is enforced, this changes on it:"
-            self.show(["", title, *(f"  {line}" for line in format_data_changes(changes) or ["nothing"])])
+            self.show(["", title, *(f"  {line}" for line in format_diff(diff) or ["nothing"])])
         write_files(self.repository.draft, edits)
 
 

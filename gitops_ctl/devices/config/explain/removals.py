@@ -4,18 +4,20 @@ A diff of two revisions lists what has left the data, but the worker removes onl
 as staying, with the `spec.removals` that would remove it.
 """
 
+import json
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import MAX_REMOVALS
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_specs
-from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.removal_data import list_cuts
@@ -26,14 +28,17 @@ from gitops_ctl.devices.yang.data.tree import DataChange, DataNode, build_data_t
 from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.removals import add_claims
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.branches import select_overlapping
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import DesiredConfig, format_path
+from gitops_ctl.documents.nac.model import ResolvedDevice
 
 LEFT_NOTE: Final = "values that were deleted from the data while Git did not own them are left on the device"
 _RACE_NOTE: Final = "an earlier commit has not been written yet; if it is written first, Git owns and removes them"
 _UNOWNED: Final = "stays on the device: Git does not own it"
-_UNREMOVED: Final = "stays on the device: no write removes it"
+_UNREMOVED: Final = "stays on the device: this commit cannot remove it"
+_UNOWNED_CHASSIS: Final = "stays on the new chassis, if that has it"
 _UNENFORCED: Final = "stays on the device while it is not enforced"
 
 
@@ -72,6 +77,9 @@ def judge_removals(
         live: the object in the cluster; empty if it is not known. Git then tells what is owned.
         is_replaced: the device is a new chassis, of which nothing is owned.
     """
+    if is_replaced:
+        history = history[:1]  # the older versions describe the old chassis
+
     keys = {change.key for change in diff.changes if change.operation == "remove"}
     for earlier in history[1:]:
         keys |= _list_changed_keys(earlier.spec.configuration, new.configuration)
@@ -82,6 +90,19 @@ def judge_removals(
         return _RemovalJudge(new, history, LiveConfig(live), keys, is_replaced=is_replaced).judge(diff)
     except Refused as error:
         return replace(diff, notes=(*diff.notes, f"not known: whether it loses what left the data ({error.message})"))
+
+
+def compare_with_import(imported: ResolvedDevice, edited: ResolvedDevice) -> DeviceDiff:
+    """Return what enforcing the `edited` data does to a device that has the `imported` data, which no commit has."""
+    old = _build_spec(imported)
+    new = _build_spec(edited)
+    return judge_removals(compare_specs(old, new), new, [EarlierSpec("", old)], EMPTY)
+
+
+def _build_spec(device: ResolvedDevice) -> DeclaredSpec:
+    secrets = {secret.pointer: secret.key for secret in device.secrets}
+    empty = read_device_spec({"kind": device.kind})
+    return replace(empty, driver=device.driver, configuration=device.configuration, secrets=secrets)
 
 
 def _list_changed_keys(before: JsonObject, after: JsonObject) -> set[str]:
@@ -145,10 +166,7 @@ class _RemovalJudge:
         )
 
     def _render(self, spec: DeclaredSpec) -> DesiredConfig:
-        try:
-            return render_configuration(spec.configuration, self._profile, secret_pointers=spec.secrets)
-        except InvalidConfiguration:
-            return render_configuration(spec.configuration, build_profile(spec.driver), secret_pointers=spec.secrets)
+        return _render_once(canonical_json(spec.configuration), tuple(spec.secrets), self._profile, spec.driver)
 
     def _render_removals(self, removals: Sequence[JsonObject]) -> list[DesiredConfig]:
         return render_removals(removals, self._profile, build_profile(self._new.driver), self._after.mask)
@@ -170,6 +188,8 @@ class _RemovalJudge:
                 shown.restore([change for change in restored if change.key in self._keys], self._describe_restore)
 
         judged = shown.build()
+        if self._is_replaced:
+            return replace(judged, staying=add_note(judged.staying, _UNOWNED_CHASSIS))
         if not judged.removable:
             return judged
         is_racing = self._live.is_enforced and self._live.outcome.result not in ("Applied", "Unchanged")
@@ -231,6 +251,16 @@ class _RemovalJudge:
         return reader.describe_entry({**entry, "operation": change.operation, "restores": True})
 
 
+@lru_cache(maxsize=8)
+def _render_once(data: bytes, secrets: tuple[str, ...], profile: DeviceProfile, driver: str) -> DesiredConfig:
+    """Render data for the device's release, or else for any. The devices of a group have the same, so it is cached."""
+    configuration = json.loads(data)
+    try:
+        return render_configuration(configuration, profile, secret_pointers=secrets)
+    except InvalidConfiguration:
+        return render_configuration(configuration, build_profile(driver), secret_pointers=secrets)
+
+
 def _list_staying(outcomes: Outcomes) -> list[str]:
     """Return the pointer of each node that stays."""
     return [trail[-1].pointer for trail, outcome in outcomes.items() if outcome.is_staying and trail[-1].pointer]
@@ -283,11 +313,15 @@ class _ShownRemovals:
             if line.outcome >= RemovalOutcome.REMOVED and not line.is_implied:
                 removed.append(line.change)
 
+        # What earlier commits deleted comes first, and the commit's own lines keep their order.
+        positions = {change.steps: position for position, change in enumerate(self._diff.data.changes)}
+        data = sorted((*removed, *self._data), key=lambda change: positions.get(change.steps, -1))
+
         removable = by_outcome[RemovalOutcome.REMOVABLE]
         return replace(
             self._diff,
             changes=tuple(self._changes),
-            data=replace(self._diff.data, changes=(*removed, *self._data)),
+            data=replace(self._diff.data, changes=tuple(data)),
             staying=(*add_note(removable, _UNOWNED), *add_note(by_outcome[RemovalOutcome.STAYS], _UNREMOVED)),
             removable=tuple(removable),
         )

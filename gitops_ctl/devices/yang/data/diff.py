@@ -90,6 +90,11 @@ def format_text(text: str) -> str:
     return text if text == REDACTED or (is_plain and text[:1] not in ("", '"', "[", "{")) else quote_text(text)
 
 
+def parse_text(shown: str) -> str:
+    """Return the value that `format_text` has formatted."""
+    return json.loads(shown) if shown.startswith('"') else shown
+
+
 def chain_changes(first: Sequence[DataChange], second: Sequence[DataChange]) -> list[DataChange]:
     """Return the net effect of two lists of changes in a row. What the second one undoes is left out."""
     earlier = {change.steps: change for change in first if change.operation != "move"}
@@ -194,7 +199,7 @@ def _compare_lines(change: DataChange, sign: str) -> list[str]:
 
 def _split_text(shown: str) -> list[str] | None:
     """Return the lines of a value that `format_text` gave; None if the status has only its beginning."""
-    text = json.loads(shown) if shown.startswith('"') else shown
+    text = parse_text(shown)
     if text.endswith("…"):
         return None
     lines = text.removesuffix("\n").split("\n") if text else []

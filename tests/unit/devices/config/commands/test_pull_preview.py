@@ -14,6 +14,8 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_
 from gitops_ctl.app.checks import live_state, pull_request
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.cli.main import run
+from gitops_ctl.devices.config.explain.device_diff import REMOVED_NOTE
+from gitops_ctl.devices.config.explain.removals import LEFT_NOTE
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import build_check_status, format_comment
 from gitops_ctl.git.source.checks.model import decode_request, encode_request
@@ -107,6 +109,21 @@ async def test_a_needed_consent_is_named_and_can_join_the_pull_request(campus, t
     assert "ConsentRequired" not in comment
     assert "without a rollback" in comment
     assert "ConsentRequired" in await campus.comment_on(a_config("a", port="other", consent=arguments[2]))
+
+
+@pytest.mark.ci
+async def test_the_comment_shows_whether_a_value_deleted_before_enforcing_is_removed_or_left(campus):
+    campus.bench.accept(as_files(a_config("a", policy="report")))
+    campus.configs[0]["spec"]["driftPolicy"] = "report"
+    enforced = a_config("a")
+    deleted = {"vlan": enforced["spec"]["source"]["inline"].pop("vlan")}
+
+    comment = await campus.comment_on(enforced)
+    assert (LEFT_NOTE in comment, re.findall(r"^(.) vlan\.", comment, re.MULTILINE)) == (True, ["="])
+
+    enforced["spec"]["removals"] = [{"inline": deleted}]
+    comment = await campus.comment_on(enforced)
+    assert (REMOVED_NOTE in comment, re.findall(r"^(.) vlan\.", comment, re.MULTILINE)) == (True, ["-"])
 
 
 async def test_a_later_consent_shows_the_write_that_waits_for_it(campus):

@@ -1,13 +1,16 @@
 """The preview of a removal says what the worker then does, on a switch and on a router."""
 
+from types import SimpleNamespace
+
 import pytest
 import yaml
 from lxml import etree
 
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.explain.long_values import complete_texts
 from gitops_ctl.devices.config.explain.observation import add_comparison
-from gitops_ctl.devices.config.explain.removals import EarlierSpec, judge_removals
+from gitops_ctl.devices.config.explain.removals import EarlierSpec, compare_with_import, judge_removals
 from gitops_ctl.devices.config.explain.text import format_diff
 from tests.support.devices.config.worker import DEVICE, run_with_worker
 
@@ -67,7 +70,7 @@ class Site:
         live = await self.read() if live is None else live
         new = self.build_spec(text, spec)
         diff = add_comparison(compare_specs(self.history[0].spec, new), live, now=self.rig.clock.wall())
-        return judge_removals(diff, new, self.history, live)
+        return judge_removals(complete_texts(diff, self.history), new, self.history, live)
 
     async def commit(self, text, **spec):
         await self.rig.declare(yaml.safe_load(text), grant=False, **spec)
@@ -140,6 +143,21 @@ def test_a_word_of_one_command_goes_without_a_question(tmp_path):
     run_site(tmp_path, scenario)
 
 
+@pytest.mark.ci
+def test_a_long_set_that_was_edited_before_enforcing_is_still_shown_line_by_line(tmp_path):
+    prefixes = "".join(f"  10.{number}.0.0/16,\\n" for number in range(30))
+    text = 'routing_sets: [{name: OWN, type: prefix, rpl: "prefix-set OWN\\n%s  203.0.113.0/24\\nend-set\\n"}]'
+    edited = text % rf"{prefixes}  192.0.2.0/24,\n"
+
+    async def scenario(site):
+        await site.onboard(text % prefixes)
+        await site.commit(edited, driftPolicy="report")
+        lines = list_lines(await site.preview(edited))
+        assert [line.strip() for line in lines if line.strip()[0] in "+-"] == ["+   192.0.2.0/24,"]
+
+    run_site(tmp_path, scenario, "XR")
+
+
 def test_only_what_the_device_has_is_listed(tmp_path):
     async def scenario(site):
         await site.onboard("vlan: {vlans: [{id: 10, name: users}, {id: 20, name: imported}]}")
@@ -183,6 +201,15 @@ def test_a_setting_that_no_write_removes_is_shown_as_staying(tmp_path, live):
         assert (list(site.rig.read_vlans()), "new-model" in site.read_xml()) == ([10], True)
 
     run_site(tmp_path, scenario)
+
+
+def test_a_new_switch_keeps_the_servers_that_the_list_of_its_group_replaces():
+    imported, grouped = (
+        SimpleNamespace(kind="IOSXEConfig", driver="XE", secrets=(), configuration=yaml.safe_load(SERVERS % servers))
+        for servers in ("192.0.2.7", "192.0.2.1")
+    )
+    diff = compare_with_import(imported, grouped)
+    assert (find_signs(diff, "192.0.2.7"), [item.new for item in diff.data_changes]) == ({"="}, ["[192.0.2.1]"])
 
 
 def test_an_enforced_device_whose_record_was_lost_is_asked_about_too(tmp_path):
