@@ -373,7 +373,6 @@ spec:
                   type: object
                 maxItems: 64
                 type: array
-                x-kubernetes-map-type: atomic
                 description: What `commit --deleted-values remove` chose to remove. Each item is carried out once.
               driver:
                 description: The driver that reads the data, which must be that of the CiscoDevice. Immutable.

@@ -377,7 +377,6 @@ spec:
                   type: object
                 maxItems: 64
                 type: array
-                x-kubernetes-map-type: atomic
                 description: What `commit --deleted-values remove` chose to remove. Each item is carried out once.
             required:
             - deviceRef

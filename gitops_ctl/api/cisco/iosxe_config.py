@@ -137,7 +137,7 @@ class IOSXEConfigSpec(Model):
     """Configuration values that the worker reads from Secrets."""
     cli: Annotated[tuple[CliBlock, ...], Field(max_length=MAX_CLI_BLOCKS), KeyedList("name")] = ()
     """CLI blocks, sent in this order after the modelled configuration."""
-    removals: Annotated[tuple[Removal, ...], Field(max_length=MAX_REMOVALS), ATOMIC] | None = None
+    removals: Annotated[tuple[Removal, ...], Field(max_length=MAX_REMOVALS)] | None = None
     """What `commit --deleted-values remove` chose to remove. Each item is carried out once."""
 
     # The Sync recognizes the words "cannot change", and then makes the object anew if a consent names it.
