@@ -13,11 +13,9 @@ from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
 from gitops_ctl.api.gitops.kinds import GITOPS_KINDS
 from gitops_ctl.api.gitops.model_deployment import ModelDeployment
 from gitops_ctl.api.gpustack.topology_source import TopologySource
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.api.talos.kinds import TALOS_KINDS
 
-OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP)
 ALL_KINDS: tuple[type[Model], ...] = (
     *GITOPS_KINDS,
     *TALOS_KINDS,

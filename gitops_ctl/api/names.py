@@ -251,3 +251,5 @@ ENV_RENDER_PLUGINS: Final = "GITOPS_CTL_RENDER_PLUGINS"
 
 PRODUCT_BY_ADAPTER: Final = {"catalyst_center": "catalyst_center", "nexus_dashboard": "vxlan", "sdwan": "sdwan"}
 """The adapters for network controllers: the name of each one's package, and the top-level key of its data."""
+
+OUR_GROUPS: Final = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP)

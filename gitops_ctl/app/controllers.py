@@ -57,13 +57,12 @@ class Controllers:
     domains: OptionalDomains
     http: ForgeHttpClient
     rendering: ManagerRendering
-    deliveries: DeliveryMonitor | None = None
+    deliveries: DeliveryMonitor
 
     @property
     def enabled(self) -> tuple[Runnable, ...]:
         """All controllers that are enabled in this process."""
-        deliveries = filter(None, [self.deliveries])
-        return (self.sources, self.syncs, self.proposals, self.checks, *deliveries, *self.domains.enabled)
+        return (self.sources, self.syncs, self.proposals, self.checks, self.deliveries, *self.domains.enabled)
 
 
 def build_controllers(  # noqa: PLR0913 - one parameter per setting
@@ -113,10 +112,8 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     render_deps = RenderDependencies(client, revisions, reader, documents, clones.root / "remotes")
     rendering = ManagerRendering(render_deps, render or RenderOptions())
 
-    deliveries: DeliveryMonitor | None = None
-
     def get_delivery(source: NamespacedName) -> SourceDelivery | None:
-        return deliveries.get_delivery(source) if deliveries else None
+        return deliveries.get_delivery(source)
 
     find_stale_files = StaleSandbox(STALE_CHECK_MODULE).find_stale_files
     sources = GitSourceController(
@@ -134,12 +131,13 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
             timing=timing,
             find_stale_files=find_stale_files,
             wait_for_quiet=lambda: domains.wait_for_quiet_fleet(),  # noqa: PLW0108  `domains` is built last
-            get_delivery=None if devices is None else get_delivery,
+            get_delivery=get_delivery,
         ),
     )
     syncs = _build_syncs(shared, rendering)
-    if devices is not None:
-        deliveries = DeliveryMonitor(shared, documents, sources=sources.informer, syncs=syncs.informer)
+    jobs = {"devices.config": devices, "network_controllers": network, "clusters.scheduling": scheduling}
+    disabled = [package for package, settings in jobs.items() if settings is None]
+    deliveries = DeliveryMonitor(shared, documents, sources=sources.informer, syncs=syncs.informer, disabled=disabled)
     options = ProposalOptions(allow_file=allow_file, require_leader=require_leader, namespace=namespace, timing=timing)
     proposals = ProposalController(client, git=git, clones=clones, events=events, http=http, options=options)
     sandbox = replace(
@@ -161,9 +159,8 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
             find_stale_files=find_stale_files,
         ),
     )
-    if deliveries is not None:
-        deliveries.on_condition = sources.request_poll
-        deliveries.on_progress = checks.queue.add
+    deliveries.on_condition = sources.request_poll
+    deliveries.on_progress = checks.queue.add
     domains = prepare_domains(shared, scheduling, devices, rollouts or RolloutIntervals(), network)
     return Controllers(sources, syncs, proposals, checks, domains, http, rendering, deliveries)
 

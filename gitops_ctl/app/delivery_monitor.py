@@ -1,13 +1,14 @@
-"""The manager's controller that watches whether the devices have the accepted commits.
+"""The manager's controller that watches whether the accepted commits are delivered.
 
 It writes nothing. The GitSource controller stores its condition, and the checks controller posts its results. It has
 its own informers, because with shards the controller of the configurations may run in another replica.
 """
 
 import asyncio
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final, TypeVar
+from functools import partial
+from typing import Any, Final, TypeVar
 
 import structlog
 
@@ -24,10 +25,13 @@ from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.source.delivery import DELIVERED, Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
-from gitops_ctl.kube.resources import DEVICE_CONFIGS, ROLLOUT
+from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.state import Key, LiveObjects, get_key
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC, Resource
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerState
+from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.workflows.follow.judge import (
     CommitHistory,
     SourceView,
@@ -37,7 +41,9 @@ from gitops_ctl.workflows.follow.judge import (
     list_recent_commits,
     load_history,
     trim_config,
+    trim_object,
 )
+from gitops_ctl.workflows.follow.objects import is_result
 from gitops_ctl.workflows.follow.report import build_condition, build_delivery
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, trim_rollout
 from gitops_ctl.workflows.follow.steps import FollowStep, get_settle_s, is_finished
@@ -71,7 +77,7 @@ class _RevisionState:
 
 
 class DeliveryMonitor(ManagedController):
-    """Judges the accepted commits of each GitSource whenever it, a Sync, a configuration or a rollout changes.
+    """Judges the accepted commits of each GitSource whenever it, a Sync, or an object of a job changes.
 
     Attributes:
         on_condition: called with a source whose stored condition Delivered is out of date.
@@ -85,7 +91,9 @@ class DeliveryMonitor(ManagedController):
         *,
         sources: Informer[JsonObject],
         syncs: Informer[JsonObject],
+        disabled: Collection[str] = (),
     ) -> None:
+        """`disabled` are the packages of the jobs that this manager does not run. It may not read their kinds."""
         self.on_condition: Callable[[NamespacedName], None] = lambda _source: None
         self.on_progress: Callable[[NamespacedName], None] = lambda _source: None
         self._shared = shared
@@ -104,19 +112,39 @@ class DeliveryMonitor(ManagedController):
             )
             for kind, resource in DEVICE_CONFIGS.items()
         }
-        self._rollouts = Informer(
-            shared.client, ROLLOUT, trim=trim_rollout, namespace=shared.namespace, timing=shared.timing
-        )
+        watch = partial(Informer, shared.client, namespace=shared.namespace, timing=shared.timing)
+        self._rollouts: Informer[WatchedRollout] = watch(ROLLOUT, trim=trim_rollout)
+        self._has_devices = "devices.config" not in disabled
+        kinds = (kind for kind in registry.KINDS if is_result(kind) and kind.package not in disabled)
+        resources = dict.fromkeys(resource for kind in kinds for resource in (kind.resource, *kind.related))
+        self._objects: dict[Resource, Informer[JsonObject]] = {
+            item: watch(item, trim=trim_object) for item in resources
+        }
 
         builder = ControllerBuilder("delivery", shared.client, workers=2)
         self.queue = builder.queue
-        builder.shares(sources, lambda change: self._enqueue(change.key))
+        builder.shares(sources, self._on_source_change)
         builder.shares(syncs, self._on_sync_change)
-        for informer in self._configs.values():
-            builder.watches(informer, self._on_owned_change)
-        builder.watches(self._rollouts, self._on_owned_change)
+        if self._has_devices:
+            for informer in self._configs.values():
+                builder.watches(informer, self._on_owned_change)
+            builder.watches(self._rollouts, self._on_owned_change)
+        for other in self._objects.values():
+            builder.watches(other, self._on_object_change)
         super().__init__(builder.build(self.reconcile))
         shared.revisions.subscribe(self._enqueue)
+
+    def get_live_objects(self) -> LiveObjects | None:
+        """Return the GitSources, the Syncs and the objects of the other jobs, or None while a cache is incomplete."""
+        if not self._is_usable():
+            return None
+        informers = {GIT_SOURCE: self._sources, SYNC: self._syncs, **self._objects}
+        objects: dict[str, Mapping[Key, JsonObject]] = {
+            resource.gvk.kind: dict(informer.cache.items())
+            for resource, informer in informers.items()
+            if informer.usable
+        }
+        return LiveObjects(self._shared.client.clock.wall(), objects)
 
     def get_delivery(self, key: NamespacedName) -> SourceDelivery | None:
         """Return the latest result for a whole source, or None if there is none yet."""
@@ -169,10 +197,10 @@ class DeliveryMonitor(ManagedController):
         if source.status.accepted is None or (held is not None and not held.holds(key)):
             self._states.pop(key, None)
             return None
-        if not self._is_usable():
+        if (live := self.get_live_objects()) is None:
             return _RETRY_S
 
-        view = self._build_view(key, source, source.status.accepted.revision)
+        view = self._build_view(key, source, source.status.accepted.revision, live)
         state = self._states.get(key)
         if (state is None or _list_applied(state.view) != _list_applied(view)) and await self._is_cache_behind(view):
             return _RETRY_S
@@ -190,7 +218,7 @@ class DeliveryMonitor(ManagedController):
     async def _update_condition(self, key: NamespacedName, state: _RevisionState) -> None:
         view = state.view
         condition = None
-        if view.configs:
+        if view.configs or view.list_objects():
             steps = await asyncio.to_thread(assess_tip, view)
             stored = _get_stored_condition(view.source)
             is_doubtful = self._is_doubtful(key, state, _WHOLE_SOURCE, steps, keeps_spec=True)
@@ -207,8 +235,10 @@ class DeliveryMonitor(ManagedController):
     def _is_doubtful(
         self, key: NamespacedName, state: _RevisionState, commit: str, steps: Sequence[FollowStep], *, keeps_spec: bool
     ) -> bool:
-        """Return True while every failure may be older than the commit, as `follow` does, and judge again later."""
+        """Return True while the result may be older than the commit, as `follow` does, and judge again later."""
         failed = [step for step in steps if step.stage.is_failure]
+        if not failed and is_finished(steps):
+            failed = [step for step in steps if step.is_indirect]
         if not failed or not all(step.is_doubtful(keeps_spec=keeps_spec) for step in failed):
             state.doubts.pop(commit, None)
             return False
@@ -230,7 +260,16 @@ class DeliveryMonitor(ManagedController):
                 own = view.configs.get(ObjectId(group, kind, namespace, name))
                 if name not in known or (own is not None and own.generation != generation):
                     return True
-        return await self._are_rollouts_behind(view, rollouts)
+        return await self._are_rollouts_behind(view, rollouts) or await self._are_objects_behind(view)
+
+    async def _are_objects_behind(self, view: SourceView) -> bool:
+        for resource, namespace in {(kind.resource, get_key(obj)[0]) for kind, obj in view.list_objects()}:
+            path = resource.path(namespace)
+            listed = await self._shared.client.collect(path, keep=_read_generation, metadata_only=True)
+            for name, generation in listed.items:
+                if get_int(view.live.get_object(resource, namespace, name), "metadata", "generation") != generation:
+                    return True
+        return False
 
     async def _are_rollouts_behind(self, view: SourceView, known: Mapping[NamespacedName, int]) -> bool:
         if not self._rollouts.usable:
@@ -245,11 +284,12 @@ class DeliveryMonitor(ManagedController):
     def _is_usable(self) -> bool:
         """Return True if the caches are complete. An installation may lack the CRD of a kind, or the right to it."""
         unused = (InformerState.ABSENT, InformerState.FORBIDDEN)
-        informers: list[Informer[WatchedConfig] | Informer[WatchedRollout]] = [*self._configs.values(), self._rollouts]
+        devices: list[Informer[Any]] = [*self._configs.values(), self._rollouts] if self._has_devices else []
+        informers = [*devices, *self._objects.values()]
         in_use = (item for item in informers if item.cache or item.health.state not in unused)
         return self._syncs.usable and all(informer.usable for informer in in_use)
 
-    def _build_view(self, key: NamespacedName, source: GitSource, tip: str) -> SourceView:
+    def _build_view(self, key: NamespacedName, source: GitSource, tip: str, live: LiveObjects) -> SourceView:
         syncs = [view_as(Sync, obj) for _, obj in self._syncs.cache.items() if _get_source_key(obj) == key]
         configs = {
             config.id: config
@@ -262,7 +302,7 @@ class DeliveryMonitor(ManagedController):
             for name, rollout in self._rollouts.cache.items()
             if rollout.owner is not None and (rollout.owner.namespace, rollout.owner.source) == key
         }
-        return SourceView(source, tip, syncs, configs, rollouts)
+        return SourceView(source, tip, syncs, configs, rollouts, live, self._has_devices)
 
     def _get_current(self, key: NamespacedName) -> _RevisionState | None:
         """Return the state of a source if it is about the published revision."""
@@ -285,9 +325,27 @@ class DeliveryMonitor(ManagedController):
             log.warning("commit not followed", source=str(key), error=format_error(error))
             return None
 
+    def _on_source_change(self, change: CacheChange[JsonObject]) -> None:
+        self._enqueue(change.key)
+        self._enqueue_owners(filter(None, change.values))
+
     def _on_sync_change(self, change: CacheChange[JsonObject]) -> None:
         for sync in filter(None, change.values):
             self._enqueue(_get_source_key(sync))
+        self._enqueue_owners(filter(None, change.values))
+
+    def _on_object_change(self, change: CacheChange[JsonObject]) -> None:
+        old, new = change.values
+        if old == new:
+            return
+        # The verdict on an object also depends on its neighbors, such as that on a config on its controller.
+        cached = (obj for informer in self._objects.values() for _, obj in informer.cache.items())
+        neighbors = (obj for obj in cached if change.key.namespace and get_key(obj)[0] == change.key.namespace)
+        self._enqueue_owners((*filter(None, change.values), *neighbors))
+
+    def _enqueue_owners(self, objects: Iterable[JsonObject]) -> None:
+        for key in {NamespacedName(owner.namespace, owner.source) for owner in filter(None, map(parse_owner, objects))}:
+            self._enqueue(key)
 
     def _on_owned_change(self, change: CacheChange[WatchedConfig] | CacheChange[WatchedRollout]) -> None:
         old, new = change.values

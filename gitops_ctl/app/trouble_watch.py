@@ -39,6 +39,7 @@ class TroubleWatch:
             self._check_sources,
             self._check_devices,
             self._check_network_controllers,
+            self._check_jobs,
             self._check_gnoi,
             partial(self._check_credentials, "tokens", sources, check_tokens),
             partial(self._check_credentials, "CAs", sources, credentials.check_source_ca),
@@ -98,6 +99,11 @@ class TroubleWatch:
                 if objects.has_access_trouble(summary := summarize(obj))
             ]
             self._notifier.observe_trouble("controllers", found)
+        return STATUS_PERIOD_S
+
+    async def _check_jobs(self) -> float:
+        if (live := self._controllers.deliveries.get_live_objects()) is not None:
+            self._notifier.observe_trouble("jobs", objects.find_job_trouble(live))
         return STATUS_PERIOD_S
 
     async def _check_gnoi(self) -> float:

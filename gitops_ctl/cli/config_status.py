@@ -1,8 +1,9 @@
 """Format device configurations for `status` and `explain`, with the file and line of values in the local checkout."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import DriftEntry
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
@@ -13,20 +14,18 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.devices.config.objects import view_config
-from gitops_ctl.workflows.status.configs import summarize_config
-from gitops_ctl.workflows.status.objects import list_visible_objects
+from gitops_ctl.jobs.state import LiveObjects
 
-if TYPE_CHECKING:
-    from gitops_ctl.kube.client import KubeClient
-
-_STATUS_DRIFT_ENTRIES: Final = 5
 _STATUS_STEPS: Final = 10
 
 
-async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    """Summarize the device configurations of all kinds. A kind that is missing or may not be listed gives none."""
-    objects = [obj for kind in DEVICE_CONFIGS for obj in await list_visible_objects(client, kind.path(namespace))]
-    return [summarize_config(locate_unverified(obj, Path()), now=client.clock.wall()) for obj in objects]
+def locate_values(live: LiveObjects) -> LiveObjects:
+    """Return the objects with `locate_unverified` applied to each device configuration, for the current directory."""
+    located = {
+        kind.name: {key: locate_unverified(obj, Path()) for key, obj in live.get_objects(kind.resource).items()}
+        for kind in DEVICE_CONFIGS
+    }
+    return replace(live, objects={**live.objects, **located})
 
 
 def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
@@ -61,9 +60,9 @@ def format_enforcing(summary: JsonObject) -> str:
 
 
 def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
-    """Yield the `next:` lines of `status`: the first suggested command of each device that needs a person.
+    """Yield the `next:` lines of `status`: the first suggested command of each object that needs a person.
 
-    Devices with the same step share a line, and at most ten steps are listed. Paused devices are left out.
+    Objects with the same step share a line, and at most ten steps are listed. Paused devices are left out.
     """
     devices: dict[tuple[str, str], list[str]] = {}
     for summary in sorted(summaries, key=lambda summary: get_str(summary, "ready") != "False"):
@@ -76,30 +75,6 @@ def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
         yield f"  {format_list(names, limit=3)}: {NextStep(text).describe()} `{command}`"
     if len(devices) > _STATUS_STEPS:
         yield f"  and {len(devices) - _STATUS_STEPS} more; `gitops-ctl explain NAME` has the steps for one device"
-
-
-def format_config_details(summary: JsonObject) -> Iterator[str]:
-    """Yield the lines that `status` prints for a device's notes and first differences from Git, if it has any.
-
-    Differences in secrets are always included.
-    """
-    lines = [get_str(change, "line") for change in get_objects(summary, "changes")]
-    notes = get_list(summary, "notes")
-    if not lines and not notes:
-        return
-    namespace = get_str(summary, "namespace")
-    name = get_str(summary, "name")
-    subject = "enforcing would send" if get_str(summary, "driftPolicy") != "revert" else "differs from Git"
-    yield from ("", f"{namespace}/{name}: {subject} (device -> Git)")
-    yield from (f"  ! {note}" for note in notes)
-    # A secret is never among the lines that are left out.
-    secrets = {
-        get_str(change, "line") for change in get_objects(summary, "changes") if "secret" in get_str(change, "note")
-    }
-    shown = [line for position, line in enumerate(lines) if position < _STATUS_DRIFT_ENTRIES or line in secrets]
-    yield from (f"  {line}" for line in shown)
-    if len(lines) > len(shown):
-        yield f"  and {len(lines) - len(shown)} more; see `gitops-ctl explain device/{name} -n {namespace}`"
 
 
 def format_config_verdict(explanation: JsonObject) -> Iterator[str]:

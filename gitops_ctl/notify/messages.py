@@ -13,7 +13,8 @@ from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.notify.model import Notification, Topic, shorten_digest
+from gitops_ctl.jobs.notices import Topic
+from gitops_ctl.notify.model import Notification, shorten_digest
 
 CHAT_LIMIT: Final = 1700
 """Characters for the listed notifications. Discord takes 2,000 in all."""

@@ -17,8 +17,9 @@ from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.jobs.notices import NotifiedProblem
 from gitops_ctl.kube.telemetry.logs import get_logger
-from gitops_ctl.notify.model import Notification, NotificationSubject, NotifiedProblem
+from gitops_ctl.notify.model import Notification, NotificationSubject
 from gitops_ctl.notify.options import NotificationSettings, load_settings
 from gitops_ctl.notify.outbox import NotifyDependencies, Outbox
 from gitops_ctl.notify.plan import list_problems, plan_for_event, plan_notifications

@@ -15,7 +15,8 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.tls import build_client_context
 from gitops_ctl.documents.loader import remove_empty_documents
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
-from gitops_ctl.notify.model import Notification, Topic
+from gitops_ctl.jobs.notices import Topic
+from gitops_ctl.notify.model import Notification
 
 MAX_ENDPOINTS: Final = 8
 """The limit exists because all endpoints may have a child process at the same time."""

@@ -10,12 +10,13 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.kube.runtime.workqueue import TokenBucket
 from gitops_ctl.kube.telemetry.logs import get_logger
 from gitops_ctl.kube.telemetry.notification_metrics import NotificationMetrics
 from gitops_ctl.notify.messages import CHAT_LINES
-from gitops_ctl.notify.model import Notification, NotificationSubject, Topic
+from gitops_ctl.notify.model import Notification, NotificationSubject
 from gitops_ctl.notify.options import Endpoint
 
 MAX_QUEUED: Final = 1000

@@ -9,10 +9,11 @@ import msgspec
 from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.kube.telemetry.logs import get_logger
-from gitops_ctl.notify.model import Notification, Topic
+from gitops_ctl.notify.model import Notification
 from gitops_ctl.notify.trouble.plan import Incident
 
 RECORD_NAME: Final = "gitops-ctl-notifications"

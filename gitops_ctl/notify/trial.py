@@ -7,7 +7,8 @@ from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.notify.model import Notification, NotificationSubject
 from gitops_ctl.notify.options import Endpoint, NotificationSettings
 from gitops_ctl.notify.sender import ChildSender
 

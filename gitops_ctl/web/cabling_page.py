@@ -14,13 +14,13 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_bool, get_str
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_policy_limit, read_device_changes
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
-from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.jobs.state import CommitStage, Key
 from gitops_ctl.kube import resources
 from gitops_ctl.web.cabling_layout import SMALL_WIDTH, Box, add_uplinks, assign_columns, draw_cabling
 from gitops_ctl.web.commit_progress import CommitDevice
 from gitops_ctl.web.devices import DeviceRow, count_states, sort_keys
 from gitops_ctl.web.page_request import PageRequest, Values, select_matches
-from gitops_ctl.web.snapshot import Key, Snapshot
+from gitops_ctl.web.snapshot import Snapshot
 
 log = structlog.get_logger(__name__)
 

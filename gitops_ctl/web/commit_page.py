@@ -6,13 +6,12 @@ from typing import Final
 
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.jobs.state import CommitStage, Key
 from gitops_ctl.kube import resources
 from gitops_ctl.web.changes import group_changes
 from gitops_ctl.web.commit_progress import CommitDevice, TrackedCommit, count_stages
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.page_request import PAGE_SIZE, PageRequest, Values, select_page
-from gitops_ctl.web.snapshot import Key
 
 _COMMIT_ID: Final = re.compile(r"[0-9a-f]{7,64}")
 

@@ -12,11 +12,11 @@ from gitops_ctl.core.reasons import load_meanings
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.progress import ConfigProgress, assess_progress, list_commits
-from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.jobs.state import CommitStage, Key
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.devices import split_numbers
-from gitops_ctl.web.snapshot import Key, Snapshot
+from gitops_ctl.web.snapshot import Snapshot
 
 _STAGES: Final = tuple(CommitStage)
 _COLORS: Final = {

@@ -21,12 +21,12 @@ from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.verdict import find_stale_files
+from gitops_ctl.git.source.job import describe_rejection
 from gitops_ctl.git.source.restore import parse_evidence, parse_first_seen
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, report_history
 from gitops_ctl.trust.report import to_row
-from gitops_ctl.web.summaries import describe_rejection
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 FIRST_PARENTS: Final = 50

@@ -26,9 +26,9 @@ from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.nac.files import ListedFiles, read_text
 from gitops_ctl.documents.nac.loader import YamlLoader
 from gitops_ctl.documents.nac.model import NacError
+from gitops_ctl.jobs.state import Key, get_key
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.commits import find_checkout
-from gitops_ctl.web.snapshot import Key, get_key
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _MEMBERSHIPS: Final[LruCache[tuple[str, str], tuple[tuple[str, str], ...]]] = LruCache(50_000)

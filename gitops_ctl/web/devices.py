@@ -9,8 +9,9 @@ from typing import Any, Final
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.config.explain.summary import UNKNOWN_REACHABILITY
+from gitops_ctl.jobs.state import Key
 from gitops_ctl.kube import resources
-from gitops_ctl.web.snapshot import Key, Snapshot
+from gitops_ctl.web.snapshot import Snapshot
 
 DEFAULT_ORDER: Final = "state"
 _RANKS: Final = {"False": 0, "neutral": 2, "True": 3}

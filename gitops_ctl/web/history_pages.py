@@ -25,9 +25,9 @@ from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import diff_commands
 from gitops_ctl.devices.yang.listing import format_paths
+from gitops_ctl.jobs.state import Key
 from gitops_ctl.web.devices import sort_keys
 from gitops_ctl.web.page_request import PageRequest, Values
-from gitops_ctl.web.snapshot import Key
 
 _MAX_DIFF_LINES: Final = 5000
 _MIN_ID_LENGTH: Final = 7

@@ -7,20 +7,27 @@ from urllib.parse import quote, urlencode
 from markupsafe import Markup, escape
 
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.jobs.registry import KINDS
 from gitops_ctl.kube import resources
 from gitops_ctl.web.snapshot import Snapshot
 from gitops_ctl.web.summaries import is_open_proposal
 
 CONTROLLER_KINDS: Final = (resources.NETWORK_CONTROLLER, resources.NETWORK_CONTROLLER_CONFIG)
-CLUSTER_KINDS: Final = (resources.TALOS_OPERATION, resources.TOPOLOGY_SOURCE, resources.CLUSTER_QUEUE)
-_LISTS: Final = {"proposals": (resources.PROPOSAL,), "controllers": CONTROLLER_KINDS, "cluster": CLUSTER_KINDS}
-"""The kinds whose objects have no page of their own."""
 _SECTIONS: Final = {
     resources.GIT_SOURCE.gvk.kind: "sources",
     resources.SYNC.gvk.kind: "syncs",
     resources.DEVICE.gvk.kind: "devices",
     resources.ROLLOUT.gvk.kind: "rollouts",
 }
+_PLACED_KINDS: Final = (
+    *_SECTIONS,
+    *resources.DEVICE_CONFIGS,
+    *(kind.gvk.kind for kind in (resources.PROPOSAL, *CONTROLLER_KINDS)),
+)
+CLUSTER_KINDS: Final = tuple(kind.resource for kind in KINDS if kind.resource.gvk.kind not in _PLACED_KINDS)
+"""Every other kind that a job describes."""
+_LISTS: Final = {"proposals": (resources.PROPOSAL,), "controllers": CONTROLLER_KINDS, "cluster": CLUSTER_KINDS}
+"""The kinds whose objects have no page of their own."""
 
 
 def list_sections(snapshot: Snapshot | None, *, current: str) -> list[str]:

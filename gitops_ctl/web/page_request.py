@@ -6,9 +6,9 @@ from typing import Final, Generic, TypeVar
 
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.jobs.state import Key, get_key
 from gitops_ctl.kube.resources import SYNC, Resource
 from gitops_ctl.web.reader import ClusterState, ViewReader
-from gitops_ctl.web.snapshot import Key, get_key
 
 PAGE_SIZE: Final = 100
 _MAX_DIGITS: Final = 9

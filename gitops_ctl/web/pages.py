@@ -15,6 +15,7 @@ from gitops_ctl.devices.upgrades.explain.inputs import UnmetCondition
 from gitops_ctl.devices.upgrades.explain.reader import RolloutReader
 from gitops_ctl.devices.upgrades.explain.rollout import TargetExplanation, explain_rollout
 from gitops_ctl.devices.upgrades.explain.target import NEXT_RECONCILE
+from gitops_ctl.jobs.state import Key, get_key
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.sync.drift.diff import format_differences
@@ -28,10 +29,10 @@ from gitops_ctl.web.history_pages import build_comparison, build_search
 from gitops_ctl.web.links import CLUSTER_KINDS, CONTROLLER_KINDS
 from gitops_ctl.web.objects import fetch_declaring_files, list_object_rows
 from gitops_ctl.web.page_request import PAGE_SIZE, PageRequest, Values, describe_summary, select_page
-from gitops_ctl.web.snapshot import LISTED, Key, get_key
-from gitops_ctl.web.steps import Wait
+from gitops_ctl.web.snapshot import LISTED
 from gitops_ctl.web.summaries import is_open_proposal
 from gitops_ctl.web.timelines import build_timelines
+from gitops_ctl.web.waits import Wait
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _ACTIVITY_ROWS: Final = 10

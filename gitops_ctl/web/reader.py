@@ -12,6 +12,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
+from gitops_ctl.jobs.state import Key, get_key
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.explain.model import CheckoutComparison
@@ -24,9 +25,8 @@ from gitops_ctl.web.device_groups import DeviceGroups, read_device_groups
 from gitops_ctl.web.device_history import DeviceTimeline, read_timeline
 from gitops_ctl.web.devices import DeviceRow, build_device_rows
 from gitops_ctl.web.objects import HealthReader, fetch_declaring_files
-from gitops_ctl.web.snapshot import Key, Snapshot, fetch_snapshot, get_key
-from gitops_ctl.web.steps import Wait
-from gitops_ctl.web.waits import list_waits
+from gitops_ctl.web.snapshot import Snapshot, fetch_snapshot
+from gitops_ctl.web.waits import Wait, list_waits
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 from gitops_ctl.workflows.status.manager import fetch_manager_hint
 

@@ -1,15 +1,13 @@
 """One reading of the cluster with the user's permissions, from which every page is built."""
 
 import asyncio
-from collections.abc import Callable, Mapping, Sequence, Set
-from dataclasses import dataclass, field
-from datetime import datetime
+from collections.abc import Callable, Mapping, Set
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.view import view_as
-from gitops_ctl.clusters.scheduling.queues.model import is_managed
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
@@ -17,38 +15,16 @@ from gitops_ctl.devices.config.explain.summary import summarize_device_config
 from gitops_ctl.devices.config.explain.waves import read_device_place
 from gitops_ctl.devices.config.model import DeviceState, read_hostname
 from gitops_ctl.devices.config.plan.cabling import build_cabling
-from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
+from gitops_ctl.jobs.registry import KINDS, RegisteredKind
+from gitops_ctl.jobs.state import Key, LiveObjects, get_key
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
-from gitops_ctl.web.summaries import (
-    mark_drift,
-    summarize_device,
-    summarize_pull_request,
-    summarize_source,
-    summarize_sync,
-)
-from gitops_ctl.workflows.status.controllers import summarize_controller, summarize_controller_config
-from gitops_ctl.workflows.status.migrations import select_operations, summarize_operation
-from gitops_ctl.workflows.status.queues import queue_summary
-from gitops_ctl.workflows.status.scheduling import source_summary
+from gitops_ctl.web.summaries import mark_drift, summarize_pull_request, summarize_source, summarize_sync
 
-LISTED: Final = (
-    resources.GIT_SOURCE,
-    resources.SYNC,
-    resources.DEVICE,
-    *resources.DEVICE_CONFIGS.values(),
-    resources.ROLLOUT,
-    resources.UPGRADE,
-    resources.PROPOSAL,
-    resources.NETWORK_CONTROLLER,
-    resources.NETWORK_CONTROLLER_CONFIG,
-    resources.TALOS_OPERATION,
-    resources.TOPOLOGY_SOURCE,
-    resources.CLUSTER_QUEUE,
-)
-"""The kinds that the pages show, in the order of the overview."""
+LISTED: Final = tuple(dict.fromkeys(item for kind in KINDS for item in (kind.resource, *kind.related)))
+"""The kinds that the pages read."""
 
 _UNUSED_FIELDS: Final = {"metadata": ("managedFields",)}
 _UNUSED_CONFIGURATION_FIELDS: Final = {**_UNUSED_FIELDS, "spec": ("source", "cli"), "status": ("ownership", "attempt")}
@@ -63,25 +39,10 @@ _DEVICE_REPOSITORY_KINDS: Final = (
 _HOSTNAME: Final = "hostname"
 """A key that a trimmed configuration gets, in place of the data that has it."""
 
-Key = tuple[str, str]
-"""The namespace and the name of an object."""
-
 
 @dataclass(frozen=True)
-class Snapshot:
-    """The cluster objects that the web UI shows, listed at one time with the user's permissions.
-
-    Attributes:
-        objects: by kind name, then by (namespace, name). A kind that is not installed or not readable has no entry.
-        forbidden: the kinds that the user may not list.
-    """
-
-    now: datetime
-    objects: Mapping[str, Mapping[Key, JsonObject]] = field(default_factory=dict)
-    forbidden: tuple[Resource, ...] = ()
-
-    def get_objects(self, resource: Resource) -> Mapping[Key, JsonObject]:
-        return self.objects.get(resource.gvk.kind, {})
+class Snapshot(LiveObjects):
+    """The cluster objects that the web UI shows, listed at one time with the user's permissions."""
 
     def get_summaries(self, resource: Resource) -> Mapping[Key, JsonObject]:
         return self._summaries.get(resource.gvk.kind, {})
@@ -128,35 +89,24 @@ class Snapshot:
         applied = sum(get_int(sync, "counts", "objects") for sync in self.list_summaries(resources.SYNC))
         return applied <= sum(len(self.get_objects(kind)) for kind in _DEVICE_REPOSITORY_KINDS)
 
-    def get_upgrades(self, namespace: str) -> Mapping[str, JsonObject]:
-        """Return the upgrades of a namespace by name."""
-        return self._upgrades.get(namespace, {})
-
-    @cached_property
-    def _upgrades(self) -> Mapping[str, Mapping[str, JsonObject]]:
-        result: dict[str, dict[str, JsonObject]] = {}
-        for (namespace, name), upgrade in self.get_objects(resources.UPGRADE).items():
-            result.setdefault(namespace, {})[name] = upgrade
-        return result
-
     @cached_property
     def _summaries(self) -> Mapping[str, Mapping[Key, JsonObject]]:
-        summarizers: Mapping[Resource, Callable[[JsonObject], JsonObject]] = {
+        # The pages of these kinds show more than their row.
+        detailed: Mapping[Resource, Callable[[JsonObject], JsonObject]] = {
             resources.GIT_SOURCE: summarize_source,
             resources.SYNC: summarize_sync,
-            resources.DEVICE: summarize_device,
             **dict.fromkeys(resources.DEVICE_CONFIGS.values(), self._summarize_device_config),
-            resources.ROLLOUT: lambda obj: rollout_summary(obj, self.get_upgrades(get_key(obj)[0])),
             resources.PROPOSAL: summarize_pull_request,
-            resources.NETWORK_CONTROLLER: summarize_controller,
-            resources.NETWORK_CONTROLLER_CONFIG: self._summarize_controller_config,
-            resources.TALOS_OPERATION: summarize_operation,
-            resources.TOPOLOGY_SOURCE: source_summary,
-            resources.CLUSTER_QUEUE: lambda obj: queue_summary(obj, now=self.now),
         }
+
+        def summarize(kind: RegisteredKind, obj: JsonObject) -> JsonObject:
+            if kind.resource in detailed:
+                return detailed[kind.resource](obj)
+            return mark_drift(kind.description.summarize(obj, self))
+
         return {
-            resource.gvk.kind: {key: summarize(obj) for key, obj in self.get_objects(resource).items()}
-            for resource, summarize in summarizers.items()
+            kind.resource.gvk.kind: {key: summarize(kind, obj) for key, obj in self.get_objects(kind.resource).items()}
+            for kind in KINDS
         }
 
     def _summarize_device_config(self, obj: JsonObject) -> JsonObject:
@@ -164,16 +114,6 @@ class Snapshot:
         sources = self.get_objects(resources.GIT_SOURCE)
         source = sources.get((owner.namespace, owner.source), EMPTY) if owner else EMPTY
         return summarize_device_config(obj, now=self.now, source=source)
-
-    def _summarize_controller_config(self, obj: JsonObject) -> JsonObject:
-        key = (get_key(obj)[0], get_str(obj, "spec", "controllerRef", "name"))
-        return mark_drift(summarize_controller_config(obj, self.get_objects(resources.NETWORK_CONTROLLER).get(key)))
-
-
-def get_key(obj: JsonObject) -> Key:
-    """Return the (namespace, name) of an object, or of its summary."""
-    named = get_object(obj, "metadata") or obj
-    return get_str(named, "namespace"), get_str(named, "name")
 
 
 async def fetch_snapshot(client: KubeClient, *, namespace: str) -> Snapshot:
@@ -195,16 +135,16 @@ async def fetch_snapshot(client: KubeClient, *, namespace: str) -> Snapshot:
         if isinstance(result, Forbidden):
             forbidden.append(resource)
         elif not isinstance(result, BaseException):
-            objects[resource.gvk.kind] = {get_key(obj): obj for obj in _select(resource, result.items)}
+            objects[resource.gvk.kind] = {get_key(obj): obj for obj in result.items}
         elif not isinstance(result, NotFound):
             raise result
-    return Snapshot(client.clock.wall(), objects, tuple(forbidden))
 
-
-def _select(resource: Resource, objects: Sequence[JsonObject]) -> Sequence[JsonObject]:
-    if resource == resources.TALOS_OPERATION:
-        return select_operations(objects)
-    return [obj for obj in objects if is_managed(obj)] if resource == resources.CLUSTER_QUEUE else objects
+    # A Proposal that has ended and a device that works have no row in `status`, but they have a page.
+    live = LiveObjects(client.clock.wall(), dict(objects))
+    for kind in KINDS:
+        if live.get_objects(kind.resource) and kind.resource not in (resources.PROPOSAL, resources.DEVICE):
+            objects[kind.resource.gvk.kind] = {get_key(obj): obj for obj in kind.description.select_shown(live)}
+    return Snapshot(live.now, objects, tuple(forbidden))
 
 
 def _trim(obj: JsonObject) -> JsonObject:

@@ -1,21 +1,14 @@
 """Summaries of objects for the HTML pages of `ui` and `report`, with more detail than `status` prints."""
 
-from typing import Final
-
-from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.config.explain.verdict import DRIFTED
-from gitops_ctl.devices.model.names import REGION, ZONE
-from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, SYNC
-from gitops_ctl.workflows.status.migrations import summarize_proposal
-from gitops_ctl.workflows.status.objects import summarize_object
-
-_DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
+from gitops_ctl.git.proposal.job import summarize_proposal
+from gitops_ctl.jobs.repository import summarize_object
+from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 
 
 def summarize_source(obj: JsonObject) -> JsonObject:
@@ -44,36 +37,6 @@ def summarize_sync(obj: JsonObject) -> JsonObject:
         "counts": get_json(sync.status.counts),
         "lastPrune": get_json(sync.status.last_prune),
         "recreated": [get_json(item) for item in sync.status.recreated],
-    }
-
-
-def summarize_device(obj: JsonObject) -> JsonObject:
-    """Summarize a CiscoDevice for a web page.
-
-    It has no Ready condition, so its phase gives `ready`. The message is that of a false `TopologyReady` condition.
-    """
-    device = view_as(CiscoDevice, obj)
-    metadata = device.metadata
-    spec = device.spec
-    status = device.status
-    cause = next((item for item in status.conditions if (item.type, item.status) == ("TopologyReady", "False")), None)
-    return {
-        "kind": DEVICE.gvk.kind,
-        "namespace": metadata.namespace,
-        "name": metadata.name,
-        "ready": _DEVICE_READINESS.get(status.phase or "", "Unknown"),
-        "reason": status.phase or "",
-        "message": cause.message if cause else "",
-        "since": cause.last_transition_time if cause else "",
-        "region": metadata.labels.get(REGION) or spec.region or "",
-        "zone": metadata.labels.get(ZONE) or spec.zone or "",
-        "site": metadata.annotations.get(ANNOTATION_SITE, ""),
-        "model": metadata.annotations.get(ANNOTATION_MODEL, ""),
-        "address": spec.address,
-        "identity": spec.physical_identity or "",
-        "node": status.node_identity.node_name if status.node_identity else "",
-        "lockedBy": status.topology_lock.campaign_name if status.topology_lock else "",
-        "conditions": [get_json(item) for item in status.conditions],
     }
 
 
@@ -110,14 +73,3 @@ def summarize_pull_request(obj: JsonObject) -> JsonObject:
 def is_open_proposal(summary: JsonObject) -> bool:
     """Return True for a Proposal that waits for a merge, or that has failed."""
     return get_str(summary, "phase") in ("", "Pending", "Open") or get_str(summary, "ready") == "False"
-
-
-def describe_rejection(rejected: JsonObject) -> str:
-    """Return why a commit was rejected, from `status.rejected` of its GitSource.
-
-    That is its `cause`, or else its verb, path, rule and hint. The condition's message is mostly advice, so it is not
-    used.
-    """
-    change = f"{get_str(rejected, 'verb')} {get_str(rejected, 'path')}".strip()
-    facts = (change, get_str(rejected, "rule"), get_str(rejected, "hint"))
-    return get_str(rejected, "cause") or ": ".join(filter(None, facts))

@@ -34,20 +34,20 @@ from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE, S
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.scheduling.explain import node, queue
+from gitops_ctl.clusters.operations.summary import OPERATION, explain_operation
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.devices.config.explain.status_rows import explain_config
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.objects import find_device_configs, find_similar_device
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, LookupResult
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.network_controllers.summary import explain_controller_object, format_controller_explanation
 from gitops_ctl.workflows.checkout.origin import describe_origin
-from gitops_ctl.workflows.status.configs import explain_config
-from gitops_ctl.workflows.status.controllers import explain_controller_object, format_controller_explanation
-from gitops_ctl.workflows.status.migrations import OPERATION, explain_operation
 from gitops_ctl.workflows.status.ownership import EVIDENCE_KEY, RENDERING_SYNC_KEY, describe_ownership, find_owning_sync
 
 _OBJECT = "object"

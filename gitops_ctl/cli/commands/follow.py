@@ -84,7 +84,7 @@ def follow(  # noqa: PLR0913 - one parameter per option
     upgrade: bool,
     migration: bool,
 ) -> int:
-    """Follow COMMIT (default: HEAD) through the cluster to each device that it changes.
+    """Follow COMMIT (default: HEAD) through the cluster to each device, network controller or cluster that it changes.
 
     `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
     once. Devices that still lack a new value of `gitops-ctl secret` are followed too. Stopping this command stops nothing
@@ -92,8 +92,8 @@ def follow(  # noqa: PLR0913 - one parameter per option
     followed too. A migration shows the pull request that it waits for.
 
     Exit code: 0 if it has landed; 1 if it failed, halted, waits for a person, was rejected, is not pushed or has stale
-    resolved files; 2 if a device was not written, such as under driftPolicy report or after the canaries of an upgrade;
-    3 if the time is up, or would be before its window opens. Without COMMIT, it is also 1 while a change that you
+    resolved files; 2 if something was not written, such as in report mode or after the canaries of an upgrade, or cannot
+    be assessed; 3 if the time is up, or would be before its window opens. Without COMMIT, it is also 1 while a change that you
     proposed waits for approval.
     """
     with open_checkout(directory) as checkout:
@@ -152,7 +152,7 @@ async def _follow(
         if hint := await fetch_manager_hint(client, ()):
             echo(hint, err=True)
         steps = await CommitFollower(client, request, report, show, warn).follow()
-        is_applied = all(step.is_device or step.stage is CommitStage.APPLIED for step in steps)
+        is_applied = all(step.is_target or step.stage is CommitStage.APPLIED for step in steps)
         if not (is_applied or upgrade or migration):
             return _Outcome(steps)
 
@@ -201,7 +201,8 @@ def _print_migration(progress: MigrationProgress) -> None:
 
 def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:
     """Print the stage of one object. In a checkout of `onboard`, a source or a Sync is called "repository"."""
-    name = step.name if step.is_device else f"{'repository' if is_onboarded else step.kind} {step.name}"
+    kind = "repository" if is_onboarded and not step.is_object else step.kind
+    name = step.name if step.is_device else f"{kind} {step.name}"
     if step.stage is CommitStage.WRITING:
         step = replace(step, reason="", message="")
     reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
@@ -221,9 +222,15 @@ def _summarize(commit: str, result: FollowResult, steps: Sequence[FollowStep]) -
     counts = Counter(step.stage for step in steps if step.is_device)
     parts = [f"{counts[stage]} {_COUNTED_AS.get(stage, stage.lower())}" for stage in CommitStage if counts[stage]]
     devices = f" Devices: {'; '.join(parts)}." if parts else ""
-    if result is FollowResult.LANDED and not parts:
+    objects = [step for step in steps if step.is_object]
+    if result is FollowResult.LANDED and not parts and not objects:
         devices = " It changes the configuration of no device."
+    if results := [f"{step.kind} {step.name}: {step.stage}" for step in objects]:
+        devices += f" {format_list(results)}."
+
     verdict = _VERDICTS[result]
+    if result is FollowResult.NOT_WRITTEN and not parts:
+        verdict = "is applied, but was not written or cannot be assessed"
     if result is FollowResult.STOPPED and not is_finished(steps):
         verdict = "needs a person, and is still on its way to other devices; `gitops-ctl pause` stops it"
     elif result is FollowResult.TIMED_OUT and is_finished(steps):

@@ -10,7 +10,7 @@ from gitops_ctl.cli.output import echo, report_error
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused, TransientError
-from gitops_ctl.notify.model import Topic
+from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.notify.options import load_settings
 from gitops_ctl.notify.trial import send_trial
 from gitops_ctl.server.monitoring.trial import request_trial

@@ -11,28 +11,34 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.cli.config_status import list_config_summaries
+from gitops_ctl.cli.config_status import locate_values
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import API_VERSION, echo
-from gitops_ctl.cli.rollout.status import rollout_summaries
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.redact import redact_object, redact_text
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.web.summaries import summarize_source, summarize_sync
 from gitops_ctl.web.templating import render_template
 from gitops_ctl.web.timelines import build_timelines
 from gitops_ctl.workflows.status.events import list_newest_events
-from gitops_ctl.workflows.status.migrations import list_migration_summaries
-from gitops_ctl.workflows.status.scheduling import topology_summaries
+from gitops_ctl.workflows.status.objects import fetch_live_objects, list_rows
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 _EVENTS: Final = 200
-_PARTS: Final = ("sources", "syncs", "switches", "configurations", "rollouts", "scheduling")
+_PARTS: Final = ("sources", "syncs", "switches", "configurations", "rollouts", "scheduling", "others")
+_PART_BY_KIND: Final = {
+    **dict.fromkeys(("TalosOperation", "Proposal"), "switches"),
+    **dict.fromkeys(DEVICE_CONFIGS, "configurations"),
+    "IOSXESoftwareRollout": "rollouts",
+    **dict.fromkeys(("TopologySource", "ClusterQueue"), "scheduling"),
+}
+"""The kinds that have a section of their own."""
 
 
 @click.command()
@@ -61,19 +67,20 @@ async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObj
     Raises:
         GitopsError: the cluster is unreachable, or the user may not list sources, Syncs or Events.
     """
-    sources = (await client.list_all(GIT_SOURCE.path(namespace))).items
-    syncs = (await client.list_all(SYNC.path(namespace))).items
+    live = locate_values(await fetch_live_objects(client, namespace))
+    parts: dict[str, list[JsonObject]] = {part: [] for part in _PARTS}
+    parts["sources"] += map(summarize_source, live.get_objects(GIT_SOURCE.resource).values())
+    parts["syncs"] += map(summarize_sync, live.get_objects(SYNC.resource).values())
+    for row in list_rows(live):
+        if row["kind"] not in (GIT_SOURCE.name, SYNC.name):
+            parts[_PART_BY_KIND.get(get_str(row, "kind"), "others")].append(row)
+
     result: JsonObject = {
         "apiVersion": API_VERSION,
         "kind": "Report",
         "generated": to_rfc3339(client.clock.wall()),
         "namespace": namespace,
-        "sources": [summarize_source(obj) for obj in sources],
-        "syncs": [summarize_sync(obj) for obj in syncs],
-        "switches": await list_migration_summaries(client, namespace=namespace),
-        "configurations": await list_config_summaries(client, namespace=namespace),
-        "rollouts": await rollout_summaries(client, namespace=namespace),
-        "scheduling": [] if namespace else await topology_summaries(client),
+        **parts,
         "events": await list_newest_events(client, namespace=namespace, limit=_EVENTS),
     }
     return _redact_mapping(redact_object(result))

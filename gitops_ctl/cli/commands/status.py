@@ -11,19 +11,12 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, DRIVER_BY_CONFIG_KIND, RESOLVED_FILES_STALE
-from gitops_ctl.cli.config_status import (
-    format_config_details,
-    format_enforcing,
-    format_next_steps,
-    list_config_summaries,
-)
+from gitops_ctl.cli.config_status import format_enforcing, format_next_steps, locate_values
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.database_watch import watch_database
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import (
-    is_in_progress,
-    rollout_summaries,
     write_rollout,
     write_upgrade,
 )
@@ -34,18 +27,12 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.upgrades.explain.standing import summarize_upgrade
+from gitops_ctl.jobs.registry import get_description
+from gitops_ctl.jobs.repository import list_resume_words
 from gitops_ctl.sync.causes import unify_causes
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
-from gitops_ctl.workflows.status.configs import is_config_pending
-from gitops_ctl.workflows.status.controllers import (
-    format_controller_details,
-    is_controller_pending,
-    list_controller_summaries,
-)
 from gitops_ctl.workflows.status.manager import fetch_manager_hint
-from gitops_ctl.workflows.status.migrations import is_acceptable, list_migration_summaries
-from gitops_ctl.workflows.status.objects import list_resume_words, summarize_object
-from gitops_ctl.workflows.status.scheduling import is_running, list_model_summaries, topology_summaries
+from gitops_ctl.workflows.status.objects import fetch_live_objects, is_acceptable, list_rows
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -65,7 +52,7 @@ _COLUMNS = ("KIND", "NAMESPACE", "NAME", "READY", "REASON", "ENFORCED", "REVISIO
 def status(*, watch: bool, target: ClusterTarget, output: OutputFormat) -> int:
     """Show the status of sources, Syncs and everything they drive.
 
-    This includes kube-proxy migrations, proposals, device configurations, network controllers, rollouts and scheduling.
+    This includes Talos clusters and their operations, proposals, device configurations, network controllers, rollouts and scheduling.
     With one repository of devices, the table has a row for it and for each device; `-o wide` shows the Kubernetes kinds.
     Apart from sources and Syncs, kinds that you may not list are omitted.
 
@@ -86,16 +73,7 @@ async def show_status(client: "KubeClient", *, namespace: str) -> None:
 
 async def list_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
     """Return a summary of every object that `status` shows."""
-    items: list[JsonObject] = []
-    for kind in (GIT_SOURCE, SYNC):
-        items += [summarize_object(kind.resource, item) for item in (await client.list_all(kind.path(namespace))).items]
-    items += await list_migration_summaries(client, namespace=namespace)
-    items += await list_config_summaries(client, namespace=namespace)
-    items += await list_controller_summaries(client, namespace=namespace)
-    items += await rollout_summaries(client, namespace=namespace)
-    items += await list_model_summaries(client, namespace=namespace)
-    # Scheduling objects are cluster-scoped, so they are shown only for all namespaces.
-    return items if namespace else [*items, *await topology_summaries(client)]
+    return list_rows(locate_values(await fetch_live_objects(client, namespace)))
 
 
 async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat) -> int:
@@ -120,8 +98,7 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
             if not watch:
                 if not any(get_str(item, "reason") == RESOLVED_FILES_STALE for item in items):
                     warn_of_edited_data(Path())
-                checks = (is_acceptable, is_running, is_in_progress, is_config_pending, is_controller_pending)
-                return 0 if not unserved and all(any(check(item) for check in checks) for item in items) else 1
+                return 0 if not unserved and all(map(is_acceptable, items)) else 1
             await clock.sleep(_REFRESH_S)
 
 
@@ -201,12 +178,16 @@ def _print_table(items: Sequence[JsonObject], *, form: OutputFormat, repaint: bo
             echo("no GitSources or Syncs found; create them with `gitops-ctl bootstrap`", err=True)
         for item in items:
             _print_details(item, is_plain=is_plain)
-            echo(*format_config_details(item), *format_controller_details(item))
+            echo(*get_description(get_str(item, "kind")).format_details(item))
             if not is_plain:
                 write_rollout(item)
             elif get_str(item, "kind") == ROLLOUT_KIND and get_str(item, "ready") != "True":
                 write_upgrade(item)
-        echo(*format_next_steps(items))
+        # The details of a rejected commit and of an upgrade have the next step already.
+        others = (
+            item for item in items if not item.get("rejected") and not (is_plain and item["kind"] == ROLLOUT_KIND)
+        )
+        echo(*format_next_steps(list(others)))
 
 
 def _has_only_devices(items: Sequence[JsonObject]) -> bool:

@@ -12,10 +12,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.workflows.bootstrap.install import Tenant
 from gitops_ctl.workflows.status.manager import fetch_manager_hint
-from gitops_ctl.workflows.status.objects import summarize_object
 
 _POLL_S: Final = 0.25
 

@@ -43,7 +43,7 @@ class Delivery:
 
 @dataclass(frozen=True, slots=True)
 class SourceDelivery:
-    """The condition Delivered of a GitSource at `revision`; None if the source has no device configuration."""
+    """The condition Delivered of a GitSource at `revision`; None if the source has only plain objects."""
 
     revision: str
     condition: Condition | None

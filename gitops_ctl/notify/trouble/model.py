@@ -18,6 +18,7 @@ class TroubleReason(enum.StrEnum):
     DEVICES_UNREACHABLE = "DevicesUnreachable"
     LOGIN_REFUSED = "LoginRefused"
     FETCH_FAILING = "FetchFailing"
+    NOT_READY = "NotReady"
     EXPIRING = "Expiring"
     DISK_FILLING = "DiskFilling"
     DATABASE_DOWN = "DatabaseDown"

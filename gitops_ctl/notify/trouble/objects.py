@@ -4,11 +4,14 @@ from collections.abc import Mapping
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_SITE
-from gitops_ctl.api.summary import KEYS_EXPIRING, ObjectSummary
+from gitops_ctl.api.summary import KEYS_EXPIRING, ObjectSummary, summarize
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.names import ZONE
+from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.state import LiveObjects
+from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.notify.model import NotificationSubject
 from gitops_ctl.notify.trouble.model import Trouble, TroubleReason
 
@@ -81,3 +84,27 @@ def find_key_trouble(subject: NotificationSubject, source: ObjectSummary) -> lis
     fix = "extend the key in the trust policy, or add a new one with `gitops-ctl trust add-key NAME FILE`"
     group = f"the signing keys of {subject.key.name}"
     return [Trouble(TroubleReason.EXPIRING, subject, keys.message, fix, group, is_error=False, revision=keys.message)]
+
+
+def find_job_trouble(live: LiveObjects) -> list[Trouble]:
+    """Return the first failure that its job finds on each object, unless another notification tells of the object."""
+    troubles = []
+    for kind in (kind for kind in registry.KINDS if live.get_objects(kind.resource) and kind.resource != GIT_SOURCE):
+        for obj in kind.description.select_shown(live):
+            failure = next((item for item in kind.description.list_findings(obj, live) if item.is_failure), None)
+            if failure is None or _is_announced(kind, summarize(obj)):
+                continue
+            message = f"{failure.reason}: {failure.message}"
+            subject = NotificationSubject.from_object(obj)
+            fix = failure.steps[0].describe()
+            troubles.append(
+                Trouble(TroubleReason.NOT_READY, subject, message, fix, f"{subject.kind} {subject.key.name}")
+            )
+    return troubles
+
+
+def _is_announced(kind: registry.RegisteredKind, summary: ObjectSummary) -> bool:
+    is_noticed = any(
+        notice.is_failure or notice.reason == "ConsentMissing" for notice in kind.description.list_notices(summary)
+    )
+    return is_noticed or summary.is_suspended or has_access_trouble(summary)

@@ -12,7 +12,8 @@ from typing import Final, NamedTuple
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.notify.model import Notification, NotificationSubject
 from gitops_ctl.notify.trouble.model import SERVER, Trouble, TroubleReason
 
 
@@ -28,6 +29,7 @@ TIMINGS: Final[Mapping[TroubleReason, TroubleTiming]] = {
     TroubleReason.DEVICES_UNREACHABLE: TroubleTiming(120, 360),
     TroubleReason.LOGIN_REFUSED: TroubleTiming(60, 120),
     TroubleReason.FETCH_FAILING: TroubleTiming(120, 120),
+    TroubleReason.NOT_READY: TroubleTiming(120, 120),
     TroubleReason.DISK_FILLING: TroubleTiming(0, 120),
     TroubleReason.DATABASE_DOWN: TroubleTiming(60, 60),
     TroubleReason.START_FAILED: TroubleTiming(0, 0),

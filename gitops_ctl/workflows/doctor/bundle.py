@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final, Protocol
 
 from gitops_ctl import __version__
-from gitops_ctl.api.kinds import OUR_GROUPS
+from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import GitopsError, describe_os_error
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str

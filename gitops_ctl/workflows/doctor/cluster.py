@@ -7,7 +7,7 @@ from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.workflows.doctor import devices, forges, product, sources, trouble
+from gitops_ctl.workflows.doctor import devices, forges, jobs, product, sources, trouble
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, find_manager
 
 Findings = Mapping[str, Sequence[DoctorFinding]]
@@ -23,6 +23,7 @@ CLUSTER_CHECKS: Final[Mapping[str, Callable[[CheckedInstallation], AsyncIterator
     "workers": devices.check_workers,
     "secrets": devices.check_secrets,
     "devices": trouble.check_devices,
+    "jobs": jobs.check_jobs,
     "expiry": trouble.check_expiry,
 }
 

@@ -1,7 +1,7 @@
 """Poll the objects that a commit passes through, until it has reached its devices or stopped.
 
 The follower first asks each GitSource to fetch, and polls until it has accepted the commit. It then finds the Syncs and
-the configurations that the commit changes, asks those Syncs to apply, and polls them and the configurations.
+the objects that the commit changes, asks those Syncs to apply, and polls them all.
 
 A status can be older than the commit, so a failure does not count at once. That of a GitSource or Sync counts when the
 object has handled our request ("fresh"), or when it is known to be about this commit. A device is not asked, because a
@@ -13,7 +13,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from functools import cache
+from functools import cache, partial
 from statistics import median
 from typing import TYPE_CHECKING, Final
 
@@ -22,10 +22,11 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.clusters.operations.summary import find_migration, get_mode, is_requested, is_unfinished
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
@@ -34,12 +35,20 @@ from gitops_ctl.devices.config.explain.progress import assess_secret_progress
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_changes
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
-from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.jobs.state import CommitStage, LiveObjects
 from gitops_ctl.kube.reconcile_requests import make_request_token
-from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC, Resource
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC, TALOS_CLUSTER, TALOS_OPERATION, Resource
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources
-from gitops_ctl.workflows.follow.scope import CommitScope, add_device_configs, assess_configs, build_scope, find_base
+from gitops_ctl.workflows.follow.objects import ChangedObjects, assess_objects
+from gitops_ctl.workflows.follow.scope import (
+    CommitScope,
+    add_device_configs,
+    add_objects,
+    assess_configs,
+    build_scope,
+    find_base,
+)
 from gitops_ctl.workflows.follow.steps import (
     FollowedCommit,
     FollowReason,
@@ -48,10 +57,12 @@ from gitops_ctl.workflows.follow.steps import (
     assess_sync,
     describe_device,
     get_settle_s,
+    get_target_namespace,
+    has_applied,
     is_finished,
     mark_window_waits,
 )
-from gitops_ctl.workflows.status.objects import list_visible_objects
+from gitops_ctl.workflows.status.objects import fetch_live_objects, list_visible_objects
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -108,6 +119,7 @@ class CommitFollower:
         self._deadline_s = client.clock.boot_s() + request.timeout_s
         self._shown: dict[tuple[str, str, str], tuple[CommitStage, str]] = {}
         self._seen: dict[tuple[str, str, str], tuple[tuple[CommitStage, str], float]] = {}
+        self._owners: set[NamespacedName] = set()
         self._fetched: set[str] = set()
         self._tokens: dict[str, str] = {}
 
@@ -134,7 +146,7 @@ class CommitFollower:
         for key in (key for scope in scopes for key in scope.syncs):
             await self._request_reconcile(SYNC, key)
         if not self._request.follows_devices:
-            scopes = [replace(scope, configs={}, unread=()) for scope in scopes]
+            scopes = [replace(scope, configs={}, unread=(), objects=ChangedObjects()) for scope in scopes]
         keeps_spec = any(any(scope.configs.values()) for scope in scopes)
         rotated = await self._find_unsent_secrets(scopes) if self._request.follows_devices else []
 
@@ -255,13 +267,20 @@ class CommitFollower:
     async def _find_scope(self, key: NamespacedName) -> CommitScope:
         commit = self._request.commit
         base = self._request.base or find_base(self._store, await self._read_source(key), commit)
-        changed = load_changed_specs(self._store, base, commit)
+        documents = self._request.checkout.documents
+        changed = load_changed_specs(self._store, base, commit, cache=documents, preloads=False)
         syncs = [view_as(Sync, obj) for obj in (await self._client.list_all(SYNC.path(key.namespace))).items]
         scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit)
+        scope = add_objects(scope, self._store, changed, syncs, documents)
+        self._owners |= {
+            NamespacedName(key.namespace, item.metadata.name) for item in syncs if item.spec.source_ref.name == key.name
+        }
 
+        rendering = (sync for sync in syncs if (key.namespace, sync.metadata.name) in scope.objects.rendering)
+        namespaces = {device.namespace for device in scope.devices} | set(map(get_target_namespace, rendering))
         live = [
             config
-            for namespace in sorted({device.namespace for device in scope.devices})
+            for namespace in sorted(namespaces)
             for kind in DEVICE_CONFIGS.values()
             for config in await list_visible_objects(self._client, kind.path(validate_namespace(namespace)))
         ]
@@ -274,9 +293,22 @@ class CommitFollower:
         accepted = (await self._read_source(scope.source)).status.accepted
         tip = accepted.revision if accepted else ""
         later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
-        steps = [assess_sync(sync, self._commit, scope.files, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
-        steps += assess_configs(scope, configs, steps, later=later).values()
+        assess = partial(assess_sync, commit=self._commit, files=scope.files, has_plain=scope.objects.has_plain)
+        steps = [assess(sync, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
+        is_applied = has_applied(syncs, steps, self._commit)
+        steps += assess_configs(scope, configs, is_applied=is_applied, later=later).values()
+        steps += await self._read_objects(scope.objects, syncs, is_applied=is_applied)
         return [*(mark_window_waits(steps) if self._opens_too_late(syncs) else steps), *scope.unread]
+
+    async def _read_objects(
+        self, changed: ChangedObjects, syncs: Sequence[Sync], *, is_applied: bool
+    ) -> list[FollowStep]:
+        named = {name.namespace for name in (*changed.declared, *(name for name, _ in changed.inputs))}
+        namespaces = (named | set(map(get_target_namespace, syncs if changed.rendering else ()))) - {""}
+        kinds = changed.list_kinds() if is_applied else []
+        live = await fetch_live_objects(self._client, *sorted(namespaces), kinds=kinds)
+        steps = assess_objects(changed, live, self._owners, is_applied=is_applied)
+        return [step for step in steps if not _is_migrating(step, live)]
 
     def _opens_too_late(self, syncs: Sequence[Sync]) -> bool:
         """Return True if some Syncs are outside their maintenance windows, and none of those opens by the timeout."""
@@ -364,6 +396,17 @@ class ProgressEstimator:
         changes = list(read_device_changes({key: configs.get(key, EMPTY) for key in left}).values())
         waves = fleet.forecast(changes, successes=sum(step.stage is CommitStage.APPLIED for step in devices))
         return f"{line}; about {format_estimate(len(waves) * median(self._durations_s))} left."
+
+
+def _is_migrating(step: FollowStep, live: LiveObjects) -> bool:
+    """Return True for a cluster whose migration is to start or runs. `migrations` follows that, without a time limit."""
+    if step.kind != TALOS_CLUSTER.gvk.kind or step.is_indirect:
+        return False
+    if not (cluster := live.get_object(TALOS_CLUSTER, step.namespace, step.name)):
+        return False
+    operation = find_migration(cluster, live.get_objects(TALOS_OPERATION).values())
+    is_set = get_str(cluster, "status", "cni", "kubeProxy") == get_mode(cluster)
+    return is_unfinished(operation) or (is_requested(cluster, operation) and not is_set)
 
 
 def _trim(config: JsonObject) -> JsonObject:

@@ -14,28 +14,32 @@ import msgspec
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.kinds import GitSource, Sync
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object
 from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
-from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.registry import RegisteredKind
+from gitops_ctl.jobs.state import CommitStage, LiveObjects
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
+from gitops_ctl.workflows.follow.objects import assess_object, assess_objects, is_result
 from gitops_ctl.workflows.follow.overtaken import list_replaced
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, list_removed_rollouts, list_requested_rollouts
 from gitops_ctl.workflows.follow.scope import (
     CommitScope,
     add_device_configs,
+    add_objects,
     assess_configs,
     build_scope,
     find_base,
     list_live_ids,
 )
-from gitops_ctl.workflows.follow.steps import FollowedCommit, FollowStep, assess_sync, describe_device
+from gitops_ctl.workflows.follow.steps import FollowedCommit, FollowStep, assess_sync, describe_device, has_applied
 
 MAX_COMMITS: Final = 100
 
@@ -75,15 +79,45 @@ def trim_config(obj: JsonObject) -> WatchedConfig:
     return WatchedConfig(ObjectId.from_object(obj), parse_owner(obj), get_int(obj, "metadata", "generation"), encoded)
 
 
+def trim_object(obj: JsonObject) -> JsonObject:
+    """Reduce a live object of another job to what its verdict needs."""
+    unused = {"metadata": ("managedFields", "resourceVersion"), "status": ("journal", "checkpoint", "observed")}
+    parts = {
+        part: {name: value for name, value in get_object(obj, part).items() if name not in names}
+        for part, names in unused.items()
+    }
+    spec = get_object(obj, "spec")
+    return {**obj, **parts, "spec": {**spec, "source": {}} if get_object(spec, "source", "inline") else spec}
+
+
 @dataclass(frozen=True, slots=True)
 class SourceView:
-    """A GitSource with its accepted commit `tip`, its Syncs, and the configurations and rollouts that those applied."""
+    """A GitSource with its accepted commit `tip`, its Syncs, and the configurations and rollouts that those applied.
+
+    `live` has the objects of the other jobs, whoever applied them. Without `has_devices`, this manager runs no devices.
+    """
 
     source: GitSource
     tip: str
     syncs: Sequence[Sync]
     configs: Mapping[ObjectId, WatchedConfig]
     rollouts: Mapping[NamespacedName, WatchedRollout]
+    live: LiveObjects
+    has_devices: bool = True
+
+    @property
+    def owners(self) -> set[NamespacedName]:
+        return {NamespacedName(sync.metadata.namespace, sync.metadata.name) for sync in self.syncs}
+
+    def list_objects(self) -> list[tuple[RegisteredKind, JsonObject]]:
+        """Return the objects of the other jobs that the source's Syncs have applied."""
+        owners = self.owners
+        return [
+            (kind, obj)
+            for kind in filter(is_result, registry.KINDS)
+            for obj in self.live.get_objects(kind.resource).values()
+            if get_owning_sync(obj) in owners and kind.description.is_managed(obj)
+        ]
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,27 +156,32 @@ def load_history(store: ObjectStore, view: SourceView, commit: str, *, cache: Do
     changed = load_changes(base, commit)
     key = NamespacedName(view.source.metadata.namespace, view.source.metadata.name)
     scope = build_scope(store, key, view.syncs, changed, base=base, commit=commit)
+    scope = add_objects(scope, store, changed, view.syncs, cache, has_devices=view.has_devices)
 
     specs = list_replaced(changed, load_changes(commit, view.tip)) if scope.configs else ()
     replaced = frozenset(key for spec in specs for key in list_live_ids(spec, view.syncs))
     later = frozenset(list_commits_between(store, commit, view.tip))
 
-    rollouts = list_requested_rollouts(store, changed.files, view.syncs)
+    rollouts = list_requested_rollouts(store, changed.files if view.has_devices else (), view.syncs)
     later_files = load_changes(commit, view.tip).files if rollouts else ()
     removed_rollouts = list_removed_rollouts(store, later_files, view.syncs)
     return CommitHistory(commit, scope, later, replaced, rollouts, removed_rollouts)
 
 
 def assess_tip(view: SourceView) -> list[FollowStep]:
-    """Return the steps of all Syncs and devices of a source, whichever commit changed them."""
+    """Return the steps of all Syncs, devices and other objects of a source, whichever commit changed them."""
     steps = []
     for sync in view.syncs:
         held = frozenset(entry.file for entry in sync.status.held)
         if not sync.spec.dry_run:
-            steps.append(_assess_sync(sync, view.tip, later=frozenset(), files=held))
+            steps.append(_assess_sync(sync, _follow(view.tip, frozenset()), files=held, has_plain=True))
 
     # Until then, the results of the devices may be those of an earlier commit.
-    if all(step.stage.is_final for step in steps):
+    applied = {sync.metadata.name for sync in view.syncs if sync.status.last_applied_revision == view.tip}
+    if all(step.stage.is_final or step.name in applied for step in steps):
+        steps += (
+            assess_object(kind, obj, view.live, is_indirect=bool(kind.inputs)) for kind, obj in view.list_objects()
+        )
         steps += (config.step for config in view.configs.values())
         steps += (step for rollout in view.rollouts.values() if not rollout.has_ended for step in rollout.steps)
     return [*steps, *_assess_resolved_files(view.source, is_tip=True)]
@@ -153,16 +192,12 @@ def assess_commit(view: SourceView, history: CommitHistory) -> list[FollowStep]:
     scope = add_device_configs(history.scope, (config.decode() for config in view.configs.values()))
     names = {key.name for key in scope.syncs}
     syncs = [sync for sync in view.syncs if sync.metadata.name in names]
-    steps = [_assess_sync(sync, history.commit, later=history.later, files=scope.files) for sync in syncs]
-    is_applied = all(step.stage is CommitStage.APPLIED for step in steps)
-
-    # Git does not show which rendered configurations a commit changes, so all of them count.
-    rendering = {sync.metadata.name for sync in syncs if is_present(sync.spec.render)}
-    rendered = {key: True for key, config in view.configs.items() if config.owner and config.owner.sync in rendering}
-    scope = replace(scope, configs=rendered | scope.configs)
+    followed = _follow(history.commit, history.later)
+    steps = [_assess_sync(sync, followed, files=scope.files, has_plain=scope.objects.has_plain) for sync in syncs]
+    is_applied = has_applied(syncs, steps, followed)
 
     live = {key: view.configs[key].decode() for key in scope.configs if key in view.configs}
-    for key, step in assess_configs(scope, live, steps, later=history.later).items():
+    for key, step in assess_configs(scope, live, is_applied=is_applied, later=history.later).items():
         is_superseded = step.stage is CommitStage.SUPERSEDED
         if key in history.replaced and (is_superseded or (is_applied and not step.is_reached)):
             message = "a later commit replaced this change, and no write of it is recorded"
@@ -171,6 +206,7 @@ def assess_commit(view: SourceView, history: CommitHistory) -> list[FollowStep]:
         else:
             steps.append(view.configs[key].step if is_superseded else step)
 
+    steps += assess_objects(scope.objects, view.live, view.owners, is_applied=is_applied)
     if is_applied:
         steps += _assess_rollouts(view, history)
     return [*steps, *scope.unread, *_assess_resolved_files(view.source, is_tip=not history.later)]
@@ -186,9 +222,13 @@ def _assess_rollouts(view: SourceView, history: CommitHistory) -> Iterator[Follo
             yield FollowStep(ROLLOUT_KIND, *key, CommitStage.WAITING, message="the commit has not reached it yet")
 
 
-def _assess_sync(sync: Sync, commit: str, *, later: frozenset[str], files: frozenset[str]) -> FollowStep:
-    followed = FollowedCommit(commit, lambda _commit, revision: revision == commit or revision in later)
-    return assess_sync(sync, followed, files, is_fresh=followed.is_in(sync.status.last_attempted_revision or ""))
+def _follow(commit: str, later: frozenset[str]) -> FollowedCommit:
+    return FollowedCommit(commit, lambda _commit, revision: revision == commit or revision in later)
+
+
+def _assess_sync(sync: Sync, commit: FollowedCommit, *, files: frozenset[str], has_plain: bool) -> FollowStep:
+    is_fresh = commit.is_in(sync.status.last_attempted_revision or "")
+    return assess_sync(sync, commit, files, is_fresh=is_fresh, has_plain=has_plain)
 
 
 def _assess_resolved_files(source: GitSource, *, is_tip: bool) -> Iterator[FollowStep]:

@@ -1,20 +1,18 @@
 """Judge how far the kube-proxy migration of a TalosCluster has come, and what it waits for. No I/O."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
+from gitops_ctl.clusters.operations.summary import get_mode, is_requested, is_unfinished, summarize_operation
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.workflows.follow.steps import FollowResult
-from gitops_ctl.workflows.status.migrations import summarize_operation
 
 _SETTLE_S: Final = 10.0
 """A status that needs a person may be older than the commit, which can bring a new consent or resume the migration."""
 _START_S: Final = 120.0
-_ENDED: Final = ("Succeeded", "Cancelled")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,38 +64,10 @@ class MigrationProgress:
         }
 
 
-def find_migration(cluster: JsonObject, operations: Iterable[JsonObject]) -> JsonObject:
-    """Return the cluster's unfinished migration, else its newest one, else an empty object."""
-    key = NamespacedName.from_object(cluster)
-    own = [
-        item
-        for item in operations
-        if get_str(item, "spec", "kind") == "cni"
-        and (get_str(item, "metadata", "namespace"), get_str(item, "spec", "clusterRef", "name")) == key
-    ]
-    own.sort(key=lambda item: get_str(item, "metadata", "creationTimestamp"))
-    return next(filter(is_unfinished, own), own[-1] if own else EMPTY)
-
-
-def is_unfinished(operation: JsonObject) -> bool:
-    """Return True if the operation exists, and runs or is paused."""
-    return bool(operation) and get_str(operation, "status", "phase") not in _ENDED
-
-
-def is_requested(cluster: JsonObject, operation: JsonObject) -> bool:
-    """Return True if a migration runs, or the cluster has the consent for one that has run or is still to start."""
-    mode = _get_mode(cluster)
-    has_consent = get_str(cluster, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH) == mode
-    is_set = get_str(cluster, "status", "cni", "kubeProxy") == mode
-    if is_set and get_str(cluster, "status", "lock", "kind", default="cni") != "cni":
-        return is_unfinished(operation)  # maintenance runs, and has the same controls
-    return is_unfinished(operation) or (has_consent and (bool(operation) or not is_set))
-
-
 def assess_migration(cluster: JsonObject, operation: JsonObject, proposal: JsonObject) -> MigrationProgress:
     """Return the progress from a cluster, its migration and the Proposal of Cilium's values, which may be empty."""
     key = NamespacedName.from_object(cluster)
-    mode = _get_mode(cluster)
+    mode = get_mode(cluster)
     is_earlier = get_str(operation, "spec", "target") != mode and not is_unfinished(operation)
     if not operation or (is_earlier and is_requested(cluster, operation)):
         message = "the manager has not started it"
@@ -162,7 +132,3 @@ def _describe_proposal(proposal: JsonObject) -> str:
     if get_str(ready, "status") == "False":
         return f"change the values yourself, since no pull request is open: {get_str(ready, 'message')}"
     return ""
-
-
-def _get_mode(cluster: JsonObject) -> str:
-    return get_str(cluster, "spec", "cni", "kubeProxy", default="enabled")

@@ -4,6 +4,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.clusters.operations.summary import find_migration, is_requested, is_unfinished
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
@@ -14,13 +15,7 @@ from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_OPERATION
 from gitops_ctl.workflows.changes.migrations import find_changed_migrations, read_migration_settings
 from gitops_ctl.workflows.follow.follower import FollowRequest
-from gitops_ctl.workflows.follow.migration_steps import (
-    MigrationProgress,
-    assess_migration,
-    find_migration,
-    is_requested,
-    is_unfinished,
-)
+from gitops_ctl.workflows.follow.migration_steps import MigrationProgress, assess_migration
 from gitops_ctl.workflows.follow.steps import FollowResult
 from gitops_ctl.workflows.status.objects import list_visible_objects
 

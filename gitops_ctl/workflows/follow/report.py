@@ -41,7 +41,7 @@ def build_delivery(commit: str, steps: Sequence[FollowStep]) -> Delivery:
     """Return what the forge shows about a commit."""
     reason, text = _summarize(steps)
     # A rollout lists its devices only once it is planned.
-    has_devices = any(step.is_device or step.kind == ROLLOUT_KIND for step in steps)
+    has_devices = any(step.is_target or step.kind == ROLLOUT_KIND for step in steps)
     has_news = has_devices or any(step.kind == "GitSource" and step.stage.is_failure for step in steps)
     return Delivery(_STATES[reason], text, _format_comment(commit, steps, reason) if has_news else "", has_devices)
 
@@ -61,9 +61,11 @@ def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
     result = decide_result(lacking, is_stale=False)
     if result is FollowResult.LANDED:
         count = len({(step.namespace, step.name) for step in steps if step.is_device})
+        targets = [pluralize(count, "device")] if count else []
+        targets += (format_plain(_get_name(step)) for step in steps if step.is_object)
         return (
             DeliveryReason.DELIVERED,
-            f"delivered to {pluralize(count, 'device')}" if count else "accepted and applied",
+            f"delivered to {format_list(targets, limit=3)}" if targets else "accepted and applied",
         )
 
     # A superseded device never gets the commit.
@@ -73,7 +75,10 @@ def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
     if stopped:
         return DeliveryReason.STOPPED, cause
     if result is FollowResult.NOT_WRITTEN:
-        return DeliveryReason.NOT_WRITTEN, f"not written to {cause}"
+        return (
+            DeliveryReason.NOT_WRITTEN,
+            cause if worst.stage is CommitStage.NOT_ASSESSED else f"not written to {cause}",
+        )
     if any(step.is_device for step in steps):
         return DeliveryReason.DELIVERING, "accepted; waiting for the devices"
     return DeliveryReason.DELIVERING, f"accepted; {cause}"
@@ -86,12 +91,12 @@ def _has_commit(step: FollowStep) -> bool:
 
 def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryReason) -> str:
     """Group the devices by result, worst first. Long lists are folded, and cut if the comment would be too long."""
-    shown = sorted((step for step in steps if step.is_device or not _has_commit(step)), key=_get_order)
+    shown = sorted((step for step in steps if step.is_target or not _has_commit(step)), key=_get_order)
     groups: dict[str, list[FollowStep]] = {}
     for step in shown:
         groups.setdefault(_format_result(step), []).append(step)
 
-    counts = Counter(step.stage.value for step in shown if step.is_device)
+    counts = Counter(step.stage.value for step in shown if step.is_target)
     totals = ", ".join(f"{count} {stage}" for stage, count in counts.items()) or "no device was changed"
     blocks = [
         f"### gitops-ctl: {_TITLES[reason]}",

@@ -15,24 +15,12 @@ from gitops_ctl.devices.model.names import ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import (
     RolloutStanding,
-    decide_standing,
-    describe_next_step,
-    is_from_command,
 )
+from gitops_ctl.devices.upgrades.job import assess_rollout
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
-from gitops_ctl.workflows.follow.scope import get_target_namespace
-from gitops_ctl.workflows.follow.steps import FollowStep, reads_file
+from gitops_ctl.workflows.follow.steps import FollowStep, build_step, get_target_namespace, reads_file
 
-_STAGES: Final = {
-    RolloutStanding.SUCCEEDED: CommitStage.APPLIED,
-    RolloutStanding.HALTED: CommitStage.HALTED,
-    RolloutStanding.CANCELLED: CommitStage.SUPERSEDED,
-    RolloutStanding.AWAITING_APPROVAL: CommitStage.PAUSED,
-    RolloutStanding.CANARIES_PASSED: CommitStage.PAUSED,
-    RolloutStanding.PAUSED: CommitStage.PAUSED,
-    RolloutStanding.HELD: CommitStage.PAUSED,
-}
 _WRITING_PHASES: Final = ("Admitted", "Running", "Soaking", "Cancelling")
 
 
@@ -51,25 +39,11 @@ def trim_rollout(obj: JsonObject) -> WatchedRollout:
     key = NamespacedName.from_object(obj)
     generation = get_int(obj, "metadata", "generation")
     summary = rollout_summary(obj, {})
-    standing = decide_standing(summary)
-
-    # A rollout that has prepared its devices goes on once their activation is approved.
-    is_behind = get_int(obj, "status", "observedGeneration") < generation
-    if standing is RolloutStanding.SUCCEEDED and is_behind and get_object(obj, "spec", "activationApproval"):
-        standing = RolloutStanding.RUNNING
-
-    stage = _STAGES.get(standing, CommitStage.WAITING)
-    if standing is RolloutStanding.PLANNING and get_str(summary, "ready") == "False":
-        stage = CommitStage.BLOCKED
-
-    advice = describe_next_step(summary)
-    if advice and not is_from_command(obj):
-        advice = f"run `gitops-ctl explain rollout {key.name} -n {key.namespace}`"
-    own = FollowStep(ROLLOUT_KIND, *key, stage, standing.value, get_str(summary, "cause"), advice)
+    own = build_step(ROLLOUT_KIND, *key, assess_rollout(obj))
 
     finished = _list_finished(obj)
     devices = (_assess_device(device, own, finished) for device in get_objects(summary, "devices"))
-    return WatchedRollout(parse_owner(obj), generation, standing.has_ended, (own, *devices))
+    return WatchedRollout(parse_owner(obj), generation, RolloutStanding(own.reason).has_ended, (own, *devices))
 
 
 def _list_finished(rollout: JsonObject) -> set[str]:

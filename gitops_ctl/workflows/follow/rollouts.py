@@ -14,11 +14,11 @@ from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.model.names import ROLLOUT_KIND, ROLLOUT_UID_KEY, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.explain.progress import describe_device, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing, describe_next_step
+from gitops_ctl.devices.upgrades.job import add_pull_request
 from gitops_ctl.documents.edit.location import list_documents
-from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
+from gitops_ctl.kube.resources import PROPOSAL, ROLLOUT, UPGRADE
 from gitops_ctl.workflows.follow.steps import FollowResult
 from gitops_ctl.workflows.status.objects import list_visible_objects
-from gitops_ctl.workflows.status.rollouts import add_pull_requests
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -64,7 +64,9 @@ async def fetch_summary(client: "KubeClient", rollout: JsonObject) -> JsonObject
     path = UPGRADE.path(get_str(rollout, "metadata", "namespace"))
     page = await client.list_all(path, label_selector=f"{ROLLOUT_UID_KEY}={get_str(rollout, 'metadata', 'uid')}")
     summary = rollout_summary(rollout, {get_str(item, "metadata", "name"): item for item in page.items})
-    (summary,) = await add_pull_requests(client, [summary])
+    if get_str(summary, "phase") == "AwaitingApproval":
+        proposals = await list_visible_objects(client, PROPOSAL.path(get_str(summary, "namespace")))
+        summary = add_pull_request(summary, proposals)
     return {**summary, "standing": decide_standing(summary).value, "nextStep": describe_next_step(summary)}
 
 

@@ -1,11 +1,12 @@
 """Find the Syncs and device configurations that a commit affects, and judge them. `follow` and the manager share this."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.history import list_commits_between, list_reachable
@@ -16,8 +17,17 @@ from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.objects import view_config
+from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs.state import CommitStage
-from gitops_ctl.workflows.follow.steps import FollowReason, FollowStep, describe_device, reads_file
+from gitops_ctl.workflows.changes.documents import load_changed_documents
+from gitops_ctl.workflows.follow.objects import ChangedObjects, find_changed_objects
+from gitops_ctl.workflows.follow.steps import (
+    FollowReason,
+    FollowStep,
+    describe_device,
+    get_target_namespace,
+    reads_file,
+)
 from gitops_ctl.workflows.upgrade.labels import drop_upgrade_labels
 
 
@@ -30,6 +40,7 @@ class CommitScope:
         configs: for each configuration, whether it keeps the spec of an earlier commit.
         devices: the CiscoDevices in modified files.
         unread: blocked steps for the changed configurations, if no Sync reads any of them.
+        objects: all else that it changes.
     """
 
     source: NamespacedName
@@ -39,6 +50,7 @@ class CommitScope:
     configs: dict[ObjectId, bool]
     devices: frozenset[NamespacedName]
     unread: tuple[FollowStep, ...]
+    objects: ChangedObjects = field(default_factory=ChangedObjects)
 
 
 def find_base(store: ObjectStore, source: GitSource, commit: str) -> str:
@@ -76,6 +88,27 @@ def build_scope(
     return CommitScope(source, frozenset(commits), files, keys, configs, devices, unread)
 
 
+def add_objects(
+    scope: CommitScope,
+    store: ObjectStore,
+    changed: ChangedSpecs,
+    syncs: Iterable[Sync],
+    cache: DocumentCache,
+    *,
+    has_devices: bool = True,
+) -> CommitScope:
+    """Add the changed objects of the other jobs. Without `has_devices`, the devices are among those."""
+    readers = [sync for sync in syncs if (sync.metadata.namespace, sync.metadata.name) in scope.syncs]
+    files = [file for file in changed.files if any(reads_file(sync, file.path) for sync in readers)]
+    objects = find_changed_objects(*load_changed_documents(store, files, cache), readers, has_devices=has_devices)
+
+    # These have a step already.
+    passed = {("GitSource", *scope.source), *(("Sync", *key) for key in scope.syncs)}
+    declared = {name: is_kept for name, is_kept in objects.declared.items() if name[1:] not in passed}
+    scope = replace(scope, objects=replace(objects, declared=declared))
+    return scope if has_devices else replace(scope, configs={}, devices=frozenset(), unread=())
+
+
 def _is_only_labelled(store: ObjectStore, file: PathChange) -> bool:
     """Return True if the devices of a file only got the labels of an upgrade, for which no write waits."""
     old, new = ([item.tree for item in load_devices(store, file.path, entry)] for entry in (file.old, file.new))
@@ -91,21 +124,24 @@ def list_live_ids(spec: DeclaredSpec, syncs: Iterable[Sync]) -> Iterator[ObjectI
 
 
 def add_device_configs(scope: CommitScope, live: Iterable[JsonObject]) -> CommitScope:
-    """Add the enforced configurations of the scope's CiscoDevices, whose write may have waited for this commit."""
+    """Add the enforced configurations of the scope's CiscoDevices, whose write may have waited for this commit.
+
+    Git does not show which rendered configurations a commit changes, so all of those are added too.
+    """
     added = {}
-    for config in live if scope.devices else ():
+    for config in live if scope.devices or scope.objects.rendering else ():
         key = ObjectId.from_object(config)
         spec = view_config(config).spec
-        if (key.namespace, spec.device_ref.name) in scope.devices and spec.drift_policy == "revert":
+        is_released = (key.namespace, spec.device_ref.name) in scope.devices and spec.drift_policy == "revert"
+        if is_released or get_owning_sync(config) in scope.objects.rendering:
             added[key] = True
     return replace(scope, configs=added | scope.configs, unread=() if added else scope.unread)
 
 
 def assess_configs(
-    scope: CommitScope, live: Mapping[ObjectId, JsonObject], syncs: Sequence[FollowStep], *, later: Collection[str]
+    scope: CommitScope, live: Mapping[ObjectId, JsonObject], *, is_applied: bool, later: Collection[str]
 ) -> dict[ObjectId, FollowStep]:
     """Return the step of each configuration in the scope. `later` are the accepted commits after the followed one."""
-    is_applied = all(step.stage is CommitStage.APPLIED for step in syncs)
     steps = {}
     for key, keeps_spec in sorted(scope.configs.items(), key=lambda item: item[0][2:]):
         if key not in live and is_applied:
@@ -122,8 +158,3 @@ def assess_configs(
 
 def _describe_unread(spec: DeclaredSpec) -> FollowStep:
     return FollowStep(*spec.id[1:], CommitStage.BLOCKED, FollowReason.NOT_SYNCED.value, f"no Sync reads {spec.file}")
-
-
-def get_target_namespace(sync: Sync) -> str:
-    """Return the namespace that a Sync gives a document without one."""
-    return sync.spec.target_namespace or sync.metadata.namespace

@@ -15,19 +15,22 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.live_config import is_present
-from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
 from gitops_ctl.devices.config.explain.progress import ConfigProgress
-from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.job import add_next_steps
 from gitops_ctl.devices.model.names import UPGRADE_KIND
-from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.jobs.state import CommitStage, Progress
+from gitops_ctl.sync.job import assess_applied
 from gitops_ctl.workflows.checkout.sources import describe_ref
 
 _SETTLE_S: Final = 5.0
 """A device that waits for a person may only be waiting for the manager to see what this commit brought."""
 _MISSING_DEVICE_SETTLE_S: Final = 30.0
 """The CiscoDevice of a replaced chassis is made anew, and the worker may take 15 seconds to look for it again."""
+_UNFINISHED_REASONS: Final = tuple(
+    code.reason for code in (ErrorCode.HEALTH_CHECK_FAILED, ErrorCode.PRUNE_BLOCKED, ErrorCode.PRUNE_FAILED)
+)
+"""A Sync has applied its revision, and the plain objects are still not as Git says."""
 
 
 class FollowReason(enum.StrEnum):
@@ -55,12 +58,14 @@ class FollowResult(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FollowStep:
-    """How far a followed commit got in one GitSource, Sync or device. For a GitSource, `APPLIED` means accepted.
+    """How far a followed commit got in one GitSource, Sync, device or other object. For a GitSource, `APPLIED` means accepted.
 
     Attributes:
         is_reached: False for a device whose Sync has not applied the commit yet.
         awaits_window: it waits for a maintenance window that opens only after the timeout.
         other_steps: what the user can do instead of `next_step`.
+        is_object: the commit changes this object, and its job has assessed it.
+        is_indirect: only an input of the object has changed, so a good status may be older than the commit.
     """
 
     kind: str
@@ -73,6 +78,13 @@ class FollowStep:
     is_reached: bool = True
     awaits_window: bool = False
     other_steps: tuple[str, ...] = ()
+    is_object: bool = False
+    is_indirect: bool = False
+
+    @property
+    def is_target(self) -> bool:
+        """False for the GitSource and the Syncs that the commit passes through."""
+        return self.is_device or self.is_object
 
     @property
     def is_device(self) -> bool:
@@ -80,10 +92,13 @@ class FollowStep:
 
     @property
     def stage_name(self) -> str:
-        return "Accepted" if (self.kind, self.stage) == ("GitSource", CommitStage.APPLIED) else self.stage.value
+        is_accepted = (self.kind, self.stage, self.is_object) == ("GitSource", CommitStage.APPLIED, False)
+        return "Accepted" if is_accepted else self.stage.value
 
     def is_doubtful(self, *, keeps_spec: bool) -> bool:
-        """Return True for a failed or blocked device whose status may be older than the commit."""
+        """Return True for a result that may be older than the commit."""
+        if self.is_object:
+            return self.stage.is_failure or (self.is_indirect and self.stage.is_final)
         return self.is_device and (self.stage is CommitStage.BLOCKED or (keeps_spec and self.stage.is_failure))
 
     def to_json(self) -> JsonObject:
@@ -165,17 +180,23 @@ def reads_file(sync: Sync, file: str) -> bool:
     return not path or f"{file}/".startswith(f"{path}/")
 
 
-def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> FollowStep:
+def assess_sync(
+    sync: Sync, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool, has_plain: bool = False
+) -> FollowStep:
     """Return how far a Sync got with the commit that changed `files`: applied, waiting or blocked.
 
     Held objects of other files do not count, unless the Sync renders. `is_fresh` means that it has reconciled since we
-    asked it to; without that, only a suspended Sync is blocked.
+    asked it to; without that, only a suspended Sync is blocked. With `has_plain`, its health checks and its prune count.
     """
     status = sync.status
     step = _build_step("Sync", sync)
     applied = replace(step, stage=CommitStage.APPLIED, reason="", message="")
     if commit.is_in(status.last_applied_revision or ""):
-        return applied
+        is_unfinished = step.reason in _UNFINISHED_REASONS or (step.reason and status.counts.unhealthy)
+        if not has_plain or not is_unfinished:
+            return applied
+        progress = assess_applied(get_json(sync))
+        return build_step("Sync", step.namespace, step.name, progress)
     if sync.spec.suspend:
         return _block_suspended(step, "gsync")
     held = status.held if commit.is_in(status.last_attempted_revision or "") else ()
@@ -191,24 +212,25 @@ def assess_sync(sync: Sync, commit: FollowedCommit, files: Collection[str], *, i
     return replace(step, stage=CommitStage.BLOCKED, next_step="see `gitops-ctl status`")
 
 
+def has_applied(syncs: Sequence[Sync], steps: Sequence[FollowStep], commit: FollowedCommit) -> bool:
+    """Return True if each Sync has applied the commit, even if its step still waits for health or for a prune."""
+    return all(
+        step.stage is CommitStage.APPLIED or commit.is_in(sync.status.last_applied_revision or "")
+        for sync, step in zip(syncs, steps, strict=True)
+    )
+
+
+def build_step(kind: str, namespace: str, name: str, progress: Progress) -> FollowStep:
+    """Turn a job's answer into a step. A command that needs a file is a consent, which the message or `status` has."""
+    first, *others = [step.describe() for step in progress.steps if not step.needs_file] or [""]
+    stage = progress.stage
+    return FollowStep(kind, namespace, name, stage, progress.reason, progress.message, first, other_steps=tuple(others))
+
+
 def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
-    """Turn a device's progress into a step, with the commands that a person can run next."""
-    message = progress.message
-    advice = []
-    if progress.stage is CommitStage.SUPERSEDED or (progress.is_replaced and progress.stage.is_failure):
-        advice = ["follow the later commit"]
-    elif progress.stage.is_failure:
-        verdict = judge_device(config, now=None)
-        message = verdict.message if progress.stage is CommitStage.HALTED else message
-        # A step that needs a file is a consent, whose command is in the message or in `explain`.
-        advice = [step.describe() for step in verdict.steps if not step.needs_file]
-    elif progress.stage is CommitStage.PAUSED or (
-        progress.stage is CommitStage.COMPARED and progress.reason != ConfigReason.IN_SYNC
-    ):
-        advice = [build_enforce_step(progress.name).describe()]
-    names = (progress.kind, progress.namespace, progress.name)
-    step = FollowStep(*names, progress.stage, progress.reason, message, is_reached=progress.is_reached)
-    return replace(step, next_step=advice[0], other_steps=tuple(advice[1:])) if advice else step
+    """Turn the progress of one commit on a device into a step."""
+    step = build_step(progress.kind, progress.namespace, progress.name, add_next_steps(progress, config))
+    return replace(step, is_reached=progress.is_reached)
 
 
 def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:
@@ -232,7 +254,7 @@ def is_finished(steps: Collection[FollowStep]) -> bool:
     Once a GitSource or Sync has failed or waits for a late window, only the devices that the commit has already reached
     are waited for.
     """
-    has_stopped = any(not step.is_device and (step.stage.is_failure or step.awaits_window) for step in steps)
+    has_stopped = any(not step.is_target and (step.stage.is_failure or step.awaits_window) for step in steps)
     return all(
         step.stage.is_final or step.awaits_window or (has_stopped and not (step.is_device and step.is_reached))
         for step in steps
@@ -255,3 +277,8 @@ def decide_result(steps: Iterable[FollowStep], *, is_stale: bool, has_proposal: 
     if not all(stage.is_final for stage in stages):
         return FollowResult.TIMED_OUT
     return FollowResult.LANDED if stages <= {CommitStage.APPLIED, CommitStage.UNCHANGED} else FollowResult.NOT_WRITTEN
+
+
+def get_target_namespace(sync: Sync) -> str:
+    """Return the namespace that a Sync gives a document without one."""
+    return sync.spec.target_namespace or sync.metadata.namespace

@@ -22,13 +22,13 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER_CONFIG, ROLLOUT, SYNC
 from gitops_ctl.workflows.pause.scope import PauseScope
-from gitops_ctl.workflows.status.configs import summarize_config
 from gitops_ctl.workflows.status.objects import list_visible_objects
 
 if TYPE_CHECKING:

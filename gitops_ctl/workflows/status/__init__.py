@@ -1,1 +1,1 @@
-"""Summaries of each kind of object, which `status`, `report` and the web view show. Start at `objects`."""
+"""Read what `status`, `report`, `doctor` and the web view show. Start at `objects`."""

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING
 
-from gitops_ctl.api.kinds import OUR_GROUPS
+from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.kube.runtime.events import CONTROLLER
 

@@ -1,25 +1,20 @@
-"""List the objects that a user may see, and summarize GitSources, Syncs and their pauses."""
+"""Read the objects that a user may see, and ask their jobs for the rows of `status` and for what is wrong."""
 
-from datetime import datetime
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.fields import ConditionEntry
-from gitops_ctl.api.gitops.git_source import GitSource
-from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
-from gitops_ctl.api.view import get_json, view_as
-from gitops_ctl.api.write_holds import describe_targets, parse_pauses
-from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.core.json_value import JsonObject, get_list
-from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.kube.resources import SYNC, Resource
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.description import KindDescription
+from gitops_ctl.jobs.registry import RegisteredKind
+from gitops_ctl.jobs.state import Key, LiveObjects, get_key
+from gitops_ctl.kube.resources import GIT_SOURCE, SYNC, Resource
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-_READY_BY_RESOLVED_FILES: Final = {RESOLVED_FILES_STALE: "False", RESOLVED_FILES_UNCHECKED: "Unknown"}
+_REQUIRED: Final = (GIT_SOURCE, SYNC)
 
 
 async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:
@@ -30,59 +25,60 @@ async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObj
         return ()
 
 
-def summarize_object(kind: Resource, obj: JsonObject) -> JsonObject:
-    """Summarize a GitSource or Sync. The keys are part of the JSON output."""
-    # Both kinds have the same keys. The fields that a kind lacks are empty in its view.
-    source = view_as(GitSource, obj)
-    sync = view_as(Sync, obj).status
-    accepted = source.status.accepted
-    observed = source.status.observed
-    ready = view_as(ConditionEntry, get_ready_condition(obj))
-    readiness = str(ready.status) or "Unknown"
-    resolved = next((item for item in sync.conditions if item.type == RESOLVED_FILES_STALE), None)
-    if readiness == "True" and resolved and resolved.reason in _READY_BY_RESOLVED_FILES:
-        ready = resolved
-        readiness = _READY_BY_RESOLVED_FILES[resolved.reason]
-    return {
-        "kind": kind.gvk.kind,
-        "namespace": source.metadata.namespace,
-        "name": source.metadata.name,
-        "ready": readiness,
-        "reason": ready.reason,
-        "message": ready.message,
-        "revision": sync.last_applied_revision or (accepted.revision if accepted else ""),
-        "since": ready.last_transition_time,
-        "observed": observed.revision if observed else "",
-        "rejected": get_json(source.status.rejected),
-        "recoveries": [get_json(item) for item in accepted.recoveries] if accepted else [],
-        "held": [get_json(item) for item in sync.held],
-        "heldCount": sync.counts.held,
-        "drift": [get_json(item) for item in sync.drift],
-        "driftCount": sync.counts.drifted,
-        "conditions": [get_json(item) for item in sync.conditions],
-        **({"blockedPruneDigest": sync.blocked_prune_digest} if sync.blocked_prune_digest else {}),
-        **({"pauses": summarize_pauses(obj, SystemClock().wall())} if kind == SYNC else {}),
-    }
+async def fetch_live_objects(
+    client: "KubeClient", *namespaces: str, kinds: Sequence[RegisteredKind] | None = None
+) -> LiveObjects:
+    """List the objects of `kinds`, and what their descriptions read. "" stands for all namespaces.
+
+    The default is every kind, without the cluster-scoped ones if a namespace is named.
+
+    Raises:
+        GitopsError: the cluster is unreachable, or by default the user may not list GitSources and Syncs.
+    """
+    objects: dict[str, dict[Key, JsonObject]] = {}
+    forbidden: list[Resource] = []
+
+    async def read(resource: Resource) -> None:
+        if resource.gvk.kind in objects or resource in forbidden:
+            return
+        try:
+            paths = dict.fromkeys(map(resource.path, namespaces or [""]))
+            listed = [obj for path in paths for obj in (await client.list_all(path)).items]
+        except (Forbidden, NotFound) as error:
+            if kinds is None and resource in _REQUIRED:
+                raise
+            forbidden.extend([resource] if isinstance(error, Forbidden) else [])
+        else:
+            objects[resource.gvk.kind] = {get_key(obj): obj for obj in listed}
+
+    every = [kind for kind in registry.KINDS if kind.resource.namespaced or not any(namespaces)]
+    for kind in every if kinds is None else kinds:
+        await read(kind.resource)
+        for resource in kind.related if objects.get(kind.resource.gvk.kind) else ():
+            await read(resource)
+    return LiveObjects(client.clock.wall(), objects, tuple(forbidden))
 
 
-def summarize_pauses(sync: JsonObject, now: datetime) -> list[JsonObject]:
-    """Return the active pauses of a Sync. The keys are part of the JSON output of `status`."""
-    return [
-        {
-            "namespace": pause.namespace,
-            "devices": sorted(pause.names),
-            "resumed": sorted(pause.resumed),
-            "by": pause.by,
-            "reason": pause.reason,
-            "since": to_rfc3339(pause.at) if pause.at else "",
-            "until": to_rfc3339(pause.until) if pause.until else "",
-            "message": f"writes to {describe_targets(pause)} are {pause.describe()}",
-        }
-        for pause in parse_pauses(sync)
-        if pause.is_active(now)
-    ]
+def list_shown(live: LiveObjects) -> Iterator[tuple[KindDescription, JsonObject]]:
+    """Yield each object that gets a row in `status`, with its description. Only those of present kinds are loaded."""
+    for kind in registry.KINDS:
+        if live.get_objects(kind.resource):
+            yield from ((kind.description, obj) for obj in kind.description.select_shown(live))
 
 
-def list_resume_words(pause: JsonObject) -> list[str]:
-    """Return the `gitops-ctl` arguments that end a pause, given its summary: `resume` and its devices."""
-    return ["resume", *map(str, get_list(pause, "devices"))]
+def list_rows(live: LiveObjects) -> list[JsonObject]:
+    """Return the rows of `status`. One that is not ready has the commands that a person can run next."""
+    rows = []
+    for description, obj in list_shown(live):
+        row = description.summarize(obj, live)
+        if "nextSteps" not in row and get_str(row, "ready") != "True":
+            steps = next((finding.steps for finding in description.list_findings(obj, live) if finding.steps), ())
+            commands = [{"text": step.text, "command": step.format_command()} for step in steps if step.words]
+            row = {**row, "nextSteps": commands}
+        rows.append(row)
+    return rows
+
+
+def is_acceptable(row: JsonObject) -> bool:
+    """Return True if a row is no error for `status`: it is ready, or its job says that it is under way."""
+    return get_str(row, "ready") == "True" or registry.get_description(get_str(row, "kind")).is_under_way(row)

@@ -12,11 +12,11 @@ from prometheus_client.parser import text_string_to_metric_families
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.workqueue import WorkQueue
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.kube.telemetry.resource_metrics import ResourceState
-from gitops_ctl.notify.model import Topic
 from tests.support.clocks import JumpingClock
 from tools.render_install import CHART
 

@@ -16,7 +16,8 @@ from typing import Any
 from aiohttp import web
 
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.notify.model import Notification, NotificationSubject
 
 KEY = base64.b64encode(b"planted-signing-key-of-32-bytes!").decode()
 TOKEN = "plantedUrlToken"

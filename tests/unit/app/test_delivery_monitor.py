@@ -1,6 +1,7 @@
 """From the status of devices to the forge and the condition Delivered, with a real repository and virtual time."""
 
 import json
+from collections import defaultdict
 from dataclasses import dataclass, replace
 from types import SimpleNamespace
 from unittest import mock
@@ -21,7 +22,7 @@ from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.git.source.delivery import select_condition
 from gitops_ctl.git.source.resolved_files import StaleReport
 from gitops_ctl.git.source.restore import parse_snapshot
-from gitops_ctl.kube.resources import DEVICE_CONFIGS, ROLLOUT
+from gitops_ctl.kube.resources import ROLLOUT
 from gitops_ctl.workflows.follow.judge import trim_config
 from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
 from tests.support.devices.config.configs import MOMENT, a_config
@@ -49,9 +50,7 @@ class Network:
         self.configs = {}
         self.rollouts = []
         self.find_stale_files = mock.AsyncMock()
-        self.informers = {
-            kind: mock.Mock(cache={}) for kind in ("GitSource", "Sync", ROLLOUT.gvk.kind, *DEVICE_CONFIGS)
-        }
+        self.informers = defaultdict(lambda: mock.Mock(cache={}))
         self.restart()
 
     def restart(self):

@@ -15,15 +15,16 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import control, explain
-from gitops_ctl.cli.config_status import format_config_details, format_config_explanation, locate_unverified
+from gitops_ctl.cli.config_status import format_config_explanation, locate_unverified
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, parse_object_ref
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound
+from gitops_ctl.devices.config.explain.status_rows import explain_config, summarize_config
+from gitops_ctl.devices.config.job import format_config_details
 from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.model import HealthStatus
 from gitops_ctl.workflows.crds import require_crd, require_crds
-from gitops_ctl.workflows.status.configs import explain_config, summarize_config
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_config, a_plan
 from tests.support.simulation.loop import LoopClock, run_virtually
 

@@ -2,13 +2,13 @@
 
 import pytest
 
-from gitops_ctl.workflows.status.controllers import (
+from gitops_ctl.network_controllers.summary import (
     explain_controller_object,
     format_controller_details,
     format_controller_explanation,
-    is_controller_pending,
     summarize_controller_config,
 )
+from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.support.api.documents import a_condition, with_status
 from tests.support.api.network_controllers import a_controller, a_controller_config, a_full_controller_config
 
@@ -25,7 +25,7 @@ IN_SYNC = in_phase(a_controller_config(), "InSync", "InSync", "True")
 @pytest.mark.parametrize(
     ("config", "controller", "shown"),
     [
-        (IN_SYNC, RUNNING, ("True", "InSync", False)),
+        (IN_SYNC, RUNNING, ("True", "InSync", True)),
         (in_phase(a_controller_config(), "Drifted", "Drifted"), RUNNING, ("False", "Drifted", False)),
         (in_phase(a_controller_config(), "Waiting", "TaskRunning"), RUNNING, ("Unknown", "TaskRunning", True)),
         (IN_SYNC, in_phase(a_controller(), "Paused", "Paused"), ("Unknown", "Paused", True)),
@@ -35,7 +35,7 @@ IN_SYNC = in_phase(a_controller_config(), "InSync", "InSync", "True")
 )
 def test_a_config_is_shown_with_its_own_result_only_while_a_worker_refreshes_it(config, controller, shown):
     summary = summarize_controller_config(config, controller)
-    assert (summary["ready"], summary["reason"], is_controller_pending(summary)) == shown
+    assert (summary["ready"], summary["reason"], is_acceptable(summary)) == shown
 
 
 def test_differences_beyond_those_listed_are_counted_and_the_journal_is_never_shown():

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 
 import pytest
 
+from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.notify.messages import build_chat_text, build_payload, neutralize, sign_payload
-from gitops_ctl.notify.model import Topic
 from tests.support.notify.endpoints import a_notification
 
 

@@ -17,8 +17,8 @@ from gitops_ctl.devices.upgrades.evaluate import status as rollout_status
 from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase, RolloutProgress
 from gitops_ctl.git.source import status as source_status
 from gitops_ctl.git.source.model import CommitRejection, GitSourceSnapshot
+from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.network_controllers import cached as network
-from gitops_ctl.notify.model import Topic
 from gitops_ctl.notify.plan import CATCH_UP, FAILURE_CATCH_UP, list_problems, plan_notifications
 from gitops_ctl.sync import status as sync_status
 from gitops_ctl.sync.model import HeldObject

@@ -8,10 +8,10 @@ from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.sync.causes import describe_causes, unify_causes
 from gitops_ctl.sync.model import HeldObject
 from gitops_ctl.sync.status import SyncOutcome, build_status
-from gitops_ctl.workflows.status.objects import summarize_object
 
 NAMES = [f"sw{number}" for number in range(1, 6)]
 

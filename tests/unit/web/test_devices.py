@@ -6,8 +6,9 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.jobs.state import get_key
 from gitops_ctl.web.devices import build_device_rows, parse_order, sort_device_rows
-from gitops_ctl.web.snapshot import Snapshot, get_key
+from gitops_ctl.web.snapshot import Snapshot
 from gitops_ctl.web.waits import list_waits
 from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.api.rollouts import a_device

@@ -8,10 +8,11 @@ import re
 import pytest
 
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.jobs.state import get_key
 from gitops_ctl.kube import resources
 from gitops_ctl.web import reader
 from gitops_ctl.web.reader import ViewReader
-from gitops_ctl.web.snapshot import Snapshot, get_key
+from gitops_ctl.web.snapshot import Snapshot
 from tests.doubles.apiserver.faults import Fault
 from tests.support.api.proposals import a_full_proposal
 from tests.support.devices.config.configs import a_checked_config

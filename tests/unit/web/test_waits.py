@@ -11,8 +11,9 @@ from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.cli.main import cli
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION as QUEUE_CONDITION
 from gitops_ctl.core.next_step import FILE, NextStep
+from gitops_ctl.jobs.state import get_key
 from gitops_ctl.sync.prune.plan import format_consent_hint
-from gitops_ctl.web.snapshot import Snapshot, get_key
+from gitops_ctl.web.snapshot import Snapshot
 from gitops_ctl.web.waits import list_waits
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
 from tests.support.api.network_controllers import a_controller

@@ -43,7 +43,7 @@ class ChecksOptions:
         allow_file: accept `file://` URLs.
         require_leader: raises LeadershipLost if the manager may no longer write.
         adapter: the adapter factory; by default it uses `http`.
-        deliveries: tells whether the devices have a commit; None if the manager has no devices.
+        deliveries: tells whether a commit is delivered. With None, only the Syncs count.
         find_stale_files: compares the resolved files of an overtaken commit with its data.
     """
 

@@ -14,10 +14,10 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.kube.write_holds import fetch_holds
 from gitops_ctl.workflows.pause.records import end_pauses
-from gitops_ctl.workflows.status.objects import summarize_object
 from tests.support.api.write_holds import SYNC_NAME, MemorySync, a_paused_sync, build_owner_patch
 from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
 from tests.support.devices.nodes.harness import DEVICES

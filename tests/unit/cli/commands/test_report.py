@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.workflows.status.migrations import summarize_proposal
+from gitops_ctl.git.proposal.job import summarize_proposal
 
 EVIL = "<script>alert(1)</script>\"'&</script><img src=https://example.net/x>"
 STATE: JsonObject = {

@@ -22,12 +22,12 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.sync.status import SyncOutcome, build_status
 from gitops_ctl.trust.attribution.declared import SyncOwner, find_declared_document, parse_owner
 from gitops_ctl.workflows.checkout.origin import describe_origin
 from gitops_ctl.workflows.status import ownership
-from gitops_ctl.workflows.status.objects import summarize_object
 from gitops_ctl.workflows.status.ownership import get_last_apply_time
 from tests.support.cluster.controllers import config_map
 from tests.support.core.repository.repositories import RepoBuilder

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
+from gitops_ctl.cli.rollout.status import write_rollout
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.model.identity import activation_child_name
@@ -12,7 +12,9 @@ from gitops_ctl.devices.upgrades.explain.progress import (
     list_device_progress,
     rollout_summary,
 )
-from gitops_ctl.workflows.status.migrations import is_acceptable
+from gitops_ctl.jobs.registry import find_kind
+from gitops_ctl.kube.resources import ROLLOUT
+from gitops_ctl.workflows.status.objects import fetch_live_objects, is_acceptable, list_rows
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.upgrades import a_claim
 from tests.support.devices.upgrades.cluster import rollout_server
@@ -66,8 +68,7 @@ def test_an_upgrade_of_another_rollout_is_not_taken_for_one_of_this():
 def test_only_what_no_waiting_fixes_is_an_error(status, ready):
     result = rollout_summary(a_moving_rollout(**status), {})
     assert result["ready"] == ready
-    assert is_in_progress(result) is (ready == "Unknown")
-    assert is_acceptable(result) is (ready == "True")
+    assert is_acceptable(result) is (ready != "False")
 
 
 def test_passed_canaries_are_the_reason_of_their_pause():
@@ -81,6 +82,10 @@ def test_a_rollout_that_is_over_shows_no_devices(capsys):
     assert capsys.readouterr().out == ""
     write_rollout(rollout_summary(a_moving_rollout(phase="Failed"), build_upgrades()))
     assert capsys.readouterr().out.startswith("\nIOSXESoftwareRollout/team-a/to-17-18: Failed, to 17.18.03\n")
+
+
+async def rollout_summaries(client, *, namespace):
+    return list_rows(await fetch_live_objects(client, namespace, kinds=[find_kind(ROLLOUT.gvk.group_kind)]))
 
 
 async def test_rollouts_are_read_with_the_upgrades_of_their_own_namespace():

@@ -29,10 +29,10 @@ from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptio
 from gitops_ctl.git.source.resolved_files import FindStaleFiles, StaleReport, StaleRequest
 from gitops_ctl.git.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, SLOW_S, has_slot
 from gitops_ctl.git.source.verify import has_commits
+from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.trust.provenance import AcceptedRevisions
-from gitops_ctl.workflows.status.objects import summarize_object
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install

@@ -8,10 +8,11 @@ from unittest.mock import AsyncMock
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
+from gitops_ctl.clusters.operations.summary import find_migration, is_requested
 from gitops_ctl.core.errors import Refused, TransientError
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.checkout import open_checkout
-from gitops_ctl.workflows.follow.migration_steps import assess_migration, find_migration, is_requested
+from gitops_ctl.workflows.follow.migration_steps import assess_migration
 from gitops_ctl.workflows.follow.migrations import MigrationFollower, require_committed_steering, select_steered
 
 URL = "https://git.example.net/team/home-ops/pulls/1"

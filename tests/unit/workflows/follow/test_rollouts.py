@@ -9,11 +9,11 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.upgrades.explain.progress import detail_lines, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import decide_standing, describe_next_step
+from gitops_ctl.devices.upgrades.job import add_pull_request
+from gitops_ctl.git.proposal.job import summarize_proposal
 from gitops_ctl.web.timelines import build_timelines
 from gitops_ctl.workflows.follow.rollouts import RolloutFollower, combine_results
 from gitops_ctl.workflows.follow.steps import FollowResult
-from gitops_ctl.workflows.status.migrations import summarize_proposal
-from gitops_ctl.workflows.status.rollouts import add_pull_requests
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.upgrades.cluster import rollout_server
 from tests.support.devices.upgrades.progress import a_moving_rollout, build_upgrade, build_upgrades
@@ -71,15 +71,13 @@ async def test_the_pull_request_of_an_approval_is_the_next_step_and_keeps_status
         "spec": {"reason": "rollout-approval/team-a/to-17-18"},
         "status": {"phase": "Open", "url": url},
     }
-    client = AsyncMock()
-    client.list_all.return_value.items = [proposal]
-    (summary,) = await add_pull_requests(client, [rollout_summary(a_moving_rollout(phase="AwaitingApproval"), {})])
+    summary = add_pull_request(rollout_summary(a_moving_rollout(phase="AwaitingApproval"), {}), [proposal])
     assert url in describe_next_step(summary)
 
     items = [{"kind": kind, "namespace": "team-a", "ready": "True"} for kind in ("GitSource", "Sync", "IOSXEConfig")]
     monkeypatch.setattr(
         status_command, "list_summaries", AsyncMock(return_value=[*items, summarize_proposal(proposal), summary])
     )
-    await status_command.show_status(client, namespace="")
+    await status_command.show_status(AsyncMock(), namespace="")
     rows = capsys.readouterr().out.splitlines()[1:5]
     assert [row.partition("  ")[0] for row in rows] == ["repository", "device", "upgrade", "pull request"]

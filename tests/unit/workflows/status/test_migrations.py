@@ -2,13 +2,9 @@
 
 from typing import Any
 
-from gitops_ctl.workflows.status.migrations import (
-    explain_operation,
-    is_acceptable,
-    select_operations,
-    summarize_operation,
-    summarize_proposal,
-)
+from gitops_ctl.clusters.operations.summary import explain_operation, select_operations, summarize_operation
+from gitops_ctl.git.proposal.job import summarize_proposal
+from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.support.clusters.operations.plan_harness import make_harness
 
 

@@ -6,9 +6,8 @@ import pytest
 
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.cli.main import run
-from gitops_ctl.workflows.status.migrations import is_acceptable
-from gitops_ctl.workflows.status.queues import queue_summary
-from gitops_ctl.workflows.status.scheduling import is_running, source_summary
+from gitops_ctl.clusters.scheduling.job import queue_summary, source_summary
+from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.clusters.scheduling.objects import REGION, ZONE, nodes, queue, source
 
@@ -52,7 +51,7 @@ def test_a_drain_shows_its_age_and_is_no_error():
     result = queue_summary(drained(), now=NOW)
     assert result["message"] == "draining for 40m; 2 Workloads reserve"
     assert (result["reason"], result["phase"], result["reservingWorkloads"]) == ("Migrating", "draining", 2)
-    assert is_running(result)
+    assert is_acceptable(result)
 
 
 def test_a_queue_that_waits_drained_for_flavors_shows_no_age():
@@ -67,7 +66,6 @@ def test_a_queue_that_waits_for_approval_is_one():
     obj = queue(nodes("a"))
     obj["status"]["conditions"].append({**MIGRATING, "reason": "AwaitingDrainApproval"})
     result = queue_summary(obj, now=NOW)
-    assert not is_running(result)
     assert not is_acceptable(result)
 
 

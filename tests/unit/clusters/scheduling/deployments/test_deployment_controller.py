@@ -8,8 +8,9 @@ import pytest
 from gitops_ctl.api.gitops.model_deployment import ModelDeployment
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.clusters.scheduling.deployments.names import GROUP_LABEL, GROUP_WORKLOAD, JOINT_CHECK
+from gitops_ctl.clusters.scheduling.job import summarize_model
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.workflows.status.scheduling import is_running, summarize_model
+from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.doubles.kueue_objects import condition
 from tests.doubles.peer_crds import install
 from tests.support.api.model_deployments import build_deployment, build_gpustack_crd, build_role
@@ -73,7 +74,7 @@ def test_guarantee_08_a_running_deployment_causes_no_write_even_after_a_restart(
         await deploy(harness, *ROLES)
         await add_workloads(harness, prefill="1", decode="1")
         summary = summarize_model(await harness.get(CHAT))
-        assert (summary["reason"], is_running(summary)) == ("Starting", True)
+        assert (summary["reason"], is_acceptable(summary)) == ("Starting", True)
         await run_pods(harness)
         assert reason(await harness.get(CHAT), "Ready") == "True/Ready"
         await harness.stop()
@@ -91,7 +92,7 @@ def test_a_waiting_set_causes_no_write_until_it_is_parked_after_30_minutes():
         await deploy(harness, *ROLES)
         await add_workloads(harness, prefill="1", decode="64")
         summary = summarize_model(await harness.get(CHAT))
-        assert (summary["reason"], is_running(summary)) == ("Pending", False)
+        assert (summary["reason"], is_acceptable(summary)) == ("Pending", False)
         assert [item["role"] for item in summary["waiting"]] == ["decode", "prefill"]
         assert await harness.at_rest(29 * 60) == []
         await harness.clock.sleep(60)

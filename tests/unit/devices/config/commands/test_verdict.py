@@ -17,8 +17,9 @@ from gitops_ctl.cli.main import cli, run
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.next_step import FILE
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.verdict import judge_device
-from gitops_ctl.workflows.status.configs import is_config_pending, summarize_config
+from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.support.api.documents import a_condition
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_checked_config, a_plan, an_outcome
 
@@ -103,7 +104,7 @@ def test_status_shows_what_is_enforced_and_one_revert_for_a_failure_and_its_halt
 
 def test_status_does_not_pass_a_device_whose_last_check_is_too_old():
     summary = summarize_config(CASES["silent worker"][0], now=NOW)
-    assert (summary["ready"], summary["reason"], is_config_pending(summary)) == ("Unknown", "Stale", False)
+    assert (summary["ready"], summary["reason"], is_acceptable(summary)) == ("Unknown", "Stale", False)
 
 
 @pytest.fixture

@@ -9,11 +9,11 @@ from gitops_ctl.cli.commands import control
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, ObjectRef
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.progress import assess_secret_progress
+from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
-from gitops_ctl.workflows.status.configs import summarize_config
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker
 
 pytestmark = pytest.mark.ci

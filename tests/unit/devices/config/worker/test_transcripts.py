@@ -6,11 +6,11 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.cli.commands.transcript import fetch_transcript
+from gitops_ctl.devices.config.explain.status_rows import explain_config
 from gitops_ctl.devices.config.worker.transcript import MAX_TRANSCRIPT_BYTES, bound_transcript
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.netconf.device import Fault
-from gitops_ctl.workflows.status.configs import explain_config
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.router import nest
 from tests.support.devices.config.worker import DEVICE, NAMESPACE, build_vlans, run_with_worker

@@ -1,32 +1,20 @@
-"""Summarize TalosOperations, such as kube-proxy migrations, and Proposals for `status` and `explain`.
+"""Summarize TalosOperations, such as kube-proxy migrations, for `status` and `explain`.
 
 Counts are computed here from the cluster worker's last observation; conditions do not contain them.
 """
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from gitops_ctl.api.names import GROUP, ICHOR_GROUP
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, GROUP, ICHOR_GROUP
 from gitops_ctl.core.conditions import format_list, get_condition
-from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.ids import GroupKind, NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.kube.resources import PROPOSAL, TALOS_OPERATION
-from gitops_ctl.workflows.status.objects import list_visible_objects
-
-if TYPE_CHECKING:
-    from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.jobs.description import build_row
+from gitops_ctl.kube import resources
 
 OPERATION: Final = GroupKind(ICHOR_GROUP, "TalosOperation")
 _READY_BY_PHASE: Final = {"Succeeded": "True", "Cancelled": "True", "Paused": "False"}
-_SHOWN_PROPOSALS: Final = ("", "Pending", "Open")
-
-
-async def list_migration_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    """Return `status` summaries of the unfinished TalosOperations, each cluster's newest one, and waiting Proposals."""
-    operations = await list_visible_objects(client, TALOS_OPERATION.path(namespace))
-    proposals = await list_visible_objects(client, PROPOSAL.path(namespace))
-    waiting = [item for item in proposals if get_str(item, "status", "phase") in _SHOWN_PROPOSALS]
-    return [*map(summarize_operation, select_operations(operations)), *map(summarize_proposal, waiting)]
 
 
 def select_operations(operations: Iterable[JsonObject]) -> list[JsonObject]:
@@ -44,13 +32,6 @@ def select_operations(operations: Iterable[JsonObject]) -> list[JsonObject]:
     ]
 
 
-def is_acceptable(item: JsonObject) -> bool:
-    """Return True if a status summary is Ready. A TalosOperation or Proposal also passes while that is Unknown."""
-    if get_str(item, "kind") in ("TalosOperation", "Proposal"):
-        return get_str(item, "ready") != "False"
-    return get_str(item, "ready") == "True"
-
-
 def summarize_operation(obj: JsonObject) -> JsonObject:
     """Summarize a TalosOperation. The keys are part of the JSON output."""
     status = get_object(obj, "status")
@@ -58,19 +39,14 @@ def summarize_operation(obj: JsonObject) -> JsonObject:
     condition = get_condition(status, "Paused" if phase == "Paused" else "Succeeded") or EMPTY
     reason = get_str(condition, "reason") if phase == "Paused" else phase
     return {
-        "kind": "TalosOperation",
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
+        **build_row(resources.TALOS_OPERATION, obj, condition),
         "ready": _READY_BY_PHASE.get(phase, "Unknown"),
         "reason": reason,
-        "message": get_str(condition, "message"),
         "revision": get_str(obj, "spec", "sourceCommit"),
-        "since": get_str(condition, "lastTransitionTime"),
         "cluster": get_str(obj, "spec", "clusterRef", "name"),
         "target": _describe_target(get_object(obj, "spec")),
         "phase": phase,
         "step": get_str(status, "step"),
-        "conditions": list(get_objects(status, "conditions")),
     }
 
 
@@ -80,25 +56,6 @@ def _describe_target(spec: JsonObject) -> str:
     if version := get_str(spec, "kubernetes", "version"):
         return f"Kubernetes {version}"
     return f"patches {format_list(names)}" if names else get_str(spec, "target")
-
-
-def summarize_proposal(obj: JsonObject) -> JsonObject:
-    """Summarize a Proposal. The keys are part of the JSON output."""
-    status = get_object(obj, "status")
-    ready = get_condition(status, "Ready") or EMPTY
-    return {
-        "kind": "Proposal",
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason", default=get_str(status, "phase")),
-        "message": get_str(status, "url") or get_str(ready, "message"),
-        "revision": get_str(status, "headCommit"),
-        "since": get_str(ready, "lastTransitionTime"),
-        "purpose": get_str(obj, "spec", "reason"),
-        "phase": get_str(status, "phase"),
-        "conditions": list(get_objects(status, "conditions")),
-    }
 
 
 def explain_operation(obj: JsonObject) -> dict[str, JsonValue]:
@@ -151,3 +108,36 @@ def format_machines_done(rows: Iterable[JsonObject]) -> str:
     """Count the machines of a TalosOperation's status that are done, as `2 of 5 done`; "" if there are none."""
     states = [get_str(row, "state") for row in rows]
     return f"{states.count('Done')} of {len(states)} done" if states else ""
+
+
+def find_migration(cluster: JsonObject, operations: Iterable[JsonObject]) -> JsonObject:
+    """Return the cluster's unfinished migration, else its newest one, else an empty object."""
+    key = NamespacedName.from_object(cluster)
+    own = [
+        item
+        for item in operations
+        if get_str(item, "spec", "kind") == "cni"
+        and (get_str(item, "metadata", "namespace"), get_str(item, "spec", "clusterRef", "name")) == key
+    ]
+    own.sort(key=lambda item: get_str(item, "metadata", "creationTimestamp"))
+    return next(filter(is_unfinished, own), own[-1] if own else EMPTY)
+
+
+def is_unfinished(operation: JsonObject) -> bool:
+    """Return True if the operation exists, and runs or is paused."""
+    return bool(operation) and get_str(operation, "status", "phase") not in ("Succeeded", "Cancelled")
+
+
+def is_requested(cluster: JsonObject, operation: JsonObject) -> bool:
+    """Return True if a migration runs, or the cluster has the consent for one that has run or is still to start."""
+    mode = get_mode(cluster)
+    has_consent = get_str(cluster, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH) == mode
+    is_set = get_str(cluster, "status", "cni", "kubeProxy") == mode
+    if is_set and get_str(cluster, "status", "lock", "kind", default="cni") != "cni":
+        return is_unfinished(operation)  # maintenance runs, and has the same controls
+    return is_unfinished(operation) or (has_consent and (bool(operation) or not is_set))
+
+
+def get_mode(cluster: JsonObject) -> str:
+    """Return the kube-proxy mode that a TalosCluster asks for."""
+    return get_str(cluster, "spec", "cni", "kubeProxy", default="enabled")

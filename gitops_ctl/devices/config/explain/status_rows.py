@@ -7,15 +7,13 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.view import get_json
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.next_step import build_cluster_step
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.next_steps import has_transcript
-from gitops_ctl.devices.config.explain.progress import DerivedReason
 from gitops_ctl.devices.config.explain.summary import summarize_config_state
 from gitops_ctl.devices.config.explain.verdict import DeviceVerdict, judge_device
 from gitops_ctl.devices.config.objects import view_config
@@ -68,15 +66,6 @@ def _describe_write(obj: JsonObject) -> JsonObject:
         return describe_write(obj)
     except Refused as error:  # a driver that is not installed here must not hide the other objects
         return {"differences": [], "changes": [], "notes": [f"the differences are not shown: {error.message}"]}
-
-
-def is_config_pending(summary: JsonObject) -> bool:
-    """Return True for the summary of a device configuration whose readiness is Unknown, unless it is Stale.
-
-    Such a configuration is paused, or its change proceeds without a person.
-    """
-    is_unknown = get_str(summary, "kind") in DRIVER_BY_CONFIG_KIND and get_str(summary, "ready") == "Unknown"
-    return is_unknown and get_str(summary, "reason") != DerivedReason.STALE
 
 
 def explain_config(obj: JsonObject, verdict: DeviceVerdict | None = None) -> JsonObject:

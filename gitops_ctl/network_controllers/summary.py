@@ -1,18 +1,20 @@
-"""NetworkControllers and their configs in the output of `status`, `explain` and `report`."""
+"""NetworkControllers and their configs in the output of `status` and `explain`. No value of the controller is shown."""
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from gitops_ctl.core.conditions import get_ready_condition
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
-from gitops_ctl.kube.resources import NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG
-from gitops_ctl.workflows.status.objects import list_visible_objects
-
-if TYPE_CHECKING:
-    from gitops_ctl.kube.client import KubeClient
-
-_KINDS: Final = (NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG)
+from gitops_ctl.core.json_value import (
+    JsonObject,
+    get_bool,
+    get_int,
+    get_list,
+    get_object,
+    get_objects,
+    get_str,
+)
+from gitops_ctl.jobs.description import build_row
+from gitops_ctl.kube import resources
 
 _STATUS_DRIFT_ENTRIES: Final = 5
 _UNSETTLED_PHASES: Final = ("Validating", "Planning", "Applying", "Waiting", "Verifying", "Connecting", "Paused")
@@ -25,26 +27,19 @@ _SCALAR_FIELDS: Final = (
     "lastAppliedSourceRevision",
 )
 _LIST_FIELDS: Final = ("conditions", "capabilities", "sectionStatus", "tasks", "drift")
+_GAP_FIELDS: Final = ("retained", "retainedCount", "uncompared", "uncomparedCount")
 _NO_STATUS: Final = "no status yet; set networkControllers.namespaces in the chart, or start with `up --controllers`"
-
-
-async def list_controller_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    """Summarize the NetworkControllers and their configs. A kind that is missing or may not be listed gives none."""
-    controllers = await list_visible_objects(client, NETWORK_CONTROLLER.path(namespace))
-    configs = await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace))
-    by_key = {NamespacedName.from_object(obj): obj for obj in controllers}
-    summaries = [summarize_controller(obj) for obj in controllers]
-    for obj in configs:
-        key = NamespacedName(get_str(obj, "metadata", "namespace"), get_str(obj, "spec", "controllerRef", "name"))
-        summaries.append(summarize_controller_config(obj, by_key.get(key)))
-    return summaries
 
 
 def summarize_controller(obj: JsonObject) -> JsonObject:
     """Return the JSON summary of a NetworkController for `status`."""
     ready = _assess_readiness(obj, pending=_NO_STATUS)
     spec = {name: get_str(obj, "spec", name) for name in ("type", "endpoint")}
-    return {**_summarize(obj, ready), **spec, "controllerVersion": get_str(obj, "status", "controllerVersion")}
+    return {
+        **_summarize(resources.NETWORK_CONTROLLER, obj, ready),
+        **spec,
+        "controllerVersion": get_str(obj, "status", "controllerVersion"),
+    }
 
 
 def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) -> JsonObject:
@@ -60,33 +55,27 @@ def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) 
         cause = _assess_readiness(controller, pending=_NO_STATUS)
         ready = {**cause, "message": f"NetworkController {name} has no worker: {get_str(cause, 'message')}"}
     return {
-        **_summarize(obj, ready),
+        **_summarize(resources.NETWORK_CONTROLLER_CONFIG, obj, ready),
         "controller": name,
         "mode": get_str(obj, "spec", "mode"),
         "sections": list(get_objects(status, "sectionStatus")),
         "changes": list(get_objects(status, "drift")),
         "changeCount": get_int(status, "driftCount"),
+        **{name: status[name] for name in _GAP_FIELDS if name in status},
     }
-
-
-def is_controller_pending(summary: JsonObject) -> bool:
-    """Return True for the summary of a NetworkController or its config whose readiness is Unknown, unless Pending.
-
-    Such an object is paused, or proceeds without a person. A Pending one has no status yet.
-    """
-    is_ours = any(get_str(summary, "kind") == kind.gvk.kind for kind in _KINDS)
-    return is_ours and get_str(summary, "ready") == "Unknown" and get_str(summary, "reason") != "Pending"
 
 
 def format_controller_details(summary: JsonObject) -> Iterator[str]:
     """Yield the lines that `status` prints for a NetworkControllerConfig's first five differences from Git, if any."""
     total = get_int(summary, "changeCount")
     shown = get_objects(summary, "changes")[:_STATUS_DRIFT_ENTRIES]
-    if not total:
+    gaps = [f"  ! {label}: {names}" for label, names in _describe_gaps(summary, limit=_STATUS_DRIFT_ENTRIES)]
+    if not total and not gaps:
         return
     namespace = get_str(summary, "namespace")
     name = get_str(summary, "name")
-    yield from ("", f"{NETWORK_CONTROLLER_CONFIG.gvk.kind}/{namespace}/{name}: {total} different on the controller")
+    yield from ("", f"{get_str(summary, 'kind')}/{namespace}/{name}: {total or 'nothing'} different on the controller")
+    yield from gaps
     yield from (f"  {_format_change(entry)}" for entry in shown)
     if total > len(shown):
         yield f"  and {total - len(shown)} more; see `gitops-ctl explain nccfg/{name} -n {namespace}`"
@@ -95,7 +84,9 @@ def format_controller_details(summary: JsonObject) -> Iterator[str]:
 def explain_controller_object(obj: JsonObject) -> JsonObject:
     """Return the status fields that `explain` shows for a NetworkController or a NetworkControllerConfig."""
     status = get_object(obj, "status")
-    return {name: status[name] for name in (*_SCALAR_FIELDS, "driftCount", *_LIST_FIELDS) if name in status}
+    return {
+        name: status[name] for name in (*_SCALAR_FIELDS, "driftCount", *_LIST_FIELDS, *_GAP_FIELDS) if name in status
+    }
 
 
 def format_controller_explanation(explanation: JsonObject) -> Iterator[tuple[str, str]]:
@@ -114,6 +105,16 @@ def format_controller_explanation(explanation: JsonObject) -> Iterator[tuple[str
     yield from (("difference", _format_change(entry)) for entry in changes)
     if (more := get_int(explanation, "driftCount") - len(changes)) > 0:
         yield "difference", f"and {more} more"
+    yield from _describe_gaps(explanation, limit=50)
+
+
+def _describe_gaps(status: JsonObject, *, limit: int) -> Iterator[tuple[str, str]]:
+    """Yield (label, names) for what the controller may have, although it is no difference."""
+    for field, label in (("retained", "left Git and stays"), ("uncompared", "could not be compared")):
+        names = [str(name) for name in get_list(status, field)[:limit]]
+        more = max(get_int(status, f"{field}Count"), len(get_list(status, field))) - len(names)
+        if names:
+            yield label, ", ".join(names) + (f" and {more} more" if more else "")
 
 
 def _assess_readiness(obj: JsonObject, *, pending: str) -> JsonObject:
@@ -123,23 +124,18 @@ def _assess_readiness(obj: JsonObject, *, pending: str) -> JsonObject:
     return {**ready, "status": "Unknown"} if get_str(obj, "status", "phase") in _UNSETTLED_PHASES else ready
 
 
-def _summarize(obj: JsonObject, ready: JsonObject) -> JsonObject:
-    return {
-        "kind": get_str(obj, "kind"),
-        **{name: get_str(obj, "metadata", name) for name in ("namespace", "name")},
-        "ready": get_str(ready, "status"),
-        **{name: get_str(ready, name) for name in ("reason", "message")},
-        "revision": get_str(obj, "status", "lastAppliedSourceRevision"),
-        "since": get_str(ready, "lastTransitionTime"),
-        "phase": get_str(obj, "status", "phase", default="Pending"),
-        "conditions": list(get_objects(obj, "status", "conditions")),
-    }
-
-
 def _add_message(text: str, item: JsonObject) -> str:
     return f"{text}: {message}" if (message := get_str(item, "message")) else text
 
 
 def _format_change(entry: JsonObject) -> str:
     words = " ".join(filter(None, (get_str(entry, name) for name in ("change", "resource", "path"))))
-    return f"{get_str(entry, 'section')}: {words}"
+    return _add_message(f"{get_str(entry, 'section')}: {words}", entry)
+
+
+def _summarize(resource: resources.Resource, obj: JsonObject, ready: JsonObject) -> JsonObject:
+    return {
+        **build_row(resource, obj, ready),
+        "revision": get_str(obj, "status", "lastAppliedSourceRevision"),
+        "phase": get_str(obj, "status", "phase", default="Pending"),
+    }

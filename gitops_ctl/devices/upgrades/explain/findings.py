@@ -17,98 +17,96 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     is_from_command,
     summarize_upgrade,
 )
+from gitops_ctl.jobs.description import SIGN
+from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
 from gitops_ctl.kube import resources
-from gitops_ctl.web.snapshot import Snapshot, get_key
-from gitops_ctl.web.steps import Wait
 
-_SIGN: Final = "then sign and push the change"
 _FLAGS: Final = {"ApprovalRequired": "--approve", "Paused": "--continue", "CanariesPassed": "--continue"}
 _CLEAR_UNATTENDED: Final = ("AdmissionBlocked", RolloutBlockReason.PREFLIGHT, RolloutBlockReason.WINDOW_NOT_OPEN)
 """Reasons of a blocked device that waits for a budget, for its checks or for a time."""
 
 
-def list_rollout_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
-    """Yield at most one wait for the rollout with the summary `item`, with the next steps if a person is needed.
+def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+    """Yield at most one finding for the rollout with the summary `row`, with the next steps if a person is needed.
 
     Nothing is yielded if the rollout has no unmet condition.
     """
-    namespace, name = get_key(item)
-    obj = snapshot.get_objects(resources.ROLLOUT)[namespace, name]
-    first = _find_first_unmet(obj, item, snapshot)
-    since = get_str(item, "since")
+    namespace, name = get_key(row)
+    first = _find_first_unmet(obj, row, live)
+    since = get_str(row, "since")
     if first is None:
         return
-    if steps := tuple(_list_decision_steps(first, obj, item)):
-        yield Wait(item, first.reason, first.message, steps, since=since)
+    if steps := tuple(_list_decision_steps(first, obj, row)):
+        yield Finding(first.reason, first.message, steps, since=since)
         return
-    reason = get_str(item, "reason")
-    message = get_str(item, "message")
+    reason = get_str(row, "reason")
+    message = get_str(row, "message")
     is_blocked = any(
         get_str(device, "phase") == "Blocked" and get_str(device, "reason") not in _CLEAR_UNATTENDED
-        for device in get_objects(item, "devices")
+        for device in get_objects(row, "devices")
     )
     if is_from_command(obj):
-        yield _build_upgrade_wait(item)
-    elif get_str(item, "ready") == "False" or is_blocked or get_str(item, "phase") in ("Paused", "AwaitingApproval"):
-        has_failed = get_str(item, "phase") == "Failed"
+        yield _build_upgrade_finding(row)
+    elif get_str(row, "ready") == "False" or is_blocked or get_str(row, "phase") in ("Paused", "AwaitingApproval"):
+        has_failed = get_str(row, "phase") == "Failed"
         ending = "Inspect the device, then replace the rollout in Git with a new one. " if has_failed else ""
         text = f"{ending}To see what each device needs:"
         step = build_cluster_step(text, "explain", "rollout", name, namespace=namespace)
-        yield Wait(item, reason, message, (step,), is_failure=True, since=since)
+        yield Finding(reason, message, (step,), is_failure=True, since=since)
     else:
-        yield Wait(item, reason, message, since=since)
+        yield Finding(reason, message, since=since)
 
 
-def _build_upgrade_wait(item: JsonObject) -> Wait:
-    """Describe a rollout in the words of `gitops-ctl upgrade`. A pause has a wait of its own."""
-    standing = decide_standing(item)
-    needs_person = standing in (RolloutStanding.BLOCKED, RolloutStanding.HALTED) or item["ready"] == "False"
-    message = summarize_upgrade(item)
+def _build_upgrade_finding(row: JsonObject) -> Finding:
+    """Describe a rollout in the words of `gitops-ctl upgrade`. A pause has a finding of its own."""
+    standing = decide_standing(row)
+    needs_person = standing in (RolloutStanding.BLOCKED, RolloutStanding.HALTED) or row["ready"] == "False"
+    message = summarize_upgrade(row)
     if needs_person or standing is RolloutStanding.SCHEDULED:
-        message += f"; {get_str(item, 'cause')}"
+        message += f"; {get_str(row, 'cause')}"
 
-    step = build_checkout_step("To see each switch and the next step:", "upgrade", "--name", get_str(item, "name"))
+    step = build_checkout_step("To see each switch and the next step:", "upgrade", "--name", get_str(row, "name"))
     steps = (step,) if needs_person else ()
-    return Wait(item, standing.value, message, steps, is_failure=needs_person, since=get_str(item, "since"))
+    return Finding(standing.value, message, steps, is_failure=needs_person, since=get_str(row, "since"))
 
 
-def _find_first_unmet(obj: JsonObject, item: JsonObject, snapshot: Snapshot) -> UnmetCondition | None:
+def _find_first_unmet(obj: JsonObject, row: JsonObject, live: LiveObjects) -> UnmetCondition | None:
     """Return the first condition that a rollout waits for, or None.
 
-    Only the snapshot is read. That is enough for its approval and its controls, but not for the admission of devices.
+    Only `live` is read. That is enough for its approval and its controls, but not for the admission of devices.
     """
-    namespace = get_key(item)[0]
-    devices = snapshot.get_objects(resources.DEVICE)
-    keys = ((namespace, get_str(target, "device")) for target in get_objects(item, "devices"))
+    namespace = get_key(row)[0]
+    devices = live.get_objects(resources.DEVICE)
+    keys = ((namespace, get_str(target, "device")) for target in get_objects(row, "devices"))
     targets = [decode_device(devices[key]) for key in keys if key in devices]
     uid = get_str(obj, "metadata", "uid")
     inputs = ExplainInputs(
         obj,
-        snapshot.now,
+        live.now,
         devices={device.uid: device for device in targets},
         upgrades=tuple(
             decode_upgrade(upgrade)
-            for upgrade in snapshot.get_upgrades(namespace).values()
+            for upgrade in live.get_objects(resources.UPGRADE).values()
             if get_str(upgrade, "metadata", "labels", ROLLOUT_UID_KEY) == uid
         ),
     )
     return explain_rollout(inputs).first
 
 
-def _list_decision_steps(first: UnmetCondition, obj: JsonObject, item: JsonObject) -> Iterator[NextStep]:
-    namespace, name = get_key(item)
+def _list_decision_steps(first: UnmetCondition, obj: JsonObject, row: JsonObject) -> Iterator[NextStep]:
+    namespace, name = get_key(row)
     if is_from_command(obj):
         if flag := _FLAGS.get(first.reason):
             yield build_checkout_step("To see what comes next, and decide:", "upgrade", flag, "--name", name)
     elif first.reason == "ApprovalRequired":
-        words = ("rollout", "approve", FILE, f"planHash={get_str(item, 'planHash')}", "--name", name)
-        yield build_checkout_step(f"To approve by hand, as someone other than the author, run this, {_SIGN}:", *words)
+        words = ("rollout", "approve", FILE, f"planHash={get_str(row, 'planHash')}", "--name", name)
+        yield build_checkout_step(f"To approve by hand, as someone other than the author, run this, {SIGN}:", *words)
     elif first.reason in ("Paused", "CanariesPassed"):
-        yield build_cluster_step(f"To continue, run this, {_SIGN}:", "rollout", "resume", name, namespace=namespace)
-    elif first.reason == "PreparedOwnershipRetained" and get_str(item, "phase") == "Cancelled":
-        text = f"To release the devices, run this with your reason, {_SIGN}:"
+        yield build_cluster_step(f"To continue, run this, {SIGN}:", "rollout", "resume", name, namespace=namespace)
+    elif first.reason == "PreparedOwnershipRetained" and get_str(row, "phase") == "Cancelled":
+        text = f"To release the devices, run this with your reason, {SIGN}:"
         yield build_cluster_step(text, "rollout", "invalidate", name, "--reason", "REASON", namespace=namespace)
     elif first.reason == "PreparedOwnershipRetained" and not get_object(obj, "spec", "activationApproval"):
-        text = f"To activate the devices between two times, such as 2030-01-31T22:00:00Z, run this, {_SIGN}:"
+        text = f"To activate the devices between two times, such as 2030-01-31T22:00:00Z, run this, {SIGN}:"
         window = ("--not-before", "START", "--not-after", "END")
         yield build_cluster_step(text, "rollout", "activate", name, *window, namespace=namespace)

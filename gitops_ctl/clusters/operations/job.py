@@ -1,0 +1,123 @@
+"""Talos operations: what a commit starts on a cluster, whether that has finished, and what stops it."""
+
+from collections.abc import Iterable, Iterator
+
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
+from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import IN_PROGRESS
+from gitops_ctl.clusters.operations.summary import get_mode, is_unfinished, select_operations, summarize_operation
+from gitops_ctl.core.conditions import format_list, get_ready_condition
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import (
+    JsonObject,
+    get_bool,
+    get_object,
+    get_objects,
+    get_str,
+)
+from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan, plan_documents
+from gitops_ctl.jobs.description import (
+    NOT_OBSERVED,
+    KindDescription,
+    build_row,
+)
+from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
+from gitops_ctl.kube import resources
+
+
+class ClusterDescription(KindDescription):
+    """Describes a TalosCluster, with its machines and patches."""
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        for name, old, new in change.list_changed(self.resource):
+            if new and (risks := tuple(_list_risks(old, new))):
+                yield ObjectPlan(f"Cluster {name.name}", risks=risks)
+        for name, old, new in change.list_changed(resources.TALOS_CONFIG_PATCH):
+            if get_bool(new, "spec", "rollOut") and new.get("spec") != old.get("spec"):
+                risk = f"the patch {name.name} is rolled out to its machines, which may be drained and rebooted"
+                yield ObjectPlan(f"Cluster {_get_cluster_name(new)}", risks=(risk,))
+        for resource in (self.resource, resources.TALOS_MACHINE, resources.TALOS_CONFIG_PATCH):
+            yield from plan_documents(change, resource.gvk.group_kind)
+
+    def reads(self, obj: JsonObject, name: ObjectId, document: JsonObject) -> bool:
+        return (name.namespace, _get_cluster_name(document)) == get_key(obj)
+
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        row = build_row(self.resource, obj)
+        actual = get_str(obj, "status", "cni", "kubeProxy", default=get_mode(obj))
+        operation = _find_running(obj, live)
+        if get_str(operation, "status", "phase") == "Paused":
+            paused = summarize_operation(operation)
+            return {**row, **{name: paused[name] for name in ("ready", "reason", "message", "since")}}
+        if get_str(row, "ready") == "True" and get_str(row, "reason") in IN_PROGRESS:
+            return {**row, "ready": "Unknown"}
+        if get_str(row, "ready") == "True" and actual != get_mode(obj):
+            message = f"Git asks for kubeProxy: {get_mode(obj)}, and the machines have {actual}"
+            return {**row, "ready": "Unknown", "reason": "Pending", "message": message}
+        return row
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        operation = _find_running(obj, live)
+        if get_str(operation, "status", "phase") == "Paused":
+            return OperationDescription(resources.TALOS_OPERATION).list_findings(operation, live)
+        return super().list_findings(obj, live)
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        return get_str(row, "ready") == "Unknown" and get_str(row, "reason") not in ("", NOT_OBSERVED)
+
+
+class OperationDescription(KindDescription):
+    """Describes a TalosOperation. Only the manager creates one, so no commit changes it."""
+
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        row = summarize_operation(obj)
+        cluster = live.get_object(resources.TALOS_CLUSTER, get_key(obj)[0], get_str(row, "cluster"))
+        if not is_unfinished(obj) and get_str(get_ready_condition(cluster), "status") == "False":
+            # Its own message says what was true when it ended.
+            return {**row, "message": f"it has ended, and the cluster {get_str(row, 'cluster')} is not ready now"}
+        return row
+
+    def select_shown(self, live: LiveObjects) -> Iterable[JsonObject]:
+        return select_operations(live.get_objects(self.resource).values())
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        return get_str(row, "ready") == "Unknown"
+
+
+def _find_running(cluster: JsonObject, live: LiveObjects) -> JsonObject:
+    holder = get_str(cluster, "status", "lock", "holder")
+    return live.get_object(resources.TALOS_OPERATION, get_key(cluster)[0], holder)
+
+
+def _get_cluster_name(document: JsonObject) -> str:
+    spec = get_object(document, "spec")
+    return get_str(spec, "clusterRef", "name") or get_str(spec, "targets", "clusterRef", "name")
+
+
+def _list_risks(old: JsonObject, new: JsonObject) -> Iterator[str]:
+    """Yield what a changed TalosCluster starts, or does to the running operation."""
+    mode = get_mode(new)
+    consent = _get_consent(new)
+    if consent == mode and (consent, mode) != (_get_consent(old), get_mode(old)):
+        yield (
+            f"it has the consent to migrate to `kubeProxy: {mode}`. "
+            "A migration reconfigures each machine, and breaks open connections."
+        )
+    elif old and mode != get_mode(old):
+        yield f"`kubeProxy: {mode}` is held until it has a consent; `gitops-ctl cni kube-proxy {mode}` writes one"
+
+    before = get_object(old, "spec")
+    spec = get_object(new, "spec")
+    if (controls := get_object(spec, "cni", "operation")) and controls != get_object(before, "cni", "operation"):
+        yield f"its operation gets {', '.join(f'{name}: {value}' for name, value in controls.items())}"
+    if (helm := get_object(spec, "cni", "helm")) and helm != get_object(before, "cni", "helm"):
+        yield "a Helm Job deploys Cilium again, which may restart its agent on every machine"
+    if (version := get_str(spec, "kubernetes", "version")) and spec["kubernetes"] != before.get("kubernetes"):
+        yield f"Kubernetes is upgraded to {version} on every machine"
+    if (rollout := get_object(spec, "machineConfig")) and rollout != before.get("machineConfig"):
+        names = format_list([get_str(patch, "name") for patch in get_objects(rollout, "patches")])
+        reboot = get_str(rollout, "reboot", default="ifNeeded")
+        yield f"the patches {names or 'in Git'} are rolled out to the machines, with `reboot: {reboot}`"
+
+
+def _get_consent(cluster: JsonObject) -> str:
+    return get_str(cluster, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH)

@@ -1,0 +1,118 @@
+"""Topology: what a commit does to the labels of Nodes, and what a source, a queue or a model deployment waits for."""
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
+from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
+from gitops_ctl.core.conditions import get_condition, get_ready_condition
+from gitops_ctl.core.duration import format_duration
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.next_step import build_cluster_step
+from gitops_ctl.jobs.description import (
+    KindDescription,
+    build_consent_step,
+    build_finding,
+    build_row,
+)
+from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
+from gitops_ctl.kube import resources
+
+
+class TopologyDescription(KindDescription):
+    """Describes a TopologySource, with the ConfigMap that holds its snapshot."""
+
+    def reads(self, obj: JsonObject, name: ObjectId, _document: JsonObject) -> bool:
+        return get_key(get_object(obj, "spec", "configMap", "configMapRef")) == (name.namespace, name.name)
+
+    def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
+        return source_summary(obj)
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        row = source_summary(obj)
+        if get_str(row, "ready") != "True" and (digest := get_str(row, "blockedDropDigest")):
+            yield build_finding(row, build_consent_step(row, "node-drop", digest))
+        else:
+            yield from super().list_findings(obj, live)
+
+
+class QueueDescription(KindDescription):
+    """Describes a managed ClusterQueue."""
+
+    def is_managed(self, obj: JsonObject) -> bool:
+        return is_managed(obj)
+
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        return queue_summary(obj, now=live.now)
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        row = self.summarize(obj, live)
+        words = ("explain", "queue", get_str(row, "name"))
+        if get_str(row, "reason") == "AwaitingDrainApproval":
+            # The status of a queue is Kueue's, and has no field for the digest. `explain` computes it.
+            text = "To see what would be drained, and the DIGEST that the approval is missing for:"
+            consent = build_consent_step(row, "drain", "DIGEST")
+            yield build_finding(row, build_cluster_step(text, *words, namespace=""), consent)
+        elif get_str(row, "ready") == "False" and not self.is_under_way(row):
+            step = build_cluster_step("Correct in Git what this explains:", *words, namespace="")
+            yield build_finding(row, step, is_failure=True)
+        elif get_str(row, "ready") != "True":
+            yield build_finding(row)
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        return get_str(row, "reason") == "Migrating"
+
+
+class ModelDescription(KindDescription):
+    """Describes a ModelDeployment."""
+
+    def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
+        return summarize_model(obj)
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        return get_str(row, "reason") in ("Starting", "Updating")
+
+
+def source_summary(obj: JsonObject) -> JsonObject:
+    """Return the row of a TopologySource."""
+    status = get_object(obj, "status")
+    row = build_row(resources.TOPOLOGY_SOURCE, obj)
+    cause = get_str(get_condition(status, "Valid") or EMPTY, "message")
+    message = get_str(row, "message")
+    return {
+        **row,
+        "message": message if cause in message else "; ".join(filter(None, (cause, message))),
+        "revision": get_str(status, "lastSuccessfulRevision"),
+        "sourceKind": get_str(status, "sourceKind"),
+        "selectedNodes": get_int(status, "selectedNodes"),
+        "conflictedNodes": get_int(status, "conflictedNodes"),
+        **({"blockedDropDigest": digest} if (digest := get_str(status, "blockedDropDigest")) else {}),
+    }
+
+
+def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
+    """Return the row of a managed ClusterQueue. During a drain, the message starts with its age."""
+    queue = ManagedQueue.from_json(obj)
+    ready = get_condition(get_object(obj, "status"), CONDITION) or EMPTY
+    age = drain_age_s(queue, now=now) if is_draining(queue) else None
+    message = get_str(ready, "message")
+    if age is not None:
+        message = "; ".join(part for part in (f"draining for {format_duration(max(0, int(age)))}", message) if part)
+    return {
+        **build_row(resources.CLUSTER_QUEUE, obj, ready),
+        "message": message,
+        "phase": queue.managed.annotations.get(PHASE, ""),
+        "stopPolicy": queue.managed.policy,
+        "reservingWorkloads": queue.usage.reserving,
+    }
+
+
+def summarize_model(obj: JsonObject) -> JsonObject:
+    """Return the row of a ModelDeployment."""
+    return {
+        **build_row(resources.MODEL_DEPLOYMENT, obj),
+        "message": get_str(get_ready_condition(obj), "message", default="no status yet; check that the manager runs"),
+        "roles": list(get_objects(obj, "status", "roles")),
+        "waiting": list(get_objects(obj, "status", "waiting")),
+    }

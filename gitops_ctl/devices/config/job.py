@@ -1,0 +1,166 @@
+"""Switch configuration: whether a device has its spec, and what is in the way. The judgement is in `explain`.
+
+The plan of a configuration needs its live state and the fleet's waves, so `workflows.changes.preview` puts it together
+from `explain`.
+"""
+
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE
+from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.core.json_value import (
+    JsonObject,
+    get_list,
+    get_objects,
+    get_str,
+)
+from gitops_ctl.core.next_step import NextStep
+from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
+from gitops_ctl.devices.config.explain.progress import ConfigProgress, DerivedReason, assess_progress
+from gitops_ctl.devices.config.explain.status_rows import summarize_config
+from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device
+from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.model.names import REGION, ZONE
+from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
+from gitops_ctl.jobs.description import (
+    KindDescription,
+)
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
+from gitops_ctl.kube.resources import DEVICE
+
+_STATUS_DRIFT_ENTRIES: Final = 5
+_DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
+
+
+class ConfigDescription(KindDescription):
+    """Describes a device configuration of any platform."""
+
+    def plan_change(self, _change: DeclaredChange) -> Iterable[ObjectPlan]:
+        return ()  # see the module's docstring
+
+    def assess_delivery(self, obj: JsonObject, _live: LiveObjects) -> Progress:
+        return add_next_steps(assess_progress(obj, commits=(), keeps_spec=True), obj)
+
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        return summarize_config(obj, now=live.now)
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        verdict = judge_device(obj, now=live.now)
+        if verdict.ready not in ("True", PARTIAL):
+            reason = verdict.reason or "NoStatus"
+            yield Finding(reason, verdict.message, verdict.steps, verdict.is_failure, verdict.since, verdict.commit)
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        return get_str(row, "ready") == "Unknown" and get_str(row, "reason") != DerivedReason.STALE
+
+    def format_details(self, row: JsonObject) -> Iterable[str]:
+        return format_config_details(row)
+
+    def list_notices(self, config: ObjectSummary) -> Iterator[NotifiedProblem]:
+        ready = config.ready
+        if config.halt is not None:
+            digest, message = config.halt
+            yield NotifiedProblem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
+        if config.phase == "Drifted":
+            yield NotifiedProblem(Topic.DRIFT, ready.reason, ready.message)
+        elif ready.reason in ("ConsentRequired", "Restored"):
+            # Each plan needs its own signature, so a wait for another plan is another problem.
+            yield NotifiedProblem(Topic.APPROVAL_WAITING, ready.reason, ready.message, config.plan_digest)
+        elif config.phase == "Failed" and config.get_condition("Stalled").status == "True":
+            # A correction that fails for the same reason is another failure.
+            yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
+
+
+class DeviceDescription(KindDescription):
+    """Describes a CiscoDevice. Its configuration tells whether a change of it has arrived.
+
+    Only a device that has failed is shown: without a node worker, a configured device never becomes Ready.
+    """
+
+    def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
+        return {**summarize_device(obj), "revision": ""}
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        return super().list_findings(obj, live) if _has_failed(obj) else iter(())
+
+    def select_shown(self, live: LiveObjects) -> Iterable[JsonObject]:
+        return filter(_has_failed, super().select_shown(live))
+
+
+def _has_failed(device: JsonObject) -> bool:
+    return get_str(device, "status", "phase") == "Error"
+
+
+def add_next_steps(progress: ConfigProgress, config: JsonObject) -> Progress:
+    """Return a device's progress with the commands that a person can run next."""
+    message = progress.message
+    steps: tuple[NextStep, ...] = ()
+    if progress.stage is CommitStage.SUPERSEDED or (progress.is_replaced and progress.stage.is_failure):
+        steps = (NextStep("Follow the later commit."),)
+    elif progress.stage.is_failure:
+        verdict = judge_device(config, now=None)
+        message = verdict.message if progress.stage is CommitStage.HALTED else message
+        steps = verdict.steps
+    elif progress.stage is CommitStage.PAUSED or (
+        progress.stage is CommitStage.COMPARED and progress.reason != ConfigReason.IN_SYNC
+    ):
+        steps = (build_enforce_step(progress.name),)
+    return Progress(progress.stage, progress.reason, message, steps)
+
+
+def summarize_device(obj: JsonObject) -> JsonObject:
+    """Summarize a CiscoDevice.
+
+    It has no Ready condition, so its phase gives `ready`. The message is that of a false `TopologyReady` condition.
+    """
+    device = view_as(CiscoDevice, obj)
+    metadata = device.metadata
+    spec = device.spec
+    status = device.status
+    cause = next((item for item in status.conditions if (item.type, item.status) == ("TopologyReady", "False")), None)
+    return {
+        "kind": DEVICE.gvk.kind,
+        "namespace": metadata.namespace,
+        "name": metadata.name,
+        "ready": _DEVICE_READINESS.get(status.phase or "", "Unknown"),
+        "reason": status.phase or "",
+        "message": cause.message if cause else "",
+        "since": cause.last_transition_time if cause else "",
+        "region": metadata.labels.get(REGION) or spec.region or "",
+        "zone": metadata.labels.get(ZONE) or spec.zone or "",
+        "site": metadata.annotations.get(ANNOTATION_SITE, ""),
+        "model": metadata.annotations.get(ANNOTATION_MODEL, ""),
+        "address": spec.address,
+        "identity": spec.physical_identity or "",
+        "node": status.node_identity.node_name if status.node_identity else "",
+        "lockedBy": status.topology_lock.campaign_name if status.topology_lock else "",
+        "conditions": [get_json(item) for item in status.conditions],
+    }
+
+
+def format_config_details(summary: JsonObject) -> Iterator[str]:
+    """Yield the lines that `status` prints for a device's notes and first differences from Git, if it has any.
+
+    Differences in secrets are always included.
+    """
+    lines = [get_str(change, "line") for change in get_objects(summary, "changes")]
+    notes = get_list(summary, "notes")
+    if not lines and not notes:
+        return
+    namespace = get_str(summary, "namespace")
+    name = get_str(summary, "name")
+    subject = "enforcing would send" if get_str(summary, "driftPolicy") != "revert" else "differs from Git"
+    yield from ("", f"{namespace}/{name}: {subject} (device -> Git)")
+    yield from (f"  ! {note}" for note in notes)
+    # A secret is never among the lines that are left out.
+    secrets = {
+        get_str(change, "line") for change in get_objects(summary, "changes") if "secret" in get_str(change, "note")
+    }
+    shown = [line for position, line in enumerate(lines) if position < _STATUS_DRIFT_ENTRIES or line in secrets]
+    yield from (f"  {line}" for line in shown)
+    if len(lines) > len(shown):
+        yield f"  and {len(lines) - len(shown)} more; see `gitops-ctl explain device/{name} -n {namespace}`"

@@ -1,0 +1,110 @@
+"""Upgrades: what a commit does to a rollout, whether its switches have the release, and what it waits for."""
+
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.core.json_value import (
+    JsonObject,
+    get_int,
+    get_object,
+    get_str,
+)
+from gitops_ctl.core.next_step import NextStep, build_cluster_step
+from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
+from gitops_ctl.devices.upgrades.explain.standing import (
+    RolloutStanding,
+    decide_standing,
+    describe_next_step,
+    is_from_command,
+)
+from gitops_ctl.jobs.description import (
+    KindDescription,
+)
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
+from gitops_ctl.kube import resources
+
+_STAGES: Final = {
+    RolloutStanding.SUCCEEDED: CommitStage.APPLIED,
+    RolloutStanding.HALTED: CommitStage.HALTED,
+    RolloutStanding.CANCELLED: CommitStage.SUPERSEDED,
+    RolloutStanding.AWAITING_APPROVAL: CommitStage.PAUSED,
+    RolloutStanding.CANARIES_PASSED: CommitStage.PAUSED,
+    RolloutStanding.PAUSED: CommitStage.PAUSED,
+    RolloutStanding.HELD: CommitStage.PAUSED,
+}
+
+
+class RolloutDescription(KindDescription):
+    """Describes an IOSXESoftwareRollout, with the upgrades of its devices."""
+
+    def assess_delivery(self, obj: JsonObject, _live: LiveObjects) -> Progress:
+        return assess_rollout(obj)
+
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        own = get_key(obj)[0]
+        upgrades = {
+            name: item for (namespace, name), item in live.get_objects(resources.UPGRADE).items() if namespace == own
+        }
+        return add_pull_request(rollout_summary(obj, upgrades), live.get_objects(resources.PROPOSAL).values())
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        from gitops_ctl.devices.upgrades.explain.findings import list_rollout_findings  # noqa: PLC0415 - it loads the planners
+
+        return list_rollout_findings(obj, self.summarize(obj, live), live)
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        return get_str(row, "ready") == "Unknown"
+
+    def list_notices(self, rollout: ObjectSummary) -> Iterator[NotifiedProblem]:
+        ready = rollout.ready
+        resume = rollout.get_condition("CanaryResumeRequired")
+        if rollout.phase == "Failed" or _is_halted(rollout):
+            yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
+        if rollout.phase == "AwaitingApproval":
+            yield NotifiedProblem(Topic.APPROVAL_WAITING, ready.reason, ready.message, rollout.plan_digest)
+        elif rollout.phase == "Paused" and resume.status == "True":
+            yield NotifiedProblem(Topic.APPROVAL_WAITING, resume.type, ready.message)
+
+
+def assess_rollout(obj: JsonObject) -> Progress:
+    """Return how far a rollout got. The reason is its standing."""
+    namespace, name = get_key(obj)
+    row = rollout_summary(obj, {})
+    standing = decide_standing(row)
+
+    # A rollout that has prepared its devices goes on once their activation is approved.
+    is_behind = get_int(obj, "status", "observedGeneration") < get_int(obj, "metadata", "generation")
+    if standing is RolloutStanding.SUCCEEDED and is_behind and get_object(obj, "spec", "activationApproval"):
+        standing = RolloutStanding.RUNNING
+
+    stage = _STAGES.get(standing, CommitStage.WAITING)
+    if standing is RolloutStanding.PLANNING and get_str(row, "ready") == "False":
+        stage = CommitStage.BLOCKED
+
+    advice = describe_next_step(row)
+    explain = build_cluster_step("Run", "explain", "rollout", name, namespace=namespace)
+    step = NextStep(advice) if is_from_command(obj) else explain
+    return Progress(stage, standing.value, get_str(row, "cause"), (step,) if advice else ())
+
+
+def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonObject:
+    """Return the row of a rollout, with `pullRequest` if an open one would approve its plan."""
+    namespace, name = get_key(row)
+    wanted = (namespace, f"rollout-approval/{namespace}/{name}", "Open")
+    for proposal in proposals if get_str(row, "phase") == "AwaitingApproval" else ():
+        is_own = (
+            get_key(proposal)[0],
+            get_str(proposal, "spec", "reason"),
+            get_str(proposal, "status", "phase"),
+        ) == wanted
+        if is_own and (url := get_str(proposal, "status", "url")):
+            return {**row, "pullRequest": url}
+    return row
+
+
+def _is_halted(rollout: ObjectSummary) -> bool:
+    """Return True if a rollout stopped by itself: for a refused revision, revoked approver, or changed inputs."""
+    is_fenced = any(rollout.get_condition(kind).status == "True" for kind in ("PolicyChanged", "SourceChanged"))
+    return rollout.ready.reason in ("RevisionRefused", "ApproverRevoked") or (is_fenced and rollout.phase == "Paused")

@@ -1,0 +1,89 @@
+"""What is wrong with a GitSource: a failed fetch, a rejected commit, or stale resolved files."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from gitops_ctl.api.names import RESOLVED_FILES_STALE
+from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.core.conditions import get_condition, is_true
+from gitops_ctl.core.json_value import (
+    EMPTY,
+    JsonObject,
+    get_bool,
+    get_object,
+    get_str,
+)
+from gitops_ctl.core.next_step import build_checkout_step
+from gitops_ctl.jobs.description import (
+    SIGN,
+    KindDescription,
+    build_finding,
+)
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.jobs.repository import build_retry_step, build_suspended_finding, summarize_object
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
+
+
+class SourceDescription(KindDescription):
+    """Describes a GitSource."""
+
+    def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
+        is_settled = get_bool(obj, "spec", "suspend") or get_str(self.summarize(obj, live), "ready") == "True"
+        return Progress(CommitStage.APPLIED) if is_settled else super().assess_delivery(obj, live)
+
+    def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
+        return summarize_object(self.resource, obj)
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        return _list_source_findings({**self.summarize(obj, live), "suspend": get_bool(obj, "spec", "suspend")})
+
+    def list_notices(self, source: ObjectSummary) -> Iterator[NotifiedProblem]:
+        verified = source.get_condition("Verified")
+        if verified.status == "False":
+            yield NotifiedProblem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
+
+
+def _list_source_findings(row: JsonObject) -> Iterator[Finding]:
+    rejected = get_object(row, "rejected")
+    stale = get_condition(row, RESOLVED_FILES_STALE) or EMPTY
+    if get_str(stale, "status") == "True":
+        step = build_checkout_step(f"Run the command that the message names, {SIGN}. To check your clone:", "check")
+        yield build_finding(row, step, cause=stale, is_failure=True)
+        if get_str(row, "reason") == get_str(stale, "reason") and not row.get("suspend"):
+            return
+    if row.get("suspend"):
+        yield build_suspended_finding(row, "gsrc")
+    elif base := get_str(rejected, "recoverCommand").rpartition(" ")[2]:
+        yield _build_rejection_finding(row, base)
+    elif get_str(row, "ready") == "False":
+        yield build_finding(row, build_retry_step(row, "gsrc"), is_failure=True)
+    elif get_str(row, "ready") != "True":
+        yield build_finding(row)
+    elif is_true(row, "SourceStale"):
+        step = build_retry_step(row, "gsrc", "Check that the Git server is current. To fetch now:")
+        yield build_finding(row, step, cause=get_condition(row, "SourceStale") or EMPTY)
+
+
+def _build_rejection_finding(row: JsonObject, base: str) -> Finding:
+    """Return the finding for a rejected commit, with steps to revert or ratify it. `base` is the last good one."""
+    rejected = get_object(row, "rejected")
+    commit = get_str(rejected, "commit")
+    signer = get_str(rejected, "person") or get_str(rejected, "key")
+    text = f"Undo `{commit[:12]}` with a signed commit that returns to the last good one, `{base[:12]}`, and push:"
+    undo = build_checkout_step(text, "recover", "revert", base)
+    text = f"Or keep `{commit[:12]}`, as a person who may make that change:"
+    keep = build_checkout_step(text, "recover", "ratify", base)
+    start = f"commit {commit[:12]}{f' by {signer}' if signer else ''} is rejected and blocks all later ones"
+    message = ": ".join(filter(None, (start, describe_rejection(rejected))))
+    return replace(build_finding(row, undo, keep, is_failure=True), message=message, commit=commit)
+
+
+def describe_rejection(rejected: JsonObject) -> str:
+    """Return why a commit was rejected, from `status.rejected` of its GitSource.
+
+    That is its `cause`, or else its verb, path, rule and hint. The condition's message is mostly advice, so it is not
+    used.
+    """
+    change = f"{get_str(rejected, 'verb')} {get_str(rejected, 'path')}".strip()
+    facts = (change, get_str(rejected, "rule"), get_str(rejected, "hint"))
+    return get_str(rejected, "cause") or ": ".join(filter(None, facts))

@@ -1,0 +1,138 @@
+"""Network controllers: what a commit will send, whether the controller has it, and what is in the way."""
+
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.api.write_holds import HOLD_REASONS, WRITES_PAUSED, get_owning_sync
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import (
+    EMPTY,
+    JsonObject,
+    get_bool,
+    get_str,
+)
+from gitops_ctl.core.next_step import build_checkout_step, build_cluster_step
+from gitops_ctl.jobs.description import (
+    NOT_OBSERVED,
+    KindDescription,
+    build_explain_step,
+    build_finding,
+    is_observed,
+)
+from gitops_ctl.jobs.notices import NotifiedProblem, Topic
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
+from gitops_ctl.kube import resources
+from gitops_ctl.network_controllers.summary import (
+    format_controller_details,
+    summarize_controller,
+    summarize_controller_config,
+)
+
+_PASSING_REASONS: Final = ("GrantPending", "LeaseHeldElsewhere", "LeaseLost", "WorkerUnavailable", "RateLimited")
+"""Ready is False, and usually changes without a person."""
+_WRITE_FAILURES: Final = ("ApplyFailed", "TaskTimeout")
+_WRITING_PHASES: Final = ("Applying", "Waiting", "Verifying")
+
+
+class ControllerDescription(KindDescription):
+    """Describes a NetworkController: whether its worker runs and can log in."""
+
+    def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
+        # A commit that pauses the worker has arrived once the worker has stopped.
+        is_paused = is_observed(obj) and get_str(obj, "status", "phase") == "Paused"
+        return Progress(CommitStage.APPLIED) if is_paused else super().assess_delivery(obj, live)
+
+    def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
+        return summarize_controller(obj)
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        row = self.summarize(obj, live)
+        if get_str(row, "reason") in _PASSING_REASONS:
+            yield build_finding(row)
+        else:
+            yield from super().list_findings(obj, live)
+
+    def is_under_way(self, row: JsonObject) -> bool:
+        # A Pending object has no status yet.
+        return get_str(row, "ready") == "Unknown" and get_str(row, "reason") != "Pending"
+
+
+class ControllerConfigDescription(ControllerDescription):
+    """Describes a NetworkControllerConfig, with the ConfigMap that may hold its document."""
+
+    def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
+        row = self.summarize(obj, live)
+        finding = next(self.list_findings(obj, live), None) or build_finding(row)
+        controller = self._find_controller(obj, live)
+        if not is_observed(obj):
+            # The worker takes no new spec while it is stopped or cannot log in.
+            describer = ControllerDescription(resources.NETWORK_CONTROLLER)
+            waiting = Finding(NOT_OBSERVED, "the worker has not compared the controller with this spec yet")
+            finding = next(describer.list_findings(controller, live), waiting) if controller else waiting
+            row = EMPTY
+
+        is_paused = get_bool(controller, "spec", "paused")
+        stage = CommitStage.PAUSED if is_paused else _decide_stage(row, finding)
+        if stage is CommitStage.APPLIED:
+            return Progress(stage)
+        return Progress(stage, finding.reason, finding.message, finding.steps)
+
+    def reads(self, obj: JsonObject, name: ObjectId, _document: JsonObject) -> bool:
+        return (get_key(obj)[0], get_str(obj, "spec", "source", "configMapRef", "name")) == (name.namespace, name.name)
+
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        return summarize_controller_config(obj, self._find_controller(obj, live) or None)
+
+    def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
+        row = self.summarize(obj, live)
+        namespace, name = get_key(row)
+        reason = get_str(row, "reason")
+        sync = get_owning_sync(obj)
+        if reason == WRITES_PAUSED:
+            words = ("resume", get_str(row, "controller"))
+            yield build_finding(row, build_cluster_step("To go on:", *words, namespace=namespace))
+        elif reason in HOLD_REASONS and sync:
+            words = ("resume", f"gsync/{sync.name}")
+            yield build_finding(row, build_cluster_step("To go on:", *words, namespace=sync.namespace))
+        elif _is_only_reported(row) and reason != "InSync":
+            enforce = build_checkout_step("To write what Git has, from now on:", "commit", "--enforce", name)
+            yield build_finding(row, build_explain_step(row, "To list the differences:"), enforce)
+        elif reason in _WRITE_FAILURES:
+            text = "If the cause was outside Git, send the same change again:"
+            retry = build_cluster_step(text, "reconcile", f"nccfg/{name}", namespace=namespace)
+            yield build_finding(row, build_explain_step(row, "To see what was refused:"), retry, is_failure=True)
+        else:
+            yield from super().list_findings(obj, live)
+
+    def format_details(self, row: JsonObject) -> Iterable[str]:
+        return format_controller_details(row)
+
+    def list_notices(self, config: ObjectSummary) -> Iterator[NotifiedProblem]:
+        ready = config.ready
+        if config.phase == "Drifted":
+            yield NotifiedProblem(Topic.DRIFT, ready.reason, ready.message)
+        elif ready.reason in _WRITE_FAILURES:
+            # A correction that fails for the same reason is another failure.
+            yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
+
+    def _find_controller(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        name = get_str(obj, "spec", "controllerRef", "name")
+        return live.get_object(resources.NETWORK_CONTROLLER, get_key(obj)[0], name)
+
+
+def _is_only_reported(row: JsonObject) -> bool:
+    """Return True if a config has a finished comparison, and may not write."""
+    return get_str(row, "mode") != "apply" and get_str(row, "reason") in ("InSync", "Drifted", "Unsupported")
+
+
+def _decide_stage(row: JsonObject, finding: Finding) -> CommitStage:
+    if _is_only_reported(row):
+        return CommitStage.COMPARED
+    if get_str(row, "ready") == "True":
+        return CommitStage.APPLIED
+    if finding.reason in _WRITE_FAILURES:
+        return CommitStage.FAILED
+    if finding.steps:
+        return CommitStage.BLOCKED
+    return CommitStage.WRITING if get_str(row, "phase") in _WRITING_PHASES else CommitStage.WAITING

@@ -1,0 +1,153 @@
+"""Find the objects that a commit changes, and ask their jobs whether each is delivered. No I/O.
+
+Device configurations and rollouts record earlier commits, so `scope` and `rollout_steps` follow them device by device.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.write_holds import get_owning_sync
+from gitops_ctl.core.ids import NamespacedName, ObjectId, is_terminating
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.explain.live_config import is_present
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.registry import RegisteredKind
+from gitops_ctl.jobs.state import CommitStage, LiveObjects, get_key
+from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL, SYNC, TALOS_OPERATION
+from gitops_ctl.workflows.follow.steps import FollowReason, FollowStep, build_step, get_target_namespace, reads_file
+
+_NOT_RESULTS: Final = (GIT_SOURCE, SYNC, PROPOSAL, TALOS_OPERATION)
+"""A GitSource or Sync has commits of its own, and the others are never in Git."""
+
+
+@dataclass(frozen=True, slots=True)
+class ChangedObjects:
+    """What a commit changes below the paths of some Syncs.
+
+    Attributes:
+        declared: the objects that a job describes. The value is False for one that leaves Git.
+        inputs: the documents that such objects may read.
+        rendering: the Syncs that render. Git does not show which of their objects change, so all count.
+        unassessed: the steps of the objects that nobody can assess.
+        has_plain: it changes or removes an object for which only the Sync answers.
+    """
+
+    declared: Mapping[ObjectId, bool] = field(default_factory=dict)
+    inputs: Sequence[tuple[ObjectId, JsonObject]] = ()
+    rendering: frozenset[NamespacedName] = frozenset()
+    unassessed: Sequence[FollowStep] = ()
+    has_plain: bool = False
+
+    def list_kinds(self) -> list[RegisteredKind]:
+        """Return the kinds whose live objects `assess_objects` needs."""
+        readers = {kind for name, _ in self.inputs for kind in registry.list_readers(name.group_kind)}
+        named = {name.group_kind for name in self.declared}
+        return [
+            kind
+            for kind in registry.KINDS
+            if kind in readers or kind.resource.gvk.group_kind in named or (self.rendering and is_result(kind))
+        ]
+
+
+def is_result(kind: RegisteredKind) -> bool:
+    """Return True if each object of the kind that a Sync applies tells whether that Sync's revision is delivered."""
+    return not kind.has_history and kind.resource not in _NOT_RESULTS
+
+
+def find_changed_objects(
+    old: Mapping[ObjectId, Document],
+    new: Mapping[ObjectId, Document],
+    syncs: Sequence[Sync],
+    *,
+    has_devices: bool = True,
+) -> ChangedObjects:
+    """Return what these Syncs make of the changed documents. Without `has_devices`, nobody else follows a device."""
+    declared: dict[ObjectId, bool] = {}
+    inputs = []
+    unassessed = []
+    has_plain = bool(old.keys() - new.keys())
+    for sync, document in _list_read(syncs, [*old.values(), *new.values()]):
+        kind = registry.find_kind(document.id.group_kind)
+        is_namespaced = kind is None or kind.resource.namespaced
+        name = document.id._replace(
+            namespace=(is_namespaced and (document.id.namespace or get_target_namespace(sync))) or ""
+        )
+        is_kept = new.get(document.id) is document
+        is_remote = sync.spec.kube_config_secret_ref is not None
+
+        if kind and kind.has_history and has_devices:
+            continue
+        if kind is None or not kind.description.is_managed(document.tree) or (is_remote and sync.spec.wait):
+            has_plain = True
+            inputs += [] if is_remote else [(name, document.tree)]
+            if is_kept and registry.is_undescribed(name.group_kind):
+                unassessed.append(_describe_unassessed(name, "no job describes this kind"))
+        elif not is_remote:
+            declared[name] = is_kept  # the new documents come last
+        elif is_kept:
+            unassessed.append(_describe_unassessed(name, "it is in another cluster, and its Sync lacks spec.wait"))
+
+    rendering = frozenset(_get_key(sync) for sync in syncs if is_present(sync.spec.render))
+    read = [(name, tree) for name, tree in inputs if any(registry.list_readers(name.group_kind))]
+    return ChangedObjects(declared, read, rendering, unassessed, has_plain or bool(rendering))
+
+
+def _list_read(syncs: Sequence[Sync], documents: Sequence[Document]) -> Iterator[tuple[Sync, Document]]:
+    plain = [sync for sync in syncs if not is_present(sync.spec.render)]
+    return ((sync, document) for document in documents for sync in plain if reads_file(sync, document.file))
+
+
+def _get_key(sync: Sync) -> NamespacedName:
+    return NamespacedName(sync.metadata.namespace, sync.metadata.name)
+
+
+def assess_objects(
+    changed: ChangedObjects, live: LiveObjects, owners: Collection[NamespacedName], *, is_applied: bool
+) -> list[FollowStep]:
+    """Return the step of each changed object. `owners` are the source's Syncs, and `is_applied` is their result."""
+    if not is_applied:
+        message = "the commit has not reached it yet"
+        kept = (name for name, is_kept in changed.declared.items() if is_kept)
+        return [FollowStep(*name[1:], CommitStage.WAITING, message=message, is_object=True) for name in kept]
+
+    steps = []
+    for kind in changed.list_kinds():
+        group_kind = kind.resource.gvk.group_kind
+        objects = {ObjectId(*group_kind, *key): obj for key, obj in live.get_objects(kind.resource).items()}
+        for name, obj in objects.items():
+            owner = get_owning_sync(obj)
+            is_reader = owner in owners and any(kind.description.reads(obj, *item) for item in changed.inputs)
+            is_rendered = owner in changed.rendering and is_result(kind) and kind.description.is_managed(obj)
+            is_changed = name in changed.declared and (changed.declared[name] or is_terminating(obj))
+            if is_reader or is_rendered or is_changed:
+                steps.append(
+                    assess_object(kind, obj, live, is_indirect=is_reader or (is_rendered and bool(kind.inputs)))
+                )
+
+        for name, is_kept in changed.declared.items():
+            if is_kept and name.group_kind == group_kind and name not in objects:
+                steps.append(_describe_missing(name, is_read=group_kind.kind in live.objects))
+    return [*steps, *changed.unassessed]
+
+
+def assess_object(kind: RegisteredKind, obj: JsonObject, live: LiveObjects, *, is_indirect: bool) -> FollowStep:
+    """Return how far the current spec of a live object got."""
+    step = build_step(kind.resource.gvk.kind, *get_key(obj), kind.description.assess_delivery(obj, live))
+    if is_terminating(obj) and not step.stage.is_failure:
+        step = replace(step, stage=CommitStage.WAITING, message="it is being deleted")
+    return replace(step, is_object=True, is_indirect=is_indirect)
+
+
+def _describe_missing(name: ObjectId, *, is_read: bool) -> FollowStep:
+    if not is_read:
+        return _describe_unassessed(name, "its status cannot be read, for lack of a permission or of its controller")
+    message = "the system does not have it; a later commit may have removed it"
+    return FollowStep(*name[1:], CommitStage.BLOCKED, FollowReason.NOT_FOUND.value, message, is_object=True)
+
+
+def _describe_unassessed(name: ObjectId, cause: str) -> FollowStep:
+    message = f"it is applied, but what came of that is not known: {cause}"
+    return FollowStep(*name[1:], CommitStage.NOT_ASSESSED, message=message, is_object=True)
