@@ -55,6 +55,7 @@ class ObjectPlan:
         risks: what may do harm, or is not known. They come first, and are never folded away.
         consents: the consents that it gives or still needs, each with its command.
         devices: the devices that it touches.
+        is_listing: the effects only name documents and their fields. A pull request folds that away.
     """
 
     subject: str
@@ -62,6 +63,7 @@ class ObjectPlan:
     risks: tuple[str, ...] = ()
     consents: tuple[str, ...] = ()
     devices: tuple[ObjectId, ...] = ()
+    is_listing: bool = False
 
 
 def plan_documents(change: DeclaredChange, kind: GroupKind) -> Iterator[ObjectPlan]:
@@ -78,9 +80,9 @@ def plan_documents(change: DeclaredChange, kind: GroupKind) -> Iterator[ObjectPl
 
     effects = tuple(f"{sign} {format_list(names)}{fields}" for (sign, fields), names in groups.items())
     removed = groups.get(("-", ""))
-    risks = (f"a Sync that prunes deletes {format_list(removed)} from the cluster",) if removed else ()
+    risks = (f"A Sync that prunes deletes {format_list(removed)} from the cluster.",) if removed else ()
     if effects:
-        yield ObjectPlan(kind.kind, effects, risks, tuple(consents))
+        yield ObjectPlan(kind.kind, effects, risks, tuple(consents), is_listing=True)
 
 
 def list_changed_fields(old: JsonObject, new: JsonObject) -> list[str]:

@@ -22,6 +22,7 @@ class RegisteredKind:
         inputs: kinds whose documents change what an object does, without a change of its own.
         related: kinds whose live objects the description reads.
         has_history: its status records earlier commits, and `workflows.follow.scope` follows it device by device.
+        plans_live: its plan reads the live objects.
     """
 
     resource: Resource
@@ -30,6 +31,7 @@ class RegisteredKind:
     inputs: tuple[Resource, ...] = ()
     related: tuple[Resource, ...] = ()
     has_history: bool = False
+    plans_live: bool = False
 
     @property
     def description(self) -> KindDescription:
@@ -69,6 +71,7 @@ KINDS: Final = (
         "ControllerConfigDescription",
         inputs=(resources.CONFIG_MAP,),
         related=(resources.NETWORK_CONTROLLER,),
+        plans_live=True,
     ),
     RegisteredKind(
         resources.ROLLOUT,

@@ -5,6 +5,7 @@ from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.write_holds import HOLD_REASONS, WRITES_PAUSED, get_owning_sync
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import (
     EMPTY,
@@ -13,6 +14,7 @@ from gitops_ctl.core.json_value import (
     get_str,
 )
 from gitops_ctl.core.next_step import build_checkout_step, build_cluster_step
+from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan, list_changed_fields
 from gitops_ctl.jobs.description import (
     NOT_OBSERVED,
     KindDescription,
@@ -32,11 +34,21 @@ from gitops_ctl.network_controllers.summary import (
 _PASSING_REASONS: Final = ("GrantPending", "LeaseHeldElsewhere", "LeaseLost", "WorkerUnavailable", "RateLimited")
 """Ready is False, and usually changes without a person."""
 _WRITE_FAILURES: Final = ("ApplyFailed", "TaskTimeout")
-_WRITING_PHASES: Final = ("Applying", "Waiting", "Verifying")
+_ACCESS_FIELDS: Final = ("spec.endpoint", "spec.tls", "spec.credentialSecretRef")
 
 
 class ControllerDescription(KindDescription):
     """Describes a NetworkController: whether its worker runs and can log in."""
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        for name, old, new in change.list_changed(self.resource):
+            fields = [field for field in list_changed_fields(old, new) if field in _ACCESS_FIELDS]
+            if old and new and fields:
+                risk = (
+                    f"With another {format_list(fields)}, its login and every enforced config may go to another system."
+                )
+                yield ObjectPlan(f"Network controller {name.name}", risks=(risk,))
+        yield from super().plan_change(change)
 
     def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
         # A commit that pauses the worker has arrived once the worker has stopped.
@@ -60,6 +72,13 @@ class ControllerDescription(KindDescription):
 
 class ControllerConfigDescription(ControllerDescription):
     """Describes a NetworkControllerConfig, with the ConfigMap that may hold its document."""
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        kind = self.resource.gvk.group_kind
+        if change.list_names(kind) or any(name.group_kind == kind for name in change.read_after(self.resource)):
+            from gitops_ctl.network_controllers.explain.config_plan import plan_configs  # noqa: PLC0415 - it loads the adapters
+
+            yield from plan_configs(change)
 
     def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
         row = self.summarize(obj, live)
@@ -135,4 +154,4 @@ def _decide_stage(row: JsonObject, finding: Finding) -> CommitStage:
         return CommitStage.FAILED
     if finding.steps:
         return CommitStage.BLOCKED
-    return CommitStage.WRITING if get_str(row, "phase") in _WRITING_PHASES else CommitStage.WAITING
+    return CommitStage.WRITING if get_str(row, "phase") == "Applying" else CommitStage.WAITING

@@ -20,6 +20,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import fetch_paced_fleet
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
+from gitops_ctl.jobs.registry import KINDS
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
 
@@ -42,6 +43,7 @@ class LiveState:
     Attributes:
         pace: the `sync`, `setting`, `size` and `policy_limit` of a `PacedFleet`, if there are waves to forecast.
         is_partial: something that the waves depend on could not be read.
+        objects: those that the plan of another job reads.
     """
 
     configs: list[msgspec.Raw] = field(default_factory=list)
@@ -49,6 +51,7 @@ class LiveState:
     syncs: list[msgspec.Raw] = field(default_factory=list)
     pace: tuple[NamespacedName, int | str, int, int] | None = None
     is_partial: bool = False
+    objects: list[msgspec.Raw] = field(default_factory=list)
 
 
 class LiveStateReader:
@@ -63,6 +66,9 @@ class LiveStateReader:
         self._syncs: set[NamespacedName] = set()
 
     async def read(self, wanted: Sequence[tuple[str, str, str]]) -> LiveState:
+        await self._read_objects([(namespace, name) for namespace, name, device in wanted if not device])
+        wanted = [item for item in wanted if item[2]]
+
         by_namespace: dict[str, dict[str, str]] = {}
         for namespace, name, device in wanted:
             if all(re.fullmatch(patterns.NAME, text) for text in (namespace, name, device)):
@@ -87,13 +93,20 @@ class LiveStateReader:
             state.pace = (fleet.sync, fleet.setting, fleet.size, fleet.policy_limit)
         return state
 
+    async def _read_objects(self, keys: Sequence[tuple[str, str]]) -> None:
+        valid = [key for key in keys if all(re.fullmatch(patterns.NAME, text) for text in key)]
+        for namespace in sorted({namespace for namespace, _ in valid})[:_MAX_NAMESPACES]:
+            names = {name for own, name in valid if own == namespace}
+            for kind in (kind for kind in KINDS if kind.plans_live):
+                self._state.objects += await self._list(kind.resource, namespace, names)
+
     async def _list(self, resource: Resource, namespace: str, names: Collection[str]) -> list[msgspec.Raw]:
         """Return the visible objects with these names, or all without names. The manager may list them, but not get."""
 
         def keep(obj: JsonObject) -> msgspec.Raw | None:
             if (names and get_str(obj, "metadata", "name") not in names) or not self._is_visible(obj, resource):
                 return None
-            if resource is not DEVICE:
+            if resource in DEVICE_CONFIGS.values():
                 self._config_metadata.append({"metadata": _get_metadata(obj)})
             if parse_owner(obj) and (sync := get_owning_sync(obj)):
                 self._syncs.add(sync)

@@ -3,41 +3,27 @@
 import sys
 from collections import deque
 from collections.abc import Callable, Collection
-from datetime import datetime
-from typing import Final
 
 import msgspec
 
-from gitops_ctl.app.checks.topology_preview import preview_topology
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.model.names import OPERATIONS_GROUP, ROLLOUT_KIND
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS
 from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, register_device_comparison
-from gitops_ctl.git.source.checks.previews import (
-    PlanPreview,
-    register_comparison,
-    register_plan,
-)
 from gitops_ctl.git.source.checks.sandbox import serve
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 
-ROLLOUT: Final = GroupKind(OPERATIONS_GROUP, ROLLOUT_KIND)
-
 
 def prepare(settings: str) -> None:
-    """Register the validation rules, previews and device checks that the check of a pull request uses.
+    """Register the validation rules and device checks that the check of a pull request uses.
 
     `settings` is the JSON of the scheduling options, or empty for the defaults.
     """
     register_domains(msgspec.json.decode(settings, type=SchedulingOptions) if settings else None)
-    register_previews()
     register_device_checks()
 
 
@@ -85,18 +71,6 @@ class _DeviceChecks:
 
         overrides = next((found for documents, found in self._overrides if documents is change.head), [])
         return preview_devices(change, overrides)
-
-
-def register_previews() -> None:
-    """Register the previews of software rollouts and of TopologySource changes for the check of a pull request."""
-    register_plan(ROLLOUT, _build_preview)
-    register_comparison("topology", preview_topology)
-
-
-def _build_preview(rollout: JsonObject, documents: tuple[JsonObject, ...], now: datetime) -> PlanPreview:
-    from gitops_ctl.app.checks.rollout_preview import build_rollout_preview  # noqa: PLC0415 - half of the start time
-
-    return build_rollout_preview(rollout, documents, now)
 
 
 if __name__ == "__main__":

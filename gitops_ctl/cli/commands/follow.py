@@ -18,6 +18,7 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal, list_waiting_proposals
@@ -186,6 +187,8 @@ def _print_result(commit: str, result: FollowResult, outcome: _Outcome) -> None:
         echo("", _summarize(commit, result, outcome.steps))
     for summary in outcome.upgrades:
         write_upgrade(summary, with_devices=False)
+        if get_str(summary, "standing") == RolloutStanding.RUNNING and (cause := get_str(summary, "cause")):
+            echo(f"  now:  {cause}")
     for progress in outcome.migrations:
         _print_migration(progress)
 

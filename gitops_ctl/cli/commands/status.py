@@ -16,17 +16,12 @@ from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, r
 from gitops_ctl.cli.database_watch import watch_database
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.rollout.status import (
-    write_rollout,
-    write_upgrade,
-)
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
-from gitops_ctl.devices.upgrades.explain.standing import summarize_upgrade
 from gitops_ctl.jobs.registry import get_description
 from gitops_ctl.jobs.repository import list_resume_words
 from gitops_ctl.sync.causes import unify_causes
@@ -179,15 +174,22 @@ def _print_table(items: Sequence[JsonObject], *, form: OutputFormat, repaint: bo
         for item in items:
             _print_details(item, is_plain=is_plain)
             echo(*get_description(get_str(item, "kind")).format_details(item))
-            if not is_plain:
-                write_rollout(item)
-            elif get_str(item, "kind") == ROLLOUT_KIND and get_str(item, "ready") != "True":
-                write_upgrade(item)
+            if get_str(item, "kind") == ROLLOUT_KIND:
+                _print_rollout(item, is_plain=is_plain)
         # The details of a rejected commit and of an upgrade have the next step already.
         others = (
             item for item in items if not item.get("rejected") and not (is_plain and item["kind"] == ROLLOUT_KIND)
         )
         echo(*format_next_steps(list(others)))
+
+
+def _print_rollout(item: JsonObject, *, is_plain: bool) -> None:
+    from gitops_ctl.cli.rollout.status import write_rollout, write_upgrade  # noqa: PLC0415 - few systems have a rollout
+
+    if not is_plain:
+        write_rollout(item)
+    elif get_str(item, "ready") != "True":
+        write_upgrade(item)
 
 
 def _has_only_devices(items: Sequence[JsonObject]) -> bool:
@@ -205,7 +207,9 @@ def _has_only_devices(items: Sequence[JsonObject]) -> bool:
 def _format_plain_rows(items: Sequence[JsonObject], columns: Sequence[str]) -> Iterator[tuple[str, ...]]:
     """Yield the rows of a repository and its devices. The Sync gets one only if it is behind, or is not Ready."""
     source, sync, *devices = (item for item in items if get_str(item, "kind") not in (ROLLOUT_KIND, "Proposal"))
-    upgrades = [{**item, "message": summarize_upgrade(item)} for item in items if get_str(item, "kind") == ROLLOUT_KIND]
+    upgrades = [
+        {**item, "message": get_str(item, "progress")} for item in items if get_str(item, "kind") == ROLLOUT_KIND
+    ]
     is_applied = get_str(sync, "ready") == "True" and get_str(sync, "revision") == get_str(source, "revision")
     for kind, group in (
         ("repository", [source] if is_applied else [source, sync]),

@@ -29,7 +29,7 @@ from gitops_ctl.cli.commit.checks import (
     warn_of_overrides,
 )
 from gitops_ctl.cli.commit.policy_preview import show_policy_effects
-from gitops_ctl.cli.commit.preview import print_left_out, print_review
+from gitops_ctl.cli.commit.preview import plan_jobs, print_left_out, print_review
 from gitops_ctl.cli.commit.proposing import check_proposal, hand_over, store_proposal
 from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, push_head
 from gitops_ctl.cli.commit.removals import choose_removal, report_left
@@ -44,6 +44,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.jobs.change import ObjectPlan
 from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout
@@ -67,7 +68,6 @@ from gitops_ctl.workflows.changes.forecast import (
     list_enforced,
     list_secret_keys,
 )
-from gitops_ctl.workflows.changes.migrations import describe_changed_migrations, find_changed_migrations
 from gitops_ctl.workflows.changes.preview import ChangePreview, build_preview, list_wanted
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.trees import (
@@ -103,6 +103,7 @@ class _PreviewedDraft:
     changed: ChangedSpecs
     view: ClusterView
     preview: ChangePreview
+    plans: Sequence[ObjectPlan]
 
 
 @dataclass(frozen=True, slots=True)
@@ -376,16 +377,15 @@ def _build_previewed(
     require_no_rewrite(checkout, draft.parent, view.sources)
 
     preview = build_preview(checkout.store, changed, view, namespace, updates)
-    return _PreviewedDraft(draft, updates, changed, view, preview)
+    plans = plan_jobs(checkout, draft, target, has_cluster=not view.error)
+    return _PreviewedDraft(draft, updates, changed, view, preview, plans)
 
 
 def _print_change(checkout: Checkout, previewed: _PreviewedDraft) -> None:
     draft = previewed.draft
     changed = previewed.changed
     warn_of_overrides(checkout, draft, previewed.updates)
-    print_review(draft, changed, previewed.preview)
-    for line in describe_changed_migrations(find_changed_migrations(checkout.store, changed.files)):
-        echo(line)
+    print_review(draft, changed, previewed.preview, previewed.plans)
 
 
 def read_cluster(

@@ -33,7 +33,7 @@ class ClusterDescription(KindDescription):
                 yield ObjectPlan(f"Cluster {name.name}", risks=risks)
         for name, old, new in change.list_changed(resources.TALOS_CONFIG_PATCH):
             if get_bool(new, "spec", "rollOut") and new.get("spec") != old.get("spec"):
-                risk = f"the patch {name.name} is rolled out to its machines, which may be drained and rebooted"
+                risk = f"The patch {name.name} is rolled out to its machines, which may be drained and rebooted."
                 yield ObjectPlan(f"Cluster {_get_cluster_name(new)}", risks=(risk,))
         for resource in (self.resource, resources.TALOS_MACHINE, resources.TALOS_CONFIG_PATCH):
             yield from plan_documents(change, resource.gvk.group_kind)
@@ -99,24 +99,24 @@ def _list_risks(old: JsonObject, new: JsonObject) -> Iterator[str]:
     consent = _get_consent(new)
     if consent == mode and (consent, mode) != (_get_consent(old), get_mode(old)):
         yield (
-            f"it has the consent to migrate to `kubeProxy: {mode}`. "
+            f"It has the consent to migrate to `kubeProxy: {mode}`. "
             "A migration reconfigures each machine, and breaks open connections."
         )
     elif old and mode != get_mode(old):
-        yield f"`kubeProxy: {mode}` is held until it has a consent; `gitops-ctl cni kube-proxy {mode}` writes one"
+        yield f"`kubeProxy: {mode}` is held until it has a consent; `gitops-ctl cni kube-proxy {mode}` writes one."
 
     before = get_object(old, "spec")
     spec = get_object(new, "spec")
     if (controls := get_object(spec, "cni", "operation")) and controls != get_object(before, "cni", "operation"):
-        yield f"its operation gets {', '.join(f'{name}: {value}' for name, value in controls.items())}"
+        yield f"Its operation gets {', '.join(f'{name}: {value}' for name, value in controls.items())}."
     if (helm := get_object(spec, "cni", "helm")) and helm != get_object(before, "cni", "helm"):
-        yield "a Helm Job deploys Cilium again, which may restart its agent on every machine"
+        yield "A Helm Job deploys Cilium again, which may restart its agent on every machine."
     if (version := get_str(spec, "kubernetes", "version")) and spec["kubernetes"] != before.get("kubernetes"):
-        yield f"Kubernetes is upgraded to {version} on every machine"
+        yield f"Kubernetes is upgraded to {version} on every machine."
     if (rollout := get_object(spec, "machineConfig")) and rollout != before.get("machineConfig"):
         names = format_list([get_str(patch, "name") for patch in get_objects(rollout, "patches")])
         reboot = get_str(rollout, "reboot", default="ifNeeded")
-        yield f"the patches {names or 'in Git'} are rolled out to the machines, with `reboot: {reboot}`"
+        yield f"The patches {names or 'in Git'} are rolled out to the machines, with `reboot: {reboot}`."
 
 
 def _get_consent(cluster: JsonObject) -> str:

@@ -10,7 +10,9 @@ from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import build_cluster_step
+from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
+    NOT_OBSERVED,
     KindDescription,
     build_consent_step,
     build_finding,
@@ -22,6 +24,13 @@ from gitops_ctl.kube import resources
 
 class TopologyDescription(KindDescription):
     """Describes a TopologySource, with the ConfigMap that holds its snapshot."""
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        kind = self.resource.gvk.group_kind
+        if change.list_names(kind) or any(name.group_kind == kind for name in change.read_after(self.resource)):
+            from gitops_ctl.clusters.scheduling.explain.commit_plan import plan_sources  # noqa: PLC0415 - it loads the rules
+
+            yield from plan_sources(change)
 
     def reads(self, obj: JsonObject, name: ObjectId, _document: JsonObject) -> bool:
         return get_key(get_object(obj, "spec", "configMap", "configMapRef")) == (name.namespace, name.name)
@@ -39,6 +48,13 @@ class TopologyDescription(KindDescription):
 
 class QueueDescription(KindDescription):
     """Describes a managed ClusterQueue."""
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        for name, old, new in change.list_changed(self.resource):
+            if old and (is_managed(old) or is_managed(new)):
+                risk = "It may be drained, which evicts its Workloads. Run gitops-ctl plan topology against the cluster to see."
+                yield ObjectPlan(f"Queue {name.name}", risks=(risk,))
+        yield from super().plan_change(change)
 
     def is_managed(self, obj: JsonObject) -> bool:
         return is_managed(obj)
@@ -95,6 +111,9 @@ def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
     """Return the row of a managed ClusterQueue. During a drain, the message starts with its age."""
     queue = ManagedQueue.from_json(obj)
     ready = get_condition(get_object(obj, "status"), CONDITION) or EMPTY
+    generation = get_int(obj, "metadata", "generation")
+    if get_str(ready, "status") == "True" and get_int(ready, "observedGeneration", default=generation) < generation:
+        ready = {"reason": NOT_OBSERVED, "message": "its status is still that of an earlier spec"}
     age = drain_age_s(queue, now=now) if is_draining(queue) else None
     message = get_str(ready, "message")
     if age is not None:

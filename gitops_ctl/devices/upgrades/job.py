@@ -6,8 +6,6 @@ from typing import Final
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.json_value import (
     JsonObject,
-    get_int,
-    get_object,
     get_str,
 )
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
@@ -17,7 +15,9 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     decide_standing,
     describe_next_step,
     is_from_command,
+    summarize_upgrade,
 )
+from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     KindDescription,
 )
@@ -39,6 +39,11 @@ _STAGES: Final = {
 class RolloutDescription(KindDescription):
     """Describes an IOSXESoftwareRollout, with the upgrades of its devices."""
 
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        from gitops_ctl.devices.upgrades.explain.commit_plan import plan_rollouts  # noqa: PLC0415 - it loads the planners
+
+        return plan_rollouts(change)
+
     def assess_delivery(self, obj: JsonObject, _live: LiveObjects) -> Progress:
         return assess_rollout(obj)
 
@@ -47,7 +52,8 @@ class RolloutDescription(KindDescription):
         upgrades = {
             name: item for (namespace, name), item in live.get_objects(resources.UPGRADE).items() if namespace == own
         }
-        return add_pull_request(rollout_summary(obj, upgrades), live.get_objects(resources.PROPOSAL).values())
+        row = add_pull_request(rollout_summary(obj, upgrades), live.get_objects(resources.PROPOSAL).values())
+        return {**row, "progress": summarize_upgrade(row)}
 
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         from gitops_ctl.devices.upgrades.explain.findings import list_rollout_findings  # noqa: PLC0415 - it loads the planners
@@ -69,16 +75,10 @@ class RolloutDescription(KindDescription):
 
 
 def assess_rollout(obj: JsonObject) -> Progress:
-    """Return how far a rollout got. The reason is its standing."""
+    """Return how far a rollout got."""
     namespace, name = get_key(obj)
     row = rollout_summary(obj, {})
     standing = decide_standing(row)
-
-    # A rollout that has prepared its devices goes on once their activation is approved.
-    is_behind = get_int(obj, "status", "observedGeneration") < get_int(obj, "metadata", "generation")
-    if standing is RolloutStanding.SUCCEEDED and is_behind and get_object(obj, "spec", "activationApproval"):
-        standing = RolloutStanding.RUNNING
-
     stage = _STAGES.get(standing, CommitStage.WAITING)
     if standing is RolloutStanding.PLANNING and get_str(row, "ready") == "False":
         stage = CommitStage.BLOCKED
@@ -86,7 +86,8 @@ def assess_rollout(obj: JsonObject) -> Progress:
     advice = describe_next_step(row)
     explain = build_cluster_step("Run", "explain", "rollout", name, namespace=namespace)
     step = NextStep(advice) if is_from_command(obj) else explain
-    return Progress(stage, standing.value, get_str(row, "cause"), (step,) if advice else ())
+    reason = get_str(row, "reason") if stage.is_failure else standing.value
+    return Progress(stage, reason, get_str(row, "cause"), (step,) if advice else ())
 
 
 def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonObject:

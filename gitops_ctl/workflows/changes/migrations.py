@@ -1,6 +1,6 @@
 """Find the edits of TalosClusters that start or control a kube-proxy migration."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
@@ -52,16 +52,3 @@ def find_changed_migrations(
         new |= _collect_settings(load_documents(store, change.path, change.new, (TALOS_CLUSTER,)))
 
     return {key: settings for key, settings in new.items() if settings != old.get(key)}
-
-
-def describe_changed_migrations(changed: Mapping[NamespacedName, MigrationSettings]) -> Iterator[str]:
-    """Yield the lines that tell a signer of each consent and control."""
-    for key, settings in changed.items():
-        if settings.consent == settings.mode:
-            yield (
-                f"The cluster {key.name} has the consent to migrate to `kubeProxy: {settings.mode}`. "
-                "A migration reconfigures each machine, and breaks open connections."
-            )
-        if settings.controls:
-            controls = ", ".join(f"{name}: {value}" for name, value in settings.controls.items())
-            yield f"The operation of the cluster {key.name} gets {controls}."

@@ -4,8 +4,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.duration import format_estimate
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange, format_estimate
+from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
 from gitops_ctl.devices.config.plan.cabling import INDEPENDENT_SITE
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
 from gitops_ctl.devices.config.plan.pairs import PairCause

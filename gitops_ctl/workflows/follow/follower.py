@@ -24,6 +24,7 @@ from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.clusters.operations.summary import find_migration, get_mode, is_requested, is_unfinished
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.duration import format_estimate
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
@@ -32,7 +33,7 @@ from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
 from gitops_ctl.devices.config.explain.progress import assess_secret_progress
-from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_changes
+from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, read_device_changes
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.jobs.state import CommitStage, LiveObjects

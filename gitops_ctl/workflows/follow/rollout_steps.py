@@ -14,7 +14,7 @@ from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import (
-    RolloutStanding,
+    decide_standing,
 )
 from gitops_ctl.devices.upgrades.job import assess_rollout
 from gitops_ctl.jobs.state import CommitStage
@@ -43,7 +43,7 @@ def trim_rollout(obj: JsonObject) -> WatchedRollout:
 
     finished = _list_finished(obj)
     devices = (_assess_device(device, own, finished) for device in get_objects(summary, "devices"))
-    return WatchedRollout(parse_owner(obj), generation, RolloutStanding(own.reason).has_ended, (own, *devices))
+    return WatchedRollout(parse_owner(obj), generation, decide_standing(summary).has_ended, (own, *devices))
 
 
 def _list_finished(rollout: JsonObject) -> set[str]:

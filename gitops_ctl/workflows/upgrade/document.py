@@ -11,6 +11,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
+from gitops_ctl.devices.upgrades.explain.settings_text import NPE_SOURCE
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.single_upgrade import ROLLOUT
 from gitops_ctl.trust.policy.editing import add_rule
@@ -20,8 +21,6 @@ from gitops_ctl.workflows.upgrade.image import SoftwareImage
 from gitops_ctl.workflows.upgrade.targets import TargetChoice
 
 HEADER: Final = b"# Written by `gitops-ctl upgrade`, which also removes it.\n"
-NPE_SOURCE: Final = "npe-image"
-"""The name of the source tells the approver, who has no file, that the image lacks payload encryption."""
 _REBOOT_TIMEOUT_S: Final = 5400
 """A stack that also updates its firmware can take over half an hour."""
 

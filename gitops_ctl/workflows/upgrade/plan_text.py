@@ -1,24 +1,14 @@
 """Describes a frozen plan and its preflight to the person who approves it. No I/O."""
 
-import math
 import re
 from collections.abc import Iterator, Mapping
-from datetime import datetime
-from typing import Final
 
 from gitops_ctl.core.conditions import format_list, group_by_cause
-from gitops_ctl.core.duration import format_duration
-from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import get_bool, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.config.explain.waves import format_estimate
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.model.device import APPS_NOT_ACCEPTED, Preflight
+from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
-from gitops_ctl.devices.upgrades.plan.spec import PlanSpec
 from gitops_ctl.devices.upgrades.plan.warnings import rollout_warnings
-from gitops_ctl.workflows.upgrade.document import NPE_SOURCE
-
-_RELOAD_S: Final = 900
-"""An assumption, only for the warning about a short window."""
 
 
 def describe_plan(rollout: FrozenRollout) -> Iterator[str]:
@@ -26,68 +16,6 @@ def describe_plan(rollout: FrozenRollout) -> Iterator[str]:
     yield f"Requested by {get_str(rollout.plan.obj, 'requestedBy')}"
     yield from describe_settings(rollout.plan, count=len(rollout.targets), limit=rollout.effective.policy.unavailable)
     yield f"Plan hash: {rollout.plan_hash}"
-
-
-def describe_settings(plan: PlanSpec, *, count: int, limit: int) -> Iterator[str]:
-    """Yield how a plan upgrades its `count` switches, of which the fleet policy lets `limit` be down."""
-    start = get_time(plan.activation_window, "notBefore")
-    end = get_time(plan.activation_window, "notAfter")
-    at_once = min(plan.unavailable, limit)
-
-    yield from _describe_image(plan)
-    if start and end:
-        yield f"The image goes out after the approval. Reloads start between {_format_time(start)} and {_format_time(end)}."
-    elif plan.strategy == "Reload":
-        yield "Each switch reloads as soon as it has the image."
-    else:
-        yield f"Strategy: {plan.strategy}"
-    for bound, time in get_object(plan.obj, "maintenanceWindow").items():
-        yield f"Maintenance window: {bound} {time}"
-    if plan.drain:
-        yield "Workloads are moved off each switch first."
-
-    limited = f" The fleet policy does not allow {plan.unavailable}." if at_once < plan.unavailable else ""
-    yield f"Switches down at a time: at most {at_once}.{limited}"
-    if at_once > 1 and get_bool(plan.obj, "budgets", "keepRedundantApart"):
-        yield "Switches that back each other up never reload together."
-    yield from _describe_checks(plan, count)
-
-    needed_s = math.ceil(count / at_once) * (_RELOAD_S + plan.effective_wave_soak_s)
-    if start and end and needed_s > (end - start).total_seconds():
-        yield (
-            f"warning: at {format_estimate(_RELOAD_S)} for a reload, this takes {format_estimate(needed_s)}. "
-            "A switch that has not started in time keeps its version."
-        )
-
-
-def _describe_image(plan: PlanSpec) -> Iterator[str]:
-    yield f"Image: {plan.image_family} {plan.target_version}, SHA-256 {plan.sha256}"
-    for source in get_objects(plan.obj, "image", "sources"):
-        if place := get_str(source, "url") or get_str(source, "localPath") or get_str(source, "deviceFile", "path"):
-            yield f"From: {place}"
-        if get_str(source, "name") == NPE_SOURCE:
-            yield "warning: this NPE image has no payload encryption, such as MACsec"
-
-
-def _describe_checks(plan: PlanSpec, count: int) -> Iterator[str]:
-    comparison = get_object(plan.obj, "health", "comparison")
-    if not get_bool(comparison, "enabled", default=True):
-        yield "warning: the network is not compared before and after a reload"
-    elif not get_bool(plan.obj, "rollbackOnFailure", default=True):
-        yield "warning: a switch that fails is not taken back to its old version"
-    else:
-        yield "A switch that loses an uplink, a neighbor or configuration returns to its old version, and the rest stop."
-    if ignored := get_list(comparison, "ignore"):
-        yield f"These may be lost: {', '.join(map(str, ignored))}."
-
-    canary, other = map(format_duration, (plan.effective_canary_soak_s, plan.effective_wave_soak_s))
-    yield f"After its reload, a canary must stay healthy for {canary}, and any other switch for {other}."
-    if count == sum(len(cohort.devices) for cohort in plan.canaries):
-        return
-    if get_bool(plan.obj, "pauseAfterCanary", default=True):
-        yield "After the canaries, it waits for `gitops-ctl upgrade --continue`."
-    else:
-        yield "After the canaries, it goes on without asking."
 
 
 def describe_findings(rollout: FrozenRollout, results: Mapping[str, Preflight]) -> Iterator[str]:
@@ -117,7 +45,3 @@ def describe_downgrades(running: Mapping[str, str], target: str) -> Iterator[str
 
 def _parse_release(version: str) -> list[tuple[int, str]]:
     return [(int(number), letter) for number, letter in re.findall(r"([0-9]+)([a-z]?)", version)[:3]]
-
-
-def _format_time(time: datetime) -> str:
-    return f"{time.astimezone():%a %Y-%m-%d %H:%M %Z}"

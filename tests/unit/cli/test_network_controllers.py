@@ -42,7 +42,7 @@ def test_differences_beyond_those_listed_are_counted_and_the_journal_is_never_sh
     config = a_full_controller_config()
     config["status"]["driftCount"] = 70
     *_, first, rest = format_controller_details(summarize_controller_config(config, RUNNING))
-    assert (first, "69 more" in rest) == ("  sites: Add area North /name", True)
+    assert (first, "69 more" in rest) == ("  sites: Add area North /name: missing", True)
     explanation = explain_controller_object(config)
     assert "journal" not in explanation
     assert list(format_controller_explanation(explanation))[-1] == ("difference", "and 69 more")

@@ -48,6 +48,8 @@ _UNDER_WAY: Final = PASSING_REASONS | {
     ConfigReason.GRANT_PENDING,
 }
 """The device is not ready, and gets there without a person."""
+_AWAITS_WORKER: Final = (GrantReason.PLAN_PENDING, DerivedReason.PENDING, "LatestGenerationNotObserved")
+_WORKER_PATIENCE_S: Final = 900
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +88,9 @@ def judge_device(config: JsonObject, *, now: datetime | None, source: JsonObject
     verdict = _assess_readiness(live)
     if verdict.ready == "True":
         verdict = _doubt_success(live, verdict, now, source)
+    elif now is not None and _is_unanswered(live, verdict, now):
+        message = "the network worker has not taken up the newest configuration for too long"
+        verdict = DeviceVerdict("Unknown", DerivedReason.STALE.value, message, live.grant.since or "")
     return _add_steps(live, replace(verdict, state=verdict.reason, is_enforced=live.is_enforced))
 
 
@@ -100,6 +105,14 @@ def is_stale(live: LiveConfig, now: datetime) -> bool:
         return False
     limit_s = CHECK_TIME_REFRESH_S + 2 * to_seconds(live.spec.drift_detect_interval)
     return (now - from_rfc3339(checked)).total_seconds() > limit_s and live.last_ready.reason not in REFUSALS
+
+
+def _is_unanswered(live: LiveConfig, verdict: DeviceVerdict, now: datetime) -> bool:
+    """Return True if a spec has waited only for the worker, for so long that none seems to run."""
+    since = live.grant.since
+    if not since or verdict.reason not in _AWAITS_WORKER or live.status.observed_generation == live.generation:
+        return False
+    return (now - from_rfc3339(since)).total_seconds() > _WORKER_PATIENCE_S
 
 
 def find_stale_files(source_status: JsonObject) -> JsonObject:

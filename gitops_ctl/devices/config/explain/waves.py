@@ -1,11 +1,10 @@
 """Forecast the waves in which the devices of a Sync will be written, for `commit`, `follow` and the web view."""
 
-import math
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.write_holds import get_owning_sync
@@ -25,9 +24,6 @@ from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, DEVICE_CONFIGS, SYNC
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
-
-_SECONDS_SHOWN: Final = 90
-_MINUTES_SHOWN: Final = 120
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,11 +185,3 @@ def compute_policy_limit(policy: FleetPolicy, devices: Collection[DeviceState]) 
         for label, limit in policy.domain_unavailable.items()
     )
     return min((policy.max_unavailable, *by_domains))
-
-
-def format_estimate(seconds: float) -> str:
-    """Format a duration as a rough estimate, such as `40 s`, `3 min` or `2.5 h`. Seconds are rounded up to tens."""
-    if seconds <= _SECONDS_SHOWN:
-        return f"{10 * max(1, math.ceil(seconds / 10))} s"
-    minutes = math.ceil(seconds / 60)
-    return f"{minutes} min" if minutes <= _MINUTES_SHOWN else f"{minutes / 60:.1f} h"

@@ -17,7 +17,7 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     is_from_command,
     summarize_upgrade,
 )
-from gitops_ctl.jobs.description import SIGN
+from gitops_ctl.jobs.description import SIGN, build_finding
 from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
 from gitops_ctl.kube import resources
 
@@ -29,12 +29,14 @@ _CLEAR_UNATTENDED: Final = ("AdmissionBlocked", RolloutBlockReason.PREFLIGHT, Ro
 def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -> Iterator[Finding]:
     """Yield at most one finding for the rollout with the summary `row`, with the next steps if a person is needed.
 
-    Nothing is yielded if the rollout has no unmet condition.
+    Nothing is yielded if the rollout has ended, and has no unmet condition.
     """
     namespace, name = get_key(row)
     first = _find_first_unmet(obj, row, live)
     since = get_str(row, "since")
     if first is None:
+        if get_str(row, "ready") != "True":
+            yield build_finding(row)
         return
     if steps := tuple(_list_decision_steps(first, obj, row)):
         yield Finding(first.reason, first.message, steps, since=since)

@@ -192,6 +192,13 @@ def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> 
     phase = get_str(status, "phase")
     waves = group_by_wave(devices)
     message = get_str(status, "message")
+
+    # A rollout that has prepared its devices goes on once their activation is approved.
+    is_behind = get_int(status, "observedGeneration") < get_int(rollout, "metadata", "generation")
+    if phase == "Succeeded" and is_behind and get_object(rollout, "spec", "activationApproval"):
+        phase = "Executing"
+        message = "the manager has not taken up the approved activation yet"
+
     numbers = "; ".join(format_wave(number, members) for number, members in waves.items())
     return {
         "kind": KIND,

@@ -42,6 +42,7 @@ from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
+from gitops_ctl.git.source.checks.job_plans import list_wanted, plan_merge
 from gitops_ctl.git.source.checks.model import (
     MAX_PATHS,
     MAX_TOUCHED,
@@ -53,9 +54,10 @@ from gitops_ctl.git.source.checks.model import (
     summarize_diagnostics,
 )
 from gitops_ctl.git.source.checks.previews import (
-    build_plans,
+    MAX_RISKS,
     limit_device_changes,
     limit_lines,
+    limit_plans,
 )
 from gitops_ctl.git.source.checks.required_approvals import (
     IncomingCommits,
@@ -339,20 +341,24 @@ class _PullCheck:
 def _add_previews(
     report: PullReport, change: PullChange, compared: PullDeviceComparison, *, touched: Sequence[tuple[str, ObjectId]]
 ) -> PullReport:
-    plans = build_plans(touched, change.base, change.head, now=change.now)
-    devices = sorted(_find_devices(touched, change.base, change.head) | plans.devices)
+    names = [name for _, name in touched]
+    plans = list(plan_merge(change, names))
+    risks = [f"{plan.subject}: {line}" for plan in plans for line in (*plan.risks, *plan.consents)]
+    effects = [plan for plan in plans if plan.effects and not plan.is_listing]
+    devices = sorted(_find_devices(touched, change.base, change.head).union(*(plan.devices for plan in plans)))
     return replace(
         report,
         touched=tuple(TouchedObject(action, str(name)) for action, name in touched[:MAX_TOUCHED]),
         touched_count=len(touched),
         devices=tuple(str(name) for name in devices[:MAX_TOUCHED]),
         device_count=len(devices),
-        plans=plans.shown,
-        plan_count=plans.count,
+        plans=limit_plans(effects),
+        plan_count=len(effects),
+        risks=tuple(limit_lines(risks, limit=MAX_RISKS)),
         device_changes=limit_device_changes(compared.groups),
         device_change_count=len(compared.groups),
         device_notes=tuple(compared.notes),
-        wanted=tuple(compared.wanted),
+        wanted=(*compared.wanted, *list_wanted(change, names)),
     )
 
 

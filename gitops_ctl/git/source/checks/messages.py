@@ -113,13 +113,15 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
         ),
         *_format_recovery(report, command=recover_command),
         *_format_conflicts(report),
+        *(_format_diagnostics(report) if report.errors else ()),
+        *_format_preview(report),
+        *(() if report.errors else _format_diagnostics(report)),
         *_format_verdicts(report),
-        *_format_diagnostics(report),
         *_format_commits(report),
         *_format_policy_effects(report),
-        *_format_preview(report),
         *_format_requirements(report),
         *_format_forecast(report),
+        *_format_details(report),
         "",
         "This comment is informational. Acceptance is decided from the signed commits after the merge.",
     ]
@@ -213,7 +215,7 @@ def _format_requirement(requirement: ApprovalRequirement) -> str:
         if requirement.judged
         else ""
     )
-    return f"- {format_code(requirement.verb)}{location}: {who}{distinct}{signed} ({format_code(requirement.rule)})"
+    return f"- {format_code(requirement.verb)}{location}: {who}{distinct}{signed}"
 
 
 def _format_forecast(report: PullReport) -> Iterator[str]:
@@ -286,17 +288,32 @@ def _format_preview(report: PullReport) -> Iterator[str]:
             "the policy."
         )
         return
+    if report.risks:
+        yield ""
+        yield "### Risks and consents"
+        yield ""
+        yield from (f"- {format_code(line, limit=_MAX_MESSAGE)}" for line in report.risks)
     yield from _format_device_changes(report)
     yield from _format_plans(report)
-    yield from _format_touched(report)
+
+
+def _format_details(report: PullReport) -> Iterator[str]:
+    """Yield the names of the objects and the numbers of the rules, folded away."""
+    if touched := list(_format_touched(report)):
+        yield ""
+        yield _fold(f"Affected objects: {report.touched_count}", "\n".join(touched))
+    if rules := [f"- {format_code(item.verb)}: {format_code(item.rule)}" for item in report.needs if item.rule]:
+        yield ""
+        yield _fold("Rules of the trust policy", "\n".join(rules))
+
+
+def _fold(summary: str, text: str) -> str:
+    return f"<details><summary>{summary}</summary>\n\n{text}\n\n</details>"
 
 
 def _format_touched(report: PullReport) -> Iterator[str]:
-    if not report.touched:
+    if not report.trusted or not report.touched:
         return
-    yield ""
-    yield "### Affected objects"
-    yield ""
     if report.devices:
         yield f"- {pluralize(report.device_count, 'device')}: {_format_names(report.devices, report.device_count)}"
     for action in ("added", "changed", "removed", "run"):
@@ -348,7 +365,7 @@ def _format_change_block(group: DeviceChanges) -> str:
     # Lines with `!` change what may be written to a device, and must be seen without a click.
     if len(lines) <= _UNFOLDED_LINES or any(line.startswith("!") for line in lines):
         return block
-    return f"<details><summary>{pluralize(group.line_count, 'change')}</summary>\n\n{block}\n\n</details>"
+    return _fold(pluralize(group.line_count, "change"), block)
 
 
 def _format_code_block(lines: Sequence[str], *, language: str) -> str:
@@ -363,11 +380,16 @@ def _format_plans(report: PullReport) -> Iterator[str]:
         yield ""
         yield f"### The plan of {format_code(plan.object)}"
         yield ""
-        yield from (f"- {format_code(line, limit=_MAX_MESSAGE)}" for line in plan.lines)
+        yield _format_code_block([_clean_effect(line) for line in plan.lines], language="diff")
     more = report.plan_count - len(report.plans)
     if more > 0:
         yield ""
         yield f"The plans of {pluralize(more, 'more object')} are left out."
+
+
+def _clean_effect(line: str) -> str:
+    """Return a line of a plan as plain text. Its indentation shows that it belongs to the line above."""
+    return " " * (len(line) - len(line.lstrip(" "))) + format_plain(line)
 
 
 def _format_names(names: Sequence[str], total: int) -> str:

@@ -178,6 +178,7 @@ class PullReport:
         base, requires_review: the accepted commit, and whether its policy has review on.
         unchecked_methods: the merge methods that the forge offers, and that have no verdict.
         policy_effects: what a change of the trust policy stops; empty unless `trusted`.
+        risks: the risks and consents of all plans.
     """
 
     findings: tuple[PullDiagnostic, ...] = ()
@@ -211,6 +212,7 @@ class PullReport:
     unchecked_methods: tuple[str, ...] = ()
     knows_methods: bool = True
     policy_effects: tuple[str, ...] = ()
+    risks: tuple[str, ...] = ()
 
 
 def keep_offered_methods(report: PullReport, offered: Collection[str]) -> PullReport:

@@ -1,41 +1,25 @@
-"""Preview the plans of the objects that a pull request adds, changes or removes.
+"""Cut the plans of a pull request to what fits into a comment.
 
-Domains register a preview function for each kind that has a plan. Previews use only the documents, with the same
-functions as `gitops-ctl plan`, and are shown only for trusted heads.
+The jobs make them with the same functions as for `gitops-ctl plan`. They are shown only for trusted heads.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
-from typing import Final, TypeAlias
+from typing import Final
 
 from gitops_ctl.core.conditions import truncate
-from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.jobs.change import ObjectPlan
 
 MAX_PLANS: Final = 10
-MAX_LINES: Final = 20
+MAX_LINES: Final = 60
+MAX_RISKS: Final = 30
+_PLAN_CHARACTERS: Final = 15_000
 _MAX_LINE: Final = 500
 MAX_DEVICE_GROUPS: Final = 30
 MAX_GROUP_DEVICES: Final = 20
 MAX_GROUP_LINES: Final = 60
 _MAX_DEVICE_LINE: Final = 400
 _DEVICE_CHARACTERS: Final = 35_000
-
-
-@dataclass(frozen=True, slots=True)
-class PlanPreview:
-    """What a controller would do for one object, such as a rollout, as far as the documents in Git determine it.
-
-    Attributes:
-        devices: the devices of the plan, in the object's namespace, including those that block it.
-        lines: the text to show.
-    """
-
-    devices: tuple[ObjectId, ...] = ()
-    lines: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,21 +40,6 @@ class DeviceChanges:
     line_count: int
 
 
-PreviewPlan: TypeAlias = Callable[[JsonObject, tuple[JsonObject, ...], datetime], PlanPreview]
-"""Previews an object's plan from it, all documents and the time. Raises GitopsError on failure."""
-
-ComparePlans: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[PullPlan]]
-"""Returns, from the base and merged documents, the plans of objects that change indirectly."""
-
-_PREVIEWERS: Final[dict[GroupKind, PreviewPlan]] = {}
-_PLAN_COMPARISONS: Final[dict[str, ComparePlans]] = {}
-
-
-def register_comparison(name: str, compare: ComparePlans) -> None:
-    """Register under `name` a function that compares the base's and head's documents, and returns plan previews."""
-    _PLAN_COMPARISONS[name] = compare
-
-
 def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) -> tuple[DeviceChanges, ...]:
     """Cut (devices, lines) groups of changes to the number and size that fit into a comment, keeping the totals."""
     shown: list[DeviceChanges] = []
@@ -85,55 +54,17 @@ def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) 
     return tuple(shown)
 
 
-def register_plan(group_kind: GroupKind, preview: PreviewPlan) -> None:
-    """Register the function that previews, in a pull request check, what objects of a kind would do."""
-    _PREVIEWERS[group_kind] = preview
-
-
-@dataclass(frozen=True, slots=True)
-class PullPlans:
-    """The plan previews of a pull request.
-
-    Attributes:
-        shown: the first of `count` previews, for added and changed objects.
-        devices: all affected devices, including those of removed objects.
-    """
-
-    shown: tuple[PullPlan, ...] = ()
-    count: int = 0
-    devices: frozenset[ObjectId] = frozenset()
-
-
-def build_plans(
-    touched: Sequence[tuple[str, ObjectId]], base: DocumentSet, head: DocumentSet, *, now: datetime
-) -> PullPlans:
-    """Preview the plans of the objects that a pull request touches, and collect the devices that they affect.
-
-    Only kinds with a registered preview count. A removed object is read from `base`, and adds only its devices. The
-    previews of the registered comparisons are appended.
-    """
-    devices: set[ObjectId] = set()
+def limit_plans(plans: Sequence[ObjectPlan]) -> tuple[PullPlan, ...]:
+    """Return the effects of the first plans, cut to the number and size that fit into a comment."""
     shown: list[PullPlan] = []
-    for action, name in touched:
-        documents = base if action == "removed" else head
-        preview = _PREVIEWERS.get(name.group_kind)
-        document = documents.by_id.get(name)
-        if preview is None or document is None:
-            continue
-        result = _preview(preview, document.tree, documents, now)
-        devices.update(result.devices)
-        if action != "removed":
-            shown.append(PullPlan(str(name), tuple(limit_lines(result.lines))))
-    for compare in _PLAN_COMPARISONS.values() if touched else ():
-        shown += [PullPlan(plan.object, tuple(limit_lines(plan.lines))) for plan in compare(base, head)]
-    return PullPlans(tuple(shown[:MAX_PLANS]), len(shown), frozenset(devices))
-
-
-def _preview(preview: PreviewPlan, obj: JsonObject, documents: DocumentSet, now: datetime) -> PlanPreview:
-    try:
-        return preview(obj, tuple(document.tree for document in documents.documents), now)
-    except GitopsError as error:
-        return PlanPreview(lines=(f"The plan cannot be previewed from the documents: {error.message}.",))
+    remaining = _PLAN_CHARACTERS
+    for plan in plans[:MAX_PLANS]:
+        lines = tuple(limit_lines(plan.effects))
+        remaining -= sum(map(len, lines))
+        if remaining < 0 and shown:
+            break
+        shown.append(PullPlan(truncate(plan.subject, limit=_MAX_LINE), lines))
+    return tuple(shown)
 
 
 def limit_lines(lines: Sequence[str], *, limit: int = MAX_LINES) -> Iterator[str]:

@@ -53,6 +53,11 @@ def drifted(**drift):
     )
 
 
+def unanswered(since):
+    grant = {"generation": 1, "state": "Waiting", "reason": "PlanPending", "since": since}
+    return a_checked_config(observedGeneration=0, conditions=[], grant=grant)
+
+
 BLOCKED, OPT_IN = ("Waiting", "DeviceBlocked"), [{"reason": "UnconfirmedWritesNotAllowed"}]
 CASES = {
     "in sync": (a_checked_config(), "InSync", []),
@@ -76,6 +81,8 @@ CASES = {
     "drift": (drifted(), "DriftDetected", ["nac", "commit"]),
     "drift by hand": (drifted(lastChangedBy="night-shift"), "DriftDetected", ["nac", "nac", "commit"]),
     "silent worker": (a_checked_config(lastDeviceCheck="2026-01-01T00:00:00Z"), "Stale", ["doctor"]),
+    "no worker at all": (unanswered("2026-01-01T00:00:00Z"), "Stale", ["doctor"]),
+    "a worker that is about to plan": (unanswered(MOMENT), "PlanPending", []),
 }
 
 

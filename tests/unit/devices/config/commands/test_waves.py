@@ -10,15 +10,10 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.duration import format_estimate
 from gitops_ctl.core.errors import Forbidden, Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.explain.waves import (
-    PacedFleet,
-    PendingChange,
-    compute_policy_limit,
-    fetch_paced_fleet,
-    format_estimate,
-)
+from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange, compute_policy_limit, fetch_paced_fleet
 from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME, ZONE
 from gitops_ctl.devices.model.neighbors import Announcement

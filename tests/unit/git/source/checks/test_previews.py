@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.app.checks import pull_request
 from gitops_ctl.app.controllers import PULL_CHECK_MODULE
-from gitops_ctl.git.source.checks import previews as source_plans
+from gitops_ctl.devices.upgrades.job import RolloutDescription
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import format_comment
 from gitops_ctl.git.source.checks.model import PullReport
-from gitops_ctl.git.source.checks.previews import MAX_LINES, MAX_PLANS, PlanPreview, PullPlan
+from gitops_ctl.git.source.checks.previews import MAX_LINES, MAX_PLANS, PullPlan
 from gitops_ctl.git.source.checks.sandbox import CheckSandbox
+from gitops_ctl.jobs.change import ObjectPlan
 from tests.support.devices.upgrades.planning import fleet, policy_map
 from tests.support.git.source.checks import CheckHarness
 from tests.unit.cli.rollout.test_plan import INTENT, document, policy
@@ -21,11 +21,6 @@ from tests.unit.cli.rollout.test_plan import INTENT, document, policy
 pytestmark = pytest.mark.ci
 
 SPRING, FLEET, POLICY = "clusters/spring.yaml", "clusters/devices.json", "clusters/policy.json"
-
-
-@pytest.fixture(autouse=True)
-def _registered() -> None:
-    pull_request.register_previews()
 
 
 @pytest.fixture
@@ -61,7 +56,9 @@ def test_a_rollout_that_is_added_names_its_devices_its_waves_and_what_the_plan_s
     text = format_comment(report, head="a" * 40, base_branch="main")
     assert "- 3 devices: " in text
     assert f"### The plan of `{plan.object}`" in text
-    assert "- `Wave 1: edge-2, edge-3`" in text
+    assert (
+        text.index("### Risks") < text.index("Wave 1: edge-2, edge-3") < text.index("<details>") < text.index("- 3 dev")
+    )
 
 
 def test_a_rollout_that_is_cancelled_or_approved_names_its_devices_too(harness: CheckHarness) -> None:
@@ -74,11 +71,11 @@ def test_a_rollout_that_is_cancelled_or_approved_names_its_devices_too(harness: 
     assert report.plan_count == 1
 
 
-def test_a_rollout_that_is_removed_names_the_devices_that_it_had_and_no_plan(harness: CheckHarness) -> None:
+def test_a_rollout_that_is_removed_names_the_devices_that_it_had(harness: CheckHarness) -> None:
     harness.accept({SPRING: intent()})
     report = check_pull(harness.order(harness.head(delete=(SPRING,), signer=harness.team["ann"])))
     assert devices_of(report) == ["edge-1", "edge-2", "edge-3"]
-    assert (report.plans, report.plan_count) == ((), 0)
+    assert ([len(plan.lines) for plan in report.plans], report.risks) == ([1], ())
 
 
 def test_the_devices_are_those_that_the_merge_would_have_and_the_selector_takes(harness: CheckHarness) -> None:
@@ -94,17 +91,16 @@ def test_the_devices_are_those_that_the_merge_would_have_and_the_selector_takes(
 def test_a_plan_that_cannot_be_foreseen_says_why(harness: CheckHarness) -> None:
     second = json.dumps({**policy_map(), "metadata": {**policy_map()["metadata"], "name": "other"}})
     report = touching(harness, {SPRING: intent(), "clusters/second.json": second})
-    (plan,) = report.plans
-    assert plan.lines[0].startswith("The plan cannot be previewed from the documents: there are several fleet policies")
+    assert "cannot be previewed from the documents: there are several fleet policies" in report.risks[-1]
 
 
 def test_a_fork_and_an_unsigned_head_are_not_planned_at_all(
     harness: CheckHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def never(*_: object) -> PlanPreview:
+    def never(*_: object) -> None:
         raise AssertionError("nothing of an untrusted head is planned")
 
-    monkeypatch.setitem(source_plans._PREVIEWERS, pull_request.ROLLOUT, never)
+    monkeypatch.setattr(RolloutDescription, "plan_change", never)
     forked = touching(harness, {SPRING: intent()}, is_fork=True)
     unsigned = check_pull(harness.order(harness.head({SPRING: intent()})))
     for report in (forked, unsigned):
@@ -120,15 +116,13 @@ async def test_the_child_of_the_manager_plans_too(harness: CheckHarness) -> None
 
 
 def test_many_plans_and_long_ones_are_cut_and_counted(harness: CheckHarness, monkeypatch: pytest.MonkeyPatch) -> None:
-    def long(*_: object) -> PlanPreview:
-        return PlanPreview(lines=tuple(f"line {number} {'x' * 900}" for number in range(MAX_LINES + 3)))
+    def long(*_: object) -> list[ObjectPlan]:
+        lines = ("x" * 900, *(f"line {number}" for number in range(MAX_LINES + 2)))
+        return [ObjectPlan("r", lines, risks=("reloads",))] * (MAX_PLANS + 2)
 
-    monkeypatch.setitem(source_plans._PREVIEWERS, pull_request.ROLLOUT, long)
-    many = {
-        f"clusters/r{number}.json": json.dumps({**INTENT, "metadata": {"name": f"r{number}", "namespace": "prod"}})
-        for number in range(MAX_PLANS + 2)
-    }
-    report = touching(harness, many)
+    monkeypatch.setattr(RolloutDescription, "plan_change", long)
+    report = touching(harness, {SPRING: intent()})
+    assert len(report.risks) == MAX_PLANS + 2
     assert (len(report.plans), report.plan_count) == (MAX_PLANS, MAX_PLANS + 2)
     assert {len(plan.lines) for plan in report.plans} == {MAX_LINES + 1}
     assert max(len(line) for plan in report.plans for line in plan.lines) <= 500
@@ -159,12 +153,14 @@ def snapshot(**zones: str) -> dict[str, str]:
 
 def test_a_change_of_topology_names_levels_and_nodes_and_what_needs_a_cluster(harness: CheckHarness) -> None:
     harness.accept(hall(ZONE) | snapshot(n1="a", n2="a", n3="a"))
-    (plan,) = touching(harness, snapshot(n1="a", n2="b", n4="a")).plans
-    assert plan.object == "TopologySource.worker.gpustack.ai/hall"
-    assert plan.lines[:-1] == ("Nodes added (1): n4", "Nodes relabelled (1): n2", "Nodes dropped (1): n3")
-    assert "gitops-ctl plan topology" in plan.lines[-1]
+    report = touching(harness, snapshot(n1="a", n2="b", n4="a"))
+    (plan,) = report.plans
+    assert plan.object == "Topology hall"
+    assert plan.lines == ("Nodes added (1): n4", "Nodes relabelled (1): n2", "Nodes dropped (1): n3")
+    assert "n3" in report.risks[0]
+    assert "gitops-ctl plan topology" in report.risks[1]
     (plan,) = touching(harness, hall(ZONE, RACK)).plans
-    assert plan.lines[:-1] == (f"Levels: {ZONE} > {RACK}; before: {ZONE}",)
+    assert plan.lines == (f"Levels: {ZONE} > {RACK}; before: {ZONE}",)
     (plan,) = check_pull(harness.order(harness.head(delete=tuple(hall()), signer=harness.team["ann"]))).plans
     assert "Nodes dropped (3): n1, n2, n3" in plan.lines
     assert touching(harness, hall(ZONE, RACK), is_fork=True).plans == ()

@@ -1,4 +1,4 @@
-"""Preview a pull request's changes of TopologySources from its documents: their levels and the Nodes they label."""
+"""Plan a commit's changes of TopologySources from its documents: their levels and the Nodes they label."""
 
 from collections.abc import Iterator, Mapping
 from typing import Final
@@ -9,39 +9,43 @@ from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOUR
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
-from gitops_ctl.documents.document_set import DocumentSet
-from gitops_ctl.git.source.checks.previews import PullPlan
+from gitops_ctl.jobs.change import DeclaredChange, Documents, ObjectPlan, list_new_consents
+from gitops_ctl.kube import resources
 
 _NEEDS_A_CLUSTER: Final = (
-    "Not included: profiles, flavors, queue drains and evicted Workloads. Run gitops-ctl plan topology against "
+    "Not known: profiles, flavors, queue drains and evicted Workloads. Run gitops-ctl plan topology against "
     "the cluster to see them."
 )
 
 _Nodes = Mapping[str, Mapping[str, str]]
 
 
-def preview_topology(base: DocumentSet, head: DocumentSet) -> Iterator[PullPlan]:
-    """Yield a preview for each TopologySource whose spec or Node snapshot differs between `base` and `head`.
-
-    A source that `head` declares but that cannot be loaded is skipped.
-    """
-    for name in sorted(item for item in base.by_id.keys() | head.by_id.keys() if item.group_kind == SOURCE):
-        old = _get_object(base, name)
-        new = _get_object(head, name)
+def plan_sources(change: DeclaredChange) -> Iterator[ObjectPlan]:
+    """Yield a plan for each TopologySource whose document or Node snapshot changes."""
+    base = change.read_before(resources.TOPOLOGY_SOURCE, resources.CONFIG_MAP)
+    head = change.read_after(resources.TOPOLOGY_SOURCE, resources.CONFIG_MAP)
+    for name in sorted(item for item in base.keys() | head.keys() if item.group_kind == SOURCE):
+        old = base.get(name, EMPTY)
+        new = head.get(name, EMPTY)
         before = _get_snapshot_text(base, old)
         after = _get_snapshot_text(head, new)
-        is_held = not new and name in head.declared
-        if not is_held and (old.get("spec"), before) != (new.get("spec"), after):
-            nodes = _format_nodes(_parse_nodes(old, before), _parse_nodes(new, after))
-            yield PullPlan(str(name), (*_format_levels(old, new), *nodes, _NEEDS_A_CLUSTER))
+        is_unreadable = not new and name not in change.old
+        if is_unreadable or (old, before) == (new, after):
+            continue
+
+        nodes = (_parse_nodes(old, before), _parse_nodes(new, after))
+        effects = (*_format_levels(old, new), *_format_nodes(*nodes))
+        risks = (*_list_risks(*nodes), _NEEDS_A_CLUSTER)
+        consents = tuple(f"It gets the consent {consent}." for consent in list_new_consents(old, new))
+        yield ObjectPlan(f"Topology {name.name}", effects, risks, consents)
 
 
-def _get_object(documents: DocumentSet, name: ObjectId) -> JsonObject:
-    result = documents.by_id.get(name)
-    return result.tree if result is not None else EMPTY
+def _list_risks(before: _Nodes | None, after: _Nodes | None) -> Iterator[str]:
+    if before and after is not None and (dropped := sorted(before.keys() - after)):
+        yield f"These Nodes lose their topology labels: {format_list(dropped)}."
 
 
-def _get_snapshot_text(documents: DocumentSet, source: JsonObject) -> str:
+def _get_snapshot_text(documents: Documents, source: JsonObject) -> str:
     """Return the snapshot text in a TopologySource's ConfigMap, or "" if the documents lack it.
 
     A ConfigMap without a namespace matches too, since its Sync sets one.
@@ -49,7 +53,7 @@ def _get_snapshot_text(documents: DocumentSet, source: JsonObject) -> str:
     config_map = get_object(source, "spec", "configMap")
     for namespace in (get_str(config_map, "configMapRef", "namespace"), ""):
         name = ObjectId(CONFIG_MAP.group, CONFIG_MAP.kind, namespace, get_str(config_map, "configMapRef", "name"))
-        if result := _get_object(documents, name):
+        if result := documents.get(name):
             return get_str(result, "data", get_str(config_map, "key"))
     return ""
 
