@@ -13,7 +13,7 @@ def list_plans(change: DeclaredChange) -> Iterator[ObjectPlan]:
     """Yield the plans of the jobs, and then those of the plain objects."""
     changed = {name.group_kind for name in (*change.old, *change.new)}
     for kind in registry.KINDS:
-        if any(resource.gvk.group_kind in changed for resource in (kind.resource, *kind.inputs)):
+        if not kind.has_diff and any(resource.gvk.group_kind in changed for resource in (kind.resource, *kind.inputs)):
             try:
                 yield from kind.description.plan_change(change)
             except GitopsError as error:

@@ -23,6 +23,7 @@ class RegisteredKind:
         related: kinds whose live objects the description reads.
         has_history: its status records earlier commits, and `workflows.follow.scope` follows it device by device.
         plans_live: its plan reads the live objects.
+        has_diff: its plan is the diff of each device, which `workflows.changes.preview` puts together.
     """
 
     resource: Resource
@@ -32,6 +33,7 @@ class RegisteredKind:
     related: tuple[Resource, ...] = ()
     has_history: bool = False
     plans_live: bool = False
+    has_diff: bool = False
 
     @property
     def description(self) -> KindDescription:
@@ -61,7 +63,7 @@ KINDS: Final = (
     RegisteredKind(resources.PROPOSAL, "git.proposal", "ProposalDescription"),
     RegisteredKind(resources.DEVICE, "devices.config", "DeviceDescription", has_history=True),
     *(
-        RegisteredKind(resource, "devices.config", "ConfigDescription", has_history=True)
+        RegisteredKind(resource, "devices.config", "ConfigDescription", has_history=True, has_diff=True)
         for resource in resources.DEVICE_CONFIGS.values()
     ),
     RegisteredKind(resources.NETWORK_CONTROLLER, "network_controllers", "ControllerDescription"),

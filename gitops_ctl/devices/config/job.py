@@ -24,7 +24,6 @@ from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import REGION, ZONE
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     KindDescription,
 )
@@ -38,9 +37,6 @@ _DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
 
 class ConfigDescription(KindDescription):
     """Describes a device configuration of any platform."""
-
-    def plan_change(self, _change: DeclaredChange) -> Iterable[ObjectPlan]:
-        return ()  # see the module's docstring
 
     def assess_delivery(self, obj: JsonObject, _live: LiveObjects) -> Progress:
         return add_next_steps(assess_progress(obj, commits=(), keeps_spec=True), obj)
