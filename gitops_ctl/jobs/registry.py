@@ -4,13 +4,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
 from importlib import import_module
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.jobs.description import KindDescription
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import Resource
+
+if TYPE_CHECKING:
+    from gitops_ctl.jobs.description import KindDescription
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,12 +38,12 @@ class RegisteredKind:
     has_diff: bool = False
 
     @property
-    def description(self) -> KindDescription:
+    def description(self) -> "KindDescription":
         return _load_description(self)
 
 
 @cache
-def _load_description(kind: RegisteredKind) -> KindDescription:
+def _load_description(kind: RegisteredKind) -> "KindDescription":
     module = import_module(f"gitops_ctl.{kind.package}.job")
     description: KindDescription = getattr(module, kind.class_name)(kind.resource)
     return description
@@ -96,7 +98,7 @@ def find_kind(kind: GroupKind) -> RegisteredKind | None:
     return next((entry for entry in KINDS if entry.resource.gvk.group_kind == kind), None)
 
 
-def get_description(kind_name: str) -> KindDescription:
+def get_description(kind_name: str) -> "KindDescription":
     """Return the description for the `kind` of a row of `status`."""
     return next(entry for entry in KINDS if entry.resource.gvk.kind == kind_name).description
 
