@@ -14,6 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cache, partial
+from itertools import product
 from statistics import median
 from typing import TYPE_CHECKING, Final
 
@@ -30,7 +31,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
-from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
 from gitops_ctl.devices.config.explain.progress import assess_secret_progress
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, read_device_changes
@@ -49,6 +50,7 @@ from gitops_ctl.workflows.follow.scope import (
     assess_configs,
     build_scope,
     find_base,
+    list_live_ids,
 )
 from gitops_ctl.workflows.follow.steps import (
     FollowedCommit,
@@ -273,6 +275,10 @@ class CommitFollower:
         syncs = [view_as(Sync, obj) for obj in (await self._client.list_all(SYNC.path(key.namespace))).items]
         scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit)
         scope = add_objects(scope, self._store, changed, syncs, documents)
+        if self._request.base:
+            restored = await self._find_restored(scope, syncs, changed)
+            readers = dict.fromkeys((*scope.syncs, *restored.values()))
+            scope = replace(scope, syncs=tuple(readers), configs=dict.fromkeys(restored, True) | scope.configs)
         self._owners |= {
             NamespacedName(key.namespace, item.metadata.name) for item in syncs if item.spec.source_ref.name == key.name
         }
@@ -286,6 +292,25 @@ class CommitFollower:
             for config in await list_visible_objects(self._client, kind.path(validate_namespace(namespace)))
         ]
         return add_device_configs(scope, live)
+
+    async def _find_restored(
+        self, scope: CommitScope, syncs: Sequence[Sync], net: ChangedSpecs
+    ) -> dict[ObjectId, NamespacedName]:
+        """Return the configurations that a range changes and changes back, each with its Sync.
+
+        A device may still have the change in between.
+        """
+        store = self._store
+        own = [sync for sync in syncs if sync.spec.source_ref.name == scope.source.name]
+        known = {spec.id for spec in (*net.before, *net.after)}
+        found: dict[ObjectId, NamespacedName] = {}
+        for commit in scope.commits if len(scope.commits) > 1 else ():
+            parent = next(iter(store.links(commit).parents), "")
+            changed = load_changed_specs(store, parent, commit, cache=self._request.checkout.documents, preloads=False)
+            for sync, spec in product(own, (spec for spec in changed.after if spec.id not in known)):
+                found |= dict.fromkeys(list_live_ids(spec, [sync]), scope.source._replace(name=sync.metadata.name))
+        live = await self._read_configs(sorted(found))
+        return {key: sync for key, sync in found.items() if key in live}
 
     async def _read_scope(self, scope: CommitScope) -> list[FollowStep]:
         # Syncs come first: what one has applied is then in the objects that are read after it.

@@ -119,15 +119,18 @@ def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryRe
 def _format_group(result: str, steps: Sequence[FollowStep], *, room: int) -> Iterator[str]:
     yield f"**{format_code(result)}**: {len(steps)}\n"
 
-    first = steps[0]
-    detailed = [] if _has_commit(first) or first.stage is CommitStage.WRITING else steps[:_MAX_DETAILED]
+    # A device that has the commit may still have a note, such as what its network check left out.
+    if _has_commit(steps[0]):
+        detailed = [step for step in steps if step.message and step.stage is CommitStage.APPLIED][:_MAX_UNFOLDED]
+    else:
+        detailed = [] if steps[0].stage is CommitStage.WRITING else list(steps[:_MAX_DETAILED])
     for step in detailed:
         message = f": {format_code(step.message, limit=_MAX_TEXT)}" if step.message else ""
         yield f"- {format_code(_get_name(step))}{message}"
         for number, advice in enumerate(filter(None, (step.next_step, *step.other_steps))):
             yield f"  - {'Or' if number else 'Next'}: {_format_advice(advice)}"
 
-    names = [format_code(_get_name(step)) for step in steps[len(detailed) :]]
+    names = [format_code(_get_name(step)) for step in steps if step not in detailed]
     if len(names) > _MAX_UNFOLDED:
         fitting = room // (max(map(len, names)) + len(", "))
         summary = f"{len(names)} {'more' if detailed else 'devices'}"

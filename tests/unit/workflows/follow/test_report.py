@@ -70,3 +70,9 @@ def test_a_later_commit_keeps_a_change_only_with_all_its_values(before, after, n
 def test_only_harmless_words_of_a_next_step_are_outside_its_code_span(words, is_plain):
     comment = build_delivery(COMMIT, [build_step("sw1", "RolledBack", "", "", f"{words} `git revert`")]).comment
     assert (f"Next: {words} `git revert`" in comment) == is_plain
+
+
+def test_the_comment_names_what_the_check_of_a_written_device_left_out():
+    steps = [build_step("sw1", "Applied"), build_step("sw2", "Applied", "", "not checked: access-7")]
+    comment = build_delivery(COMMIT, steps).comment
+    assert ("`sw2`: `not checked: access-7`" in comment, comment.count("sw1"), comment.count("sw2")) == (True, 1, 1)

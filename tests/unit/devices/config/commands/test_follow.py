@@ -286,3 +286,14 @@ def test_a_rollback_and_its_halt_lead_to_the_revert_first(resolved, cluster):
     revert = f"git revert -m 1 --no-commit {cluster.new[:12]} && gitops-ctl commit"
     assert failed == [revert, "gitops-ctl transcript sw1 -n net", "gitops-ctl reconcile sw1 -n net"]
     assert halted == [revert, "gitops-ctl explain device/sw1 -n net"]
+
+
+def test_a_range_follows_a_device_whose_change_it_takes_back(resolved, cluster):
+    resolved.edit(GROUP, "staff", "users")
+    resolved.resolve()
+    resolved.commit()
+    back = git("rev-parse", "HEAD")
+    cluster.accept(back)
+    cluster.set_device("sw1", commit=back, generation=3)
+
+    assert follow(resolved, "HEAD~2..") == (3, "TimedOut", ["Accepted", "Applied", "Waiting", "Applied"])
