@@ -18,7 +18,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.commit.checks import (
@@ -29,7 +29,7 @@ from gitops_ctl.cli.commit.checks import (
     warn_of_overrides,
 )
 from gitops_ctl.cli.commit.policy_preview import show_policy_effects
-from gitops_ctl.cli.commit.preview import plan_jobs, print_left_out, print_review
+from gitops_ctl.cli.commit.preview import list_job_plans, print_left_out, print_review
 from gitops_ctl.cli.commit.proposing import check_proposal, hand_over, store_proposal
 from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, push_head
 from gitops_ctl.cli.commit.removals import choose_removal, report_left
@@ -44,7 +44,6 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.jobs.change import ObjectPlan
 from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout
@@ -78,6 +77,9 @@ from gitops_ctl.workflows.projects.trees import (
     open_work_tree,
 )
 
+if TYPE_CHECKING:
+    from gitops_ctl.jobs.change import ObjectPlan
+
 _CONFIRM_HINT: Final = "review the change above, then pass --yes"
 _CLUSTER_TIMEOUT_S: Final = 20.0
 
@@ -103,7 +105,7 @@ class _PreviewedDraft:
     changed: ChangedSpecs
     view: ClusterView
     preview: ChangePreview
-    plans: Sequence[ObjectPlan]
+    plans: Sequence["ObjectPlan"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -377,7 +379,7 @@ def _build_previewed(
     require_no_rewrite(checkout, draft.parent, view.sources)
 
     preview = build_preview(checkout.store, changed, view, namespace, updates)
-    plans = plan_jobs(checkout, draft, target, has_cluster=not view.error)
+    plans = list_job_plans(checkout, draft, changed, target, has_cluster=not view.error)
     return _PreviewedDraft(draft, updates, changed, view, preview, plans)
 
 

@@ -1,49 +1,37 @@
 """Print what a commit will change before it is signed: each device's diff, the files, and the order of the writes."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from typing import TYPE_CHECKING
 
-from gitops_ctl.cli.connection import ClusterTarget, run_with_client
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.nac.diff_output import print_diffs
 from gitops_ctl.cli.output import echo
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
-from gitops_ctl.jobs.change import ObjectPlan
-from gitops_ctl.jobs.plans import list_plans
-from gitops_ctl.jobs.registry import KINDS
-from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.trust.checkout import Checkout
-from gitops_ctl.workflows.changes.documents import load_declared_change
+from gitops_ctl.workflows.changes.documents import load_changed_documents
 from gitops_ctl.workflows.changes.draft import CommitDraft
 from gitops_ctl.workflows.changes.preview import ChangePreview
 
+if TYPE_CHECKING:
+    from gitops_ctl.jobs.change import ObjectPlan
 
-def plan_jobs(checkout: Checkout, draft: CommitDraft, target: ClusterTarget, *, has_cluster: bool) -> list[ObjectPlan]:
-    """Return what a draft does besides configuring switches. A plan says itself what it cannot know without a cluster."""
-    commits = (draft.parent, draft.commit)
-    unread = LiveObjects(SystemClock().wall())
-    change = load_declared_change(checkout.store, checkout.documents, commits, target.namespace, unread)
 
-    kinds = [kind for kind in KINDS if kind.plans_live and change.list_names(kind.resource.gvk.group_kind)]
-    if kinds and has_cluster:
-        from gitops_ctl.workflows.status.objects import fetch_live_objects  # noqa: PLC0415 - few commits need it
+def list_job_plans(
+    checkout: Checkout, draft: CommitDraft, changed: ChangedSpecs, target: ClusterTarget, *, has_cluster: bool
+) -> list["ObjectPlan"]:
+    """Return the plans of all that a draft changes besides device configurations."""
+    old, new = load_changed_documents(checkout.store, changed.files, checkout.documents)
+    if all(name.kind in DRIVER_BY_CONFIG_KIND for name in (*old, *new)):
+        return []
+    from gitops_ctl.cli.commit.job_plans import plan_jobs  # noqa: PLC0415 - most commits only configure switches
 
-        named = {
-            name.namespace or target.namespace for kind in kinds for name, _, _ in change.list_changed(kind.resource)
-        }
-        try:
-            live = run_with_client(target, lambda client: fetch_live_objects(client, *sorted(named), kinds=kinds))
-        except GitopsError as error:
-            echo(f"warning: the plan lacks the live state: {error.message}", err=True)
-        else:
-            change = replace(change, live=live)
-    return list(list_plans(change))
+    return plan_jobs(checkout, draft, target, has_cluster=has_cluster)
 
 
 def print_review(
-    draft: CommitDraft, changed: ChangedSpecs, preview: ChangePreview, plans: Sequence[ObjectPlan]
+    draft: CommitDraft, changed: ChangedSpecs, preview: ChangePreview, plans: Sequence["ObjectPlan"]
 ) -> None:
     """Print the preview of an unsigned commit: the jobs' plans, each device's diff, and the files that change or are left out.
 

@@ -33,7 +33,7 @@ from gitops_ctl.notify.trouble import objects as detectors
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.snapshot import LISTED, fetch_snapshot
 from gitops_ctl.web.waits import list_waits
-from gitops_ctl.workflows.changes.documents import load_declared_change
+from gitops_ctl.workflows.changes.declared import load_declared_change
 from gitops_ctl.workflows.doctor import cluster as doctor
 from gitops_ctl.workflows.doctor.check import CheckedInstallation
 from gitops_ctl.workflows.follow import judge, report
