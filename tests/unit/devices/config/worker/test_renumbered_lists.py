@@ -6,13 +6,12 @@ from lxml import etree
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.lists import EditedList
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.lab.simulators.iosxe.datastore import render_xml
-from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
-from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault, SwitchDatastores
+from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault
 from tests.support.devices.config.consents import apply_with_consents
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.sequenced_lists import build_list, read_entries
 from tests.support.devices.config.undo import undo, write
-from tests.support.devices.config.worker import build_vlans, run_with_worker
+from tests.support.devices.config.worker import run_with_worker
 from tests.unit.devices.config.worker.test_device_truth import BOTH_MODES, commit
 from tests.unit.devices.drivers.iosxe.config.test_sequenced_lists import (
     NO_SMB,
@@ -28,6 +27,11 @@ pytestmark = pytest.mark.ci
 
 OLD = build_list("extended", number(REPLIES, NO_SMB, REST))
 NEW = build_list("extended", number(NO_SMB, REPLIES, REST))
+LINE = {
+    "line": {
+        "vtys": [{"number_from": 0, "number_to": 4, "access_classes": [{"direction": "in", "access_list": "EDGE"}]}]
+    }
+}
 
 
 def read_ios(rig):
@@ -65,43 +69,48 @@ def test_two_entries_are_swapped_without_a_gap(tmp_path, mode):
 
 
 def test_the_entry_of_the_worker_moves_without_cutting_its_session(tmp_path):
-    line = {
-        "line": {
-            "vtys": [{"number_from": 0, "number_to": 4, "access_classes": [{"direction": "in", "access_list": "EDGE"}]}]
-        }
-    }
-
     async def scenario(rig):
         rig.switch.cuts_open_sessions = True
-        await commit(rig, build_list("standard", number(permit_host(1), NOBODY_ELSE)) | line)
+        await commit(rig, build_list("standard", number(permit_host(1), NOBODY_ELSE)) | LINE)
         assert "<access-list>EDGE" in rig.read_xml()
-        status = await commit(rig, build_list("standard", number(permit_host(7), permit_host(1), NOBODY_ELSE)) | line)
+        status = await commit(rig, build_list("standard", number(permit_host(7), permit_host(1), NOBODY_ELSE)) | LINE)
         assert (status["phase"], list(read_ios(rig))) == ("InSync", [10, 20, 30])
 
     run_with_worker(tmp_path, scenario)
 
 
 @BOTH_MODES
-def test_a_rollback_takes_the_steps_back(tmp_path, mode, monkeypatch):
-    send = SwitchDatastores._send_commands
-
-    def refuse_the_vlan(datastores, tree):
-        if "vlan" in tree["native"]:
-            raise build_refusal("vlan 77", "% no")
-        send(datastores, tree)
-
+@pytest.mark.parametrize("is_refused", [True, False], ids=["refused", "no new login"])
+def test_a_rollback_takes_the_steps_back(tmp_path, mode, is_refused):
     async def scenario(rig):
         await commit(rig, OLD)
         versions = watch_ios(rig)
-        assert (await commit(rig, NEW | build_vlans(77)))["phase"] == "Failed"
-        assert versions[-1] == versions[0]
+        if is_refused:
+            rig.switch.inject(Fault("refuse", on="edit-config", skip=4))
+        else:
+            rig.switch.is_reachable = lambda: list_actions(rig).get(10) != "deny"
+        assert (await commit(rig, NEW))["phase"] == "Failed"
+
         turn = len(versions) // 2
-        assert versions[turn].keys() == versions[0].keys()
-        assert find_wrong_actions("extended", versions[turn:]) == set()
+        assert (turn, versions) == (4 if is_refused else 6, versions[::-1])
         assert not rig.switch.has_pending_commit()
 
-    monkeypatch.setattr(SwitchDatastores, "_send_commands", refuse_the_vlan)
     run_with_worker(tmp_path, scenario, capabilities=mode)
+
+
+def test_the_timer_restores_a_list_whose_new_order_cuts_the_worker_off(tmp_path):
+    office = {"action": "permit", "prefix": "192.0.2.0", "prefix_mask": "0.0.0.15"}
+    guests = {"action": "deny", "prefix": "192.0.2.0", "prefix_mask": "0.0.0.255"}
+
+    async def scenario(rig):
+        rig.switch.cuts_open_sessions = True
+        await commit(rig, build_list("standard", number(office, guests)) | LINE)
+        before = read_ios(rig)
+        await commit(rig, build_list("standard", number(guests, office)) | LINE)
+        status = await rig.wait_for(lambda status: "attempt" not in status, within_s=1500)
+        assert (status["outcome"]["reason"], read_ios(rig)) == ("ManagementPathLost", before)
+
+    run_with_worker(tmp_path, scenario)
 
 
 def test_an_undo_swaps_the_entries_back(tmp_path):
@@ -148,6 +157,10 @@ def test_a_rollback_of_the_device_that_loses_an_entry_is_not_called_a_restore(tm
 
         status = await rig.wait_for(lambda status: "attempt" not in status and status["phase"] == "Failed")
         assert (status["outcome"]["reason"], list(read_ios(rig))) == ("RollbackFailed", [20, 30])
+
+        await rig.request()
+        await rig.wait_for_reason("InSync")
+        assert is_swapped()
 
     run_with_worker(tmp_path, scenario)
 

@@ -1,20 +1,28 @@
-"""Builds the bridge between an old and a new list: a list from which each new entry can be added at once.
+"""Builds the bridge between an old and a new list: the new list, without the entries that clash with the old one.
 
-The bridge treats each packet as the old or the new list does. It lacks the old entries that are in the way of new ones,
-and has temporary entries in their place, under numbers that neither list uses. An entry is replaced by the first of
-these that works:
+Temporary entries stand in for those, under numbers that neither list uses. So the bridge has the effect of the new list,
+and a device can go between it and either list without losing an entry. The first of these that works stands in:
 
-1. Nothing, if no packet reaches it, or if the rest of the list does the same.
+1. Nothing, if no packet reaches the entry, or if the rest of the list does the same.
 2. Its two halves, such as 10.0.0.0/9 and 10.128.0.0/9 for 10.0.0.0/8.
 3. A wider entry, behind an exception that treats the surplus as the rest of the list does.
-4. The same with an exception that denies, or nothing at all. The bridge then has a `Gap`.
+4. Nothing, if the rest of the list does what the old list does.
+5. A wider entry with an exception that denies, or nothing at all. The bridge then has a `Gap`.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Final, NamedTuple
 
-from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import DENY, PERMIT, ListEntry, Match, find_verdict
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import (
+    DENY,
+    PERMIT,
+    ListEntry,
+    Match,
+    find_verdict,
+    is_covered,
+)
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.syntax import ListSyntax
 
 _HIGHEST_NUMBER: Final = 2**31 - 1
@@ -22,7 +30,7 @@ _MAX_SPLITS: Final = 3
 
 
 class Gap(NamedTuple):
-    """An old entry without an exact replacement. For a while, the list may take `action` where neither list does.
+    """A new entry without an exact stand-in. For a while, the list may take `action` where neither list does.
 
     With `is_beside`, that concerns only other addresses than those of the entry.
     """
@@ -38,12 +46,12 @@ class Bridge:
 
     Attributes:
         temporary: those of the entries that neither list has.
-        vacated: the old entries that it lacks.
+        deferred: the entries of the new list that it lacks.
     """
 
     entries: list[ListEntry]
     temporary: list[ListEntry]
-    vacated: list[ListEntry]
+    deferred: list[ListEntry]
     gaps: list[Gap]
 
 
@@ -57,78 +65,78 @@ def has_moves(old: Sequence[ListEntry], new: Sequence[ListEntry]) -> bool:
 
 
 def build_bridge(old: Sequence[ListEntry], new: Sequence[ListEntry], syntax: ListSyntax) -> Bridge:
-    """Return the bridge between two lists, which are sorted by number."""
-    added = set(new).difference(old)
-    rules = {entry.rule for entry in added if entry.action}
-    numbers = {entry.number for entry in added}
-    hosts = [entry for entry in added if entry.action and syntax.is_refused_if_covered(entry.match)]
-    in_the_way = {
+    """Return the bridge between two lists, which are sorted by number and have moves."""
+    leaving = set(old).difference(new)
+    rules = {entry.rule for entry in leaving if entry.action}
+    numbers = {entry.number for entry in leaving}
+    clashing = {
         entry
-        for entry in set(old).difference(new)
-        if entry.number in numbers or entry.rule in rules or _blocks_host(entry, hosts)
+        for entry in set(new).difference(old)
+        if entry.number in numbers or entry.rule in rules or _is_blocked(entry, leaving, syntax)
     }
 
-    bridge = _BridgeBuilder(old, new, syntax).build(in_the_way)
-    is_in_order = [entry.number for entry in bridge.entries] == sorted({entry.number for entry in bridge.entries})
-    is_numbered = is_in_order and bridge.entries[0].number > 0
-    if is_numbered and not any(_blocks_host(entry, hosts) for entry in bridge.temporary):
+    bridge = _BridgeBuilder(old, new, syntax).build(clashing)
+    is_in_order = all(first < second for first, second in pairwise((0, *(entry.number for entry in bridge.entries))))
+    if is_in_order and not any(_is_blocked(entry, bridge.temporary, syntax) for entry in new):
         return bridge
 
-    # The numbers between the entries that stay do not serve. Those behind the list do, if all later entries go there.
-    first = min(entry.number for entry in in_the_way)
-    return _BridgeBuilder(old, new, syntax).build({entry for entry in old if entry.number >= first})
+    # The numbers between the other entries do not serve. Those behind the list do, if all later entries go there.
+    first = min(entry.number for entry in clashing)
+    return _BridgeBuilder(old, new, syntax).build({entry for entry in new if entry.number >= first})
 
 
-def _blocks_host(entry: ListEntry, hosts: Sequence[ListEntry]) -> bool:
-    return any(entry.number < host.number and entry.covers(host.match) for host in hosts)
+def _is_blocked(entry: ListEntry, others: Iterable[ListEntry], syntax: ListSyntax) -> bool:
+    return syntax.is_refused_if_covered(entry.match) and is_covered(entry.match, entry.number, others)
 
 
 class _BridgeBuilder:
     """Builds a bridge from its last entry to its first, so that it always knows the rest of the list."""
 
     def __init__(self, old: Sequence[ListEntry], new: Sequence[ListEntry], syntax: ListSyntax) -> None:
-        self._old = old
-        self._new = [*new, *syntax.implied]
+        self._old = [*old, *syntax.implied]
+        self._new = new
         self._syntax = syntax
         self._used_rules = {entry.rule for entry in (*old, *new)}
         self._used_numbers = {entry.number for entry in (*old, *new)}
         self._rest = list(syntax.implied)
         self._originals: dict[tuple[str, Match], ListEntry] = {}
-        """The old entry that each temporary rule replaces."""
+        """The new entry for which each temporary rule stands."""
         self._gaps: list[Gap] = []
 
-    def build(self, vacated: Collection[ListEntry]) -> Bridge:
-        for entry in reversed(self._old):
-            if entry not in vacated:
+    def build(self, deferred: Collection[ListEntry]) -> Bridge:
+        for entry in reversed(self._new):
+            if entry not in deferred:
                 self._rest.insert(0, entry)
             elif entry.action:
                 self._replace(entry)
 
         # IOS lets everything pass a list without entries.
-        if not any(entry.action for entry in self._rest[: len(self._rest) - len(self._syntax.implied)]):
-            self._insert([(DENY, self._syntax.nothing)], self._old[0])
+        if not self._originals and not any(entry.action and entry.node for entry in self._rest):
+            self._insert([(DENY, self._syntax.nothing)], self._new[0])
 
         entries = self._assign_numbers()
-        temporary = sorted(set(entries).difference(self._old), key=lambda entry: entry.number)
-        return Bridge(entries, temporary, [entry for entry in self._old if entry in vacated], self._gaps[::-1])
+        temporary = [entry for entry in entries if entry.number not in self._used_numbers]
+        return Bridge(entries, temporary, [entry for entry in self._new if entry in deferred], self._gaps[::-1])
 
     def _replace(self, entry: ListEntry) -> None:
-        if self._is_decided_before(entry, entry.match):
-            return
         verdict = find_verdict(self._rest, entry.match)
-        if verdict == entry.action or (verdict and verdict == find_verdict(self._new, entry.match)):
+        if verdict == entry.action or is_covered(entry.match, entry.number, self._new):
+            return
+        if self._insert_halves(entry) or self._insert_wider(entry, is_exact=True):
+            return
+        if verdict and verdict == find_verdict(self._old, entry.match):
             return
 
-        if not entry.is_partly_known:
-            if parts := self._split(entry.match, entry, _MAX_SPLITS):
-                self._insert([(entry.action, part) for part in parts], entry)
-                return
-            if self._widen(entry, is_exact=True):
-                return
-            if self._widen(entry, is_exact=False):
-                self._gaps.append(Gap(entry.number, DENY, is_beside=True))
-                return
-        self._gaps.append(Gap(entry.number, DENY if entry.action == PERMIT else PERMIT))
+        if self._insert_wider(entry, is_exact=False):
+            self._gaps.append(Gap(entry.number, DENY, is_beside=True))
+        else:
+            self._gaps.append(Gap(entry.number, DENY if entry.action == PERMIT else PERMIT))
+
+    def _insert_halves(self, entry: ListEntry) -> bool:
+        """Insert the parts of an entry, and return True if it has any."""
+        parts = [] if entry.is_partly_known else self._split(entry.match, entry, _MAX_SPLITS)
+        self._insert([(entry.action, part) for part in parts], entry)
+        return bool(parts)
 
     def _split(self, match: Match, entry: ListEntry, depth: int) -> list[Match]:
         """Return parts that make up a match and that no list has, or nothing."""
@@ -140,12 +148,13 @@ class _BridgeBuilder:
             parts += smaller
         return parts
 
-    def _widen(self, entry: ListEntry, *, is_exact: bool) -> bool:
+    def _insert_wider(self, entry: ListEntry, *, is_exact: bool) -> bool:
         """Insert a wider entry with its exception, and return True if there is one."""
-        for wider, exception in self._syntax.widen(entry):
+        for wider, exception in () if entry.is_partly_known else self._syntax.widen(entry):
             action = find_verdict(self._rest, exception) if is_exact else DENY
-            if self._is_decided_before(entry, exception):
-                action = entry.action
+            if is_covered(exception, entry.number, self._new):
+                action = entry.action  # nothing of the surplus gets this far
+
             rules = [(entry.action, wider)]
             if action != entry.action:
                 rules.insert(0, (action, exception))
@@ -153,10 +162,6 @@ class _BridgeBuilder:
                 self._insert(rules, entry)
                 return True
         return False
-
-    def _is_decided_before(self, entry: ListEntry, match: Match) -> bool:
-        """Return True if nothing of `match` reaches this entry of the old list."""
-        return any(other.number < entry.number and other.covers(match) for other in self._old)
 
     def _is_free(self, action: str, match: Match) -> bool:
         return (action, match) not in self._used_rules and not self._syntax.is_refused_if_covered(match)

@@ -55,8 +55,14 @@ class EditedList:
         return build_bridge(self.old, self.new, self.syntax)
 
     @cached_property
-    def steps(self) -> list[ListStep]:
-        return plan_steps(self.old, self.bridge, self.new)
+    def first_steps(self) -> list[ListStep]:
+        """The commits after which the list has its new effect."""
+        return plan_steps(self.old, self.bridge.entries)
+
+    @cached_property
+    def last_steps(self) -> list[ListStep]:
+        """The commits that then give it its new entries."""
+        return plan_steps(self.bridge.entries, self.new)
 
     def _read(self, nodes: Iterable[ConfigNode]) -> list[ListEntry]:
         return sorted(map(self.syntax.read, nodes), key=_get_number)

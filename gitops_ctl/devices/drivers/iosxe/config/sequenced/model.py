@@ -92,6 +92,11 @@ class ListEntry:
         )
 
 
+def is_covered(match: Match, number: int, entries: Iterable[ListEntry]) -> bool:
+    """Return True if nothing of `match` gets as far as `number` in a list with these entries."""
+    return any(entry.number < number and entry.covers(match) for entry in entries)
+
+
 def find_verdict(entries: Iterable[ListEntry], match: Match) -> str:
     """Return the action that a list takes on all of `match`, or "" if it may take both. The list denies at its end."""
     verdict = ""

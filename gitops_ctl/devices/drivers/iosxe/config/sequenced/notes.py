@@ -63,24 +63,24 @@ def _drop_absent(node: ConfigNode) -> None:
 def _describe_list(found: EditedList) -> Iterator[str]:
     title = f"{found.syntax.title} {found.name}"
     bridge = found.bridge
-    note = f"{title} is renumbered in {len(found.steps)} steps, because IOS does not take an entry twice"
+    note = f"{title} is renumbered in {len(found.first_steps) + len(found.last_steps)} steps, because IOS does not take an entry twice"
     if count := len(bridge.temporary):
         note += f". Meanwhile it has {count} temporary {'entry' if count == 1 else 'entries'}"
-    if unchanged := [str(entry.number) for entry in bridge.vacated if entry in found.new]:
+    if unchanged := [str(entry.number) for entry in bridge.deferred if entry in found.old]:
         note += f". These unchanged entries are removed and added again: {format_list(unchanged)}"
     yield note
 
     for kind, effect in _GAP_EFFECTS.items():
         if gaps := [gap for gap in bridge.gaps if (gap.action, gap.is_beside) == kind]:
             yield (
-                f"{title} has no safe steps: for some seconds, while {_name_entries(gaps)} away, it {effect}. "
+                f"{title} has no safe steps: for some seconds, while {_name_entries(gaps)} missing, it {effect}. "
                 "To avoid that, keep the numbers, or write the list under a new name and use that"
             )
 
 
 def _name_entries(gaps: list[Gap]) -> str:
     numbers = format_list([str(gap.number) for gap in gaps])
-    return f"the old entry {numbers} is" if len(gaps) == 1 else f"the old entries {numbers} are"
+    return f"entry {numbers} is" if len(gaps) == 1 else f"entries {numbers} are"
 
 
 def check_repeated_entries(configuration: JsonObject) -> Iterator[ObjectDiagnostic]:

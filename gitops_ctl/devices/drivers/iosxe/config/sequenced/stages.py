@@ -1,4 +1,4 @@
-"""Splits an edit that moves entries of lists into commits: first those for the lists, then the rest of the edit."""
+"""Splits an edit that moves entries of lists into commits."""
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
@@ -12,38 +12,42 @@ from gitops_ctl.devices.yang.plan.overlay import Trail
 
 
 class SequencedStages(EditStages):
-    """The stages of an IOS-XE edit.
+    """The stages of an IOS-XE edit. If it moves entries of lists, they are:
 
-    Lists go first, so that an interface or a line never gets a list that is only half changed. Only new object groups
-    come before them, because their entries may name those.
+    1. New object groups, which entries may name.
+    2. The steps to the bridge of each list, after which it has its new effect.
+    3. The rest of the edit, which may give such a list to an interface or a line.
+    4. The steps to the new entries.
+
+    So a change that cuts the worker off does that before 4, and the device's own rollback then loses no entry.
     """
 
     def __init__(self, edit: EditNode) -> None:
         super().__init__(edit)
         edited = list(list_edited_lists(edit))
-        self._is_list_written = any(found.is_written for found in edited)
         self._lists = [found for found in edited if found.has_moves]
-        self._commits: list[EditNode] = []
-        rest = edit
-        if self._lists:
-            groups = _list_new_groups(edit)
-            self._commits += [_select(edit, groups)] if groups else []
-            for steps in zip_longest(*(found.steps for found in self._lists)):
-                self._commits.append(self._build_commit(steps))
-            rest = _omit(edit, {*groups, *(entry for found in self._lists for entry in found.edits)})
-        self._rest = OrderedStages(rest)
-        self._has_rest = bool(rest.children)
+        self._queue: list[EditStages] = self._split() if self._lists else [OrderedStages(edit)]
+        # IOS also ignores an entry that repeats an unmanaged one, or one in another spelling.
+        self._needs_sync = any(found.is_written for found in edited) or any(part.needs_sync for part in self._queue)
+
+    def _split(self) -> list[EditStages]:
+        groups = _list_new_groups(self._edit)
+        rest = _omit(self._edit, {*groups, *(entry for found in self._lists for entry in found.edits)})
+
+        queue = [EditStages(_select(self._edit, groups))] if groups else []
+        queue += map(self._build_commit, zip_longest(*(found.first_steps for found in self._lists)))
+        if rest.children:
+            queue.append(OrderedStages(rest))
+        queue += map(self._build_commit, zip_longest(*(found.last_steps for found in self._lists)))
+        return queue
 
     @property
     def is_last(self) -> bool:
-        if self._commits:
-            return len(self._commits) == 1 and not self._has_rest
-        return self._rest.is_last
+        return len(self._queue) == 1 and self._queue[0].is_last
 
     @property
     def needs_sync(self) -> bool:
-        # IOS also ignores an entry that repeats an unmanaged one, or one in another spelling.
-        return self._is_list_written or self._rest.needs_sync
+        return self._needs_sync
 
     @property
     def is_undone_in_stages(self) -> bool:
@@ -58,19 +62,19 @@ class SequencedStages(EditStages):
         ]
 
     def build(self) -> EditNode:
-        return self._commits[0] if self._commits else self._rest.build()
+        return self._queue[0].build()
 
     def advance(self) -> None:
-        if self._commits:
-            del self._commits[0]
+        if self._queue[0].is_last and self._queue[1:]:
+            del self._queue[0]
         else:
-            self._rest.advance()
+            self._queue[0].advance()
 
     def postpone(self, commands: Iterable[str]) -> bool:
-        return not self._commits and self._rest.postpone(commands)
+        return self._queue[0].postpone(commands)
 
-    def _build_commit(self, steps: Sequence[ListStep | None]) -> EditNode:
-        """Return the edit with one step of each list that has one left."""
+    def _build_commit(self, steps: Sequence[ListStep | None]) -> EditStages:
+        """Return the stage with one step of each list that has one left."""
         root = replace(self._edit, children=[])
         for found, step in zip(self._lists, steps, strict=True):
             if step is not None:
@@ -78,7 +82,7 @@ class SequencedStages(EditStages):
                     EditNode("remove", None, entry.node) if step.is_removal else EditNode("replace", entry.node, None)
                     for entry in step.entries
                 )
-        return root
+        return EditStages(root)
 
 
 def _open_path(edit: EditNode, found: EditedList) -> EditNode:

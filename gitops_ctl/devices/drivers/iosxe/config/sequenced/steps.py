@@ -1,4 +1,4 @@
-"""Orders the commits that lead from an old list over its bridge to a new one.
+"""Orders the commits that lead from an old list to its bridge, and from the bridge to the new list.
 
 While a list has all entries of one list and the first entries of another, the first match of a packet is its first match
 in one of the two. So entries are added from the top, and then the others are removed from the bottom. A device runs the
@@ -8,8 +8,7 @@ commands of one commit in its own order, so two entries share a commit only if t
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from gitops_ctl.devices.drivers.iosxe.config.sequenced.bridge import Bridge
-from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import ListEntry
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import ListEntry, is_covered
 
 
 class ListStep(NamedTuple):
@@ -19,13 +18,11 @@ class ListStep(NamedTuple):
     entries: list[ListEntry]
 
 
-def plan_steps(old: Sequence[ListEntry], bridge: Bridge, new: Sequence[ListEntry]) -> list[ListStep]:
-    """Return the commits from `old` to `new`. At each command, a packet is treated as by one of the three lists."""
-    steps: list[ListStep] = []
-    for start, end in ((old, bridge.entries), (bridge.entries, new)):
-        steps += (ListStep(False, layer) for layer in _layer_additions(start, end))
-        steps += (ListStep(True, layer) for layer in reversed(_layer_additions(end, start)))
-    return steps
+def plan_steps(start: Sequence[ListEntry], end: Sequence[ListEntry]) -> list[ListStep]:
+    """Return the commits between two lists whose entries do not clash. A packet is always treated as by one of them."""
+    additions = [ListStep(False, layer) for layer in _layer_additions(start, end)]
+    removals = [ListStep(True, layer) for layer in reversed(_layer_additions(end, start))]
+    return additions + removals
 
 
 def _layer_additions(present: Sequence[ListEntry], wanted: Sequence[ListEntry]) -> list[list[ListEntry]]:
@@ -37,7 +34,7 @@ def _layer_additions(present: Sequence[ListEntry], wanted: Sequence[ListEntry]) 
             continue
         depth = max((depth + 1 for earlier, depth in depths.items() if earlier.contradicts(entry)), default=0)
         # An entry that no packet reaches can come at any time.
-        if depth and any(other.number < entry.number and other.covers(entry.match) for other in present):
+        if depth and is_covered(entry.match, entry.number, present):
             depth = 0
         depths[entry] = depth
 

@@ -110,7 +110,7 @@ def check_random_edits(kind, seeds):
         moves += 1
         # Only an entry between two hosts, or for one host route, can lack an exact replacement.
         risks = {action for action in ("permit", "deny") if any(f"may {action}" in note for note in notes)}
-        assert not risks or any(map(is_between_hosts, old.values())), seed
+        assert not risks or any(map(is_between_hosts, new.values())), seed
         unsafe += bool(risks)
         assert find_wrong_actions(kind, lists) <= risks, seed
         undone = [lists[-1], *map(read_entries, switch.undo())]
@@ -175,23 +175,24 @@ def test_an_entry_between_two_groups_has_no_safe_steps_and_the_preview_says_so(a
     switch, _ = renumber("extended", old, new)
 
     (found,) = list_edited_lists(switch.last_plan.edit)
-    assert found.bridge.gaps == [Gap(10, other)]
+    assert found.bridge.gaps == [Gap(20, other)]
     assert f"may {other}" in list_notes("extended", old, new)[1]
 
 
-def test_a_list_is_complete_before_it_is_bound_and_after_its_new_groups():
+def test_a_list_has_its_new_effect_before_it_is_bound_and_after_its_new_groups():
     group = {"name": "A", "hosts": ["192.0.2.1"]}
     of_group = {"action": "permit", "protocol": "ip", **ANY, "source": {"object_group": "A"}}
     binding = {"interfaces": {"vlans": [{"id": 10, "ipv4": {"access_group_in": "EDGE"}}]}}
     switch = StagedSwitch(PROFILE, StrictDatastore(PROFILE))
     switch.write(build_list("extended", number(NO_SMB, REST)))
 
-    first, *between, last = switch.write(
+    stages = switch.write(
         build_list("extended", number(of_group, NO_SMB, REST)) | binding | {"object_groups_network": [group]}
     )
-    assert first.find("{*}object-group") is not None
-    assert read_entries(between[-1]) == read_entries(last)
-    assert [stage.find(".//{*}access-group") is not None for stage in (between[-1], last)] == [False, True]
+    assert (stages[0].find("{*}object-group") is not None, list(read_entries(stages[0]))) == (True, [10, 20])
+    bound = next(read_entries(stage) for stage in stages if stage.find(".//{*}access-group") is not None)
+    assert min(bound) > 30
+    assert ("object-group", "A") in bound[min(bound)]
 
 
 def test_only_a_written_entry_asks_for_a_device_sync():
@@ -223,7 +224,7 @@ def test_a_move_is_found_in_the_spelling_of_a_switch():
     desired = render_configuration(build_list("extended", number(NO_SMB, web)), PROFILE)
     plan = compute_plan(desired, CONFIG_DRIVER.parse(native, desired.mask, PROFILE), Ownership())
     (found,) = list_edited_lists(plan.edit)
-    assert (found.has_moves, len(found.bridge.temporary), found.bridge.gaps) == (True, 2, [])
+    assert (found.has_moves, found.bridge.gaps) == (True, [])
 
 
 def test_remarks_move_with_their_list():
