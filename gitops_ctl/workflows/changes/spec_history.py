@@ -6,9 +6,8 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_configs
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_configs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
-from gitops_ctl.devices.config.explain.removals import EarlierSpec
 
 
 def load_histories(

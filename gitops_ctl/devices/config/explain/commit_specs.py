@@ -34,6 +34,14 @@ class ChangedSpecs:
     parent: str = ""
 
 
+@dataclass(frozen=True, slots=True)
+class EarlierSpec:
+    """A configuration as a commit has it."""
+
+    commit: str
+    spec: DeclaredSpec
+
+
 def load_changed_specs(
     store: ObjectStore, old: str, new: str, *, cache: DocumentCache | None = None, preloads: bool = True
 ) -> ChangedSpecs:

@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.devices.config.explain.commit_specs import EarlierSpec
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
-from gitops_ctl.devices.config.explain.removals import EarlierSpec
 from gitops_ctl.devices.yang.data.diff import format_text, parse_text
 from gitops_ctl.devices.yang.data.tree import DataChange, build_data_tree
 

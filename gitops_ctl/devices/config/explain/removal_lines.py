@@ -1,6 +1,6 @@
 """Turns the outcomes of YANG nodes that have left the data into lines of a diff, in the keys of the data. No I/O."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from gitops_ctl.devices.config.explain.removal_plan import Outcomes, RemovalOutcome
@@ -115,8 +115,3 @@ def merge_lines(lines: Sequence[RemovalLine]) -> Iterator[RemovalLine]:
         outcome = outcomes[steps]
         is_apart = outcomes.get(line.change.entry, outcome).is_staying != outcome.is_staying
         yield replace(line, outcome=outcome, change=replace(line.change, entry=()) if is_apart else line.change)
-
-
-def add_note(changes: Iterable[DataChange], note: str) -> tuple[DataChange, ...]:
-    """Return the changes with this note in place of their own."""
-    return tuple(replace(change, note=note) for change in changes)

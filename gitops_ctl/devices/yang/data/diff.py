@@ -113,6 +113,11 @@ def chain_changes(first: Sequence[DataChange], second: Sequence[DataChange]) -> 
     return result
 
 
+def add_note(changes: Iterable[DataChange], note: str) -> tuple[DataChange, ...]:
+    """Return the changes with this note in place of their own."""
+    return tuple(replace(change, note=note) for change in changes)
+
+
 def fold_entries(changes: Sequence[DataChange]) -> list[DataChange]:
     """Merge the changes within each added or removed list entry into one change. Other changes are kept.
 

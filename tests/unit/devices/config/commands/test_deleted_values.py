@@ -4,8 +4,7 @@ import pytest
 import yaml
 
 from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
-from gitops_ctl.devices.config.explain.device_diff import REMOVED_NOTE
-from gitops_ctl.devices.config.explain.removals import LEFT_NOTE
+from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, REMOVED_NOTE
 from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 from tests.unit.devices.config.commands.test_commit import repo  # noqa: F401

@@ -14,8 +14,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_
 from gitops_ctl.app.checks import live_state, pull_request
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.cli.main import run
-from gitops_ctl.devices.config.explain.device_diff import REMOVED_NOTE
-from gitops_ctl.devices.config.explain.removals import LEFT_NOTE
+from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, REMOVED_NOTE
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import build_check_status, format_comment
 from gitops_ctl.git.source.checks.model import decode_request, encode_request

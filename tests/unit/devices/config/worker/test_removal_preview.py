@@ -6,11 +6,12 @@ import pytest
 import yaml
 from lxml import etree
 
+from gitops_ctl.devices.config.explain.commit_specs import EarlierSpec
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.long_values import complete_texts
 from gitops_ctl.devices.config.explain.observation import add_comparison
-from gitops_ctl.devices.config.explain.removals import EarlierSpec, compare_with_import, judge_removals
+from gitops_ctl.devices.config.explain.removals import compare_with_import, judge_removals
 from gitops_ctl.devices.config.explain.text import format_diff
 from tests.support.devices.config.worker import DEVICE, run_with_worker
 
@@ -105,6 +106,7 @@ QUICK = ("next hop of a switch", "remove", False)
         pytest.param(*case, marks=() if case == QUICK else pytest.mark.ci)
         for name in EDITS
         for case in ((name, "remove", False), (name, "remove", True), (name, "leave", name.startswith("next")))
+        if case[:2] != ("renumbered entry", "leave")  # a switch drops the second copy of an entry
     ],
 )
 def test_a_value_deleted_before_enforcing_goes_or_stays_as_chosen_and_shown(tmp_path, name, choice, is_earlier):
@@ -117,6 +119,7 @@ def test_a_value_deleted_before_enforcing_goes_or_stays_as_chosen_and_shown(tmp_
 
         diff = await site.preview(edited)
         assert (find_signs(diff, deleted), bool(diff.removable)) == ({"="}, True)
+        assert not [line for line in list_lines(diff) if line[0] == "+" and line.endswith("length=0]")]
         assert "-text" not in str(diff.removals)
 
         spec = {"removals": list(diff.removals)} if choice == "remove" else {}
