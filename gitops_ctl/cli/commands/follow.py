@@ -22,6 +22,7 @@ from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal, list_waiting_proposals
+from gitops_ctl.workflows.changes.hosted_apps import describe_restarts, list_moved_hosts
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.follow.follower import CommitFollower, FollowRequest
 from gitops_ctl.workflows.follow.migration_steps import MigrationProgress
@@ -156,6 +157,9 @@ async def _follow(
         is_applied = all(step.is_target or step.stage is CommitStage.APPLIED for step in steps)
         if not (is_applied or upgrade or migration):
             return _Outcome(steps)
+
+        hosts = list_moved_hosts(request.checkout.store, request.base, request.commit, request.namespace)
+        show(*await describe_restarts(client, hosts))
 
         rollouts = _select_rollouts(await list_rollouts(client, request.namespace), request, any_upgrade=upgrade)
         clusters = await select_migrations(client, request, any_commit=migration, warn=warn)

@@ -19,6 +19,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.workflows.changes.device_files import DeclaredDevice, DeviceFiles
 from gitops_ctl.workflows.changes.draft import require_plain_head
+from gitops_ctl.workflows.changes.hosted_apps import fetch_hosted_pods, require_no_apps
 from gitops_ctl.workflows.changes.live_devices import LiveDevice, fetch_live_devices
 
 
@@ -50,6 +51,12 @@ class DeviceEdit(DeviceFiles):
             return await fetch_live_devices(client, devices)
 
         return self.cluster.run(fetch)
+
+    def require_no_apps(self, device: DeclaredDevice, live: LiveDevice, *, may_be_dead: bool) -> None:
+        """Refuse if the switch runs Pods. With `may_be_dead`, only warn if it does not answer."""
+        hosted = self.cluster.run(lambda client: fetch_hosted_pods(client, live.device))
+        file = device.inventory.file.as_posix() if device.inventory else ""
+        echo(*require_no_apps(hosted, file, may_be_dead=may_be_dead))
 
     def print_mentions(self, name: str, own: Collection[str]) -> None:
         """Print which files still contain the device name `name` after the edits, except `own` and resolved files."""

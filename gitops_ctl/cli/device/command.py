@@ -71,7 +71,8 @@ def retire(change: DeviceEdit, names: tuple[str, ...]) -> None:
     """
     devices = list({device.key: device for device in map(change.require_device, names)}.values())
     live = change.fetch_live(devices)
-    for device in devices:
+    for device, state in zip(devices, live, strict=True):
+        change.require_no_apps(device, state, may_be_dead=True)
         _remove_files(change, device)
     _consent_to_removal(change, live)
     listed = format_list([device.name for device in devices])
@@ -170,6 +171,7 @@ def rename(change: DeviceEdit, old: str, new: str, *, keep_hostname: bool) -> No
     _require_free_name(change, new)
     (live,) = change.fetch_live([device])
     _require_renamable(device, live)
+    change.require_no_apps(device, live, may_be_dead=False)
     data.rename_device(device.name, new)
     echo(f"Renaming {device.name} to {name}.", _rename_host(data, device.name, new, is_kept=keep_hostname), *live.waits)
     if any(pause.covers(device.key) for pause in parse_pauses(live.sync)):

@@ -163,6 +163,8 @@ class ChassisReplacement:
     def run(self) -> None:
         """Show the replacement, ask for what is missing, and commit it."""
         self._require_own_chassis()
+        if not self._has_same_serial:
+            self._change.require_no_apps(self._device, self._live, may_be_dead=True)
         self._data.set_profile(self._device.entry, self._facts.profile)
         adopted = [*self._keep_address(), *self._keep_identity()]
         configs = self._resolve_configs()  # ends the command if the new release or model lacks a key of the data

@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject
-from gitops_ctl.devices.model.apps import is_app_name
+from gitops_ctl.devices.model.apps import AppNetwork, is_app_name
 
 STEP_TIMEOUT_S: Final = 180
 """How long a step may take to show its effect, unless the Pod asks for more."""
@@ -145,6 +145,7 @@ class AppWorkload:
         spec: an AppProblem if the device must not run the Pod.
         failure: why the Pod was given up. It fails once its application is removed.
         is_ending: the application is to be removed.
+        network: as the device has it configured; None until that is read.
     """
 
     name: str
@@ -156,6 +157,7 @@ class AppWorkload:
     was_ready: bool = False
     restarts: int = 0
     timeout_s: int = STEP_TIMEOUT_S
+    network: AppNetwork | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -175,6 +177,7 @@ class DeviceApp:
     is_healthy: bool | None = None
     address: str = ""
     reserved: AppResources = field(default_factory=AppResources)
+    network: AppNetwork | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

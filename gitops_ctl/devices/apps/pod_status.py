@@ -20,10 +20,8 @@ from gitops_ctl.devices.apps.model import (
     StepRecord,
 )
 from gitops_ctl.devices.apps.plan import AppRemoved, AppRunning
-from gitops_ctl.devices.model.apps import DEVICE_CLEAN, get_app_name, get_container_id
+from gitops_ctl.devices.model.apps import APP_NETWORK, APP_STEP, DEVICE_CLEAN, get_app_name, get_container_id
 
-APP_STEP: Final = "cisco.vk/AppStep"
-"""Pod condition that stores a `StepRecord`."""
 APP_FAILED: Final = "cisco.vk/AppFailed"
 """Pod condition that says why the Pod was given up."""
 _ENDED: Final = ("Succeeded", "Failed")
@@ -123,6 +121,8 @@ def _build_conditions(
         put(APP_STEP, record.outcome.value, record.step.value, record.message, record.at)
     else:
         conditions.pop(APP_STEP, None)
+    if workload.network:
+        put(APP_NETWORK, "True", *workload.network.to_condition())
     if workload.failure:
         put(APP_FAILED, "True", *workload.failure)
     if isinstance(state, AppRemoved):

@@ -5,6 +5,7 @@ from `explain`.
 """
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.cisco.device import CiscoDevice
@@ -24,6 +25,7 @@ from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import REGION, ZONE
+from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     KindDescription,
 )
@@ -76,6 +78,14 @@ class DeviceDescription(KindDescription):
 
     Only a device that has failed is shown: without a node worker, a configured device never becomes Ready.
     """
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        from gitops_ctl.devices.model.apps import describe_hosting_risks  # noqa: PLC0415 - `status` does not need it
+
+        changed = change.list_changed(self.resource)
+        risks = [risk for name, old, new in changed for risk in describe_hosting_risks(name.name, old, new)]
+        for plan in super().plan_change(change):
+            yield replace(plan, risks=(*plan.risks, *risks))
 
     def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
         return {**summarize_device(obj), "revision": ""}

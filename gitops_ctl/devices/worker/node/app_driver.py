@@ -127,6 +127,8 @@ class AppRunner:
             workload = replace(
                 workload, record=StepRecord(AppStep.START, AppStepOutcome.DONE, self._client.clock.wall())
             )
+        if app := self.inventory.apps.get(workload.name):
+            workload = replace(workload, network=app.network)
         await report_state(self._client, workload, action.problem if isinstance(action, AppWait) else action)
         return action
 

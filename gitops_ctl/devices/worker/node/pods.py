@@ -3,10 +3,11 @@
 Each iteration reads the Pods, the mutation Lease and the device afresh. The watch only says when to look.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.periodic import PeriodicTask
@@ -25,7 +26,7 @@ from gitops_ctl.devices.worker.device_context import DeviceContext, DeviceWorker
 from gitops_ctl.devices.worker.node.app_driver import AppRunner, fetch_inventory, report_state
 from gitops_ctl.devices.worker.node.app_lease import AppLease
 from gitops_ctl.devices.worker.node.app_supply import AppSupply, AppTransport
-from gitops_ctl.kube.resources import POD
+from gitops_ctl.kube.resources import DEVICE, POD
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
 
@@ -125,7 +126,8 @@ class PodRunner:
                 is_connected = True
                 supply = AppSupply(self._deps, self._transport, device=device, endpoint=endpoint, session=session)
                 runner = AppRunner(client, self._context, supply=supply, lease=lease, inventory=before)
-                everything = [*workloads.values(), *self._list_orphans(before, lease, workloads)]
+                nodes = {self._node_name, *await self._find_former_node(device, before)}
+                everything = [*workloads.values(), *self._list_orphans(before, lease, workloads, nodes)]
                 # The Lease's holder goes first, and removals go before the installs that may need their resources.
                 for workload in sorted(everything, key=lambda item: (item.name != lease.app, not item.is_ending)):
                     waits += self._get_wait(workload, await self._drive(runner, workload))
@@ -145,14 +147,30 @@ class PodRunner:
             self._records.pop(workload.name, None)
         return result
 
+    async def _find_former_node(self, device: Device, inventory: AppInventory) -> list[str]:
+        """Return the device's name before a rename, if applications have it and no other worker looks after them.
+
+        A Pod can be scheduled while the rename waits for its approval.
+        """
+        former = device.annotations.get(ANNOTATION_RENAMED_FROM, "")
+        if not former or all(app.node != former for app in inventory.apps.values()):
+            return []
+
+        serials = await self._deps.client.collect(
+            DEVICE.path(device.namespace),
+            keep=lambda namesake: canonical_identity(get_str(namesake, "spec", "physicalIdentity")),
+            field_selector=f"metadata.name={former}",
+        )
+        return [] if canonical_identity(device.physical_identity) in serials.items else [former]
+
     def _list_orphans(
-        self, inventory: AppInventory, lease: AppLease, known: dict[str, AppWorkload]
+        self, inventory: AppInventory, lease: AppLease, known: dict[str, AppWorkload], nodes: Collection[str]
     ) -> Iterator[AppWorkload]:
-        """Yield a workload without a Pod for each of this Node's applications that is not in `known`, to remove it.
+        """Yield a workload without a Pod for each application of these Nodes that is not in `known`, to remove it.
 
         Their Pods were deleted by force, or ended before the install did. The Lease's holder counts too.
         """
-        own = {name for name, app in inventory.apps.items() if is_app_name(name) and app.node == self._node_name}
+        own = {name for name, app in inventory.apps.items() if is_app_name(name) and app.node in nodes}
         for name in sorted((own | inventory.list_late_installs() | {lease.app}) - {"", *known}):
             yield AppWorkload(name=name, record=lease.get_record(name) or self._records.get(name))
 

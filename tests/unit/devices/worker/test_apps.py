@@ -7,10 +7,15 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.apps.model import NODE_LABEL
 from gitops_ctl.devices.model.apps import APP_HOSTING, TAINT_KEY, get_app_name, is_device_clean
 from gitops_ctl.devices.worker.network import maintenance
 from gitops_ctl.kube.runtime.leader_election import format_micro_time
+from gitops_ctl.lab.simulators.iosxe.app_hosting import CONFIG
+from gitops_ctl.workflows.changes.hosted_apps import describe_restarts
 from tests.support.api.devices import a_session
 from tests.support.api.write_holds import MemorySync, build_owner_patch
 from tests.support.devices.access.app_host import PODS
@@ -341,3 +346,51 @@ def test_a_pod_is_not_installed_on_a_paused_switch(hosting):
         await host.reach("Running")
 
     hosting(scenario)
+
+
+@pytest.mark.ci
+def test_a_new_vlan_names_the_pods_that_keep_the_old_one(hosting):
+    async def scenario(host):
+        await host.start()
+        switches = [NamespacedName(NAMESPACE, "access-1")]
+        assert await describe_restarts(host.admin, switches) == []
+
+        await host.admin.patch_merge(f"{DEVICES}/access-1", {"spec": {"appHosting": {"vlan": 77}}})
+        await host.sleep(60)
+        await host.create(name="later")
+        await host.reach("Running", "later")
+        assert (await describe_restarts(host.admin, switches))[1:] == [
+            f"  next: kubectl -n {NAMESPACE} delete pod probe"
+        ]
+
+        await host.remove()
+        assert await describe_restarts(host.admin, switches) == []
+
+    hosting(scenario)
+
+
+@pytest.mark.ci
+def test_a_renamed_switch_loses_the_applications_of_its_former_name_and_no_others(hosting):
+    def an_app(number, node):
+        name = get_app_name(str(number) * 32)
+        options = f"<line-index>1</line-index><line-run-opts>--label {NODE_LABEL}={node}</line-run-opts>"
+        content = f"<application-name>{name}</application-name><run-optss><run-opts>{options}</run-opts></run-optss>"
+        return {
+            "name": name,
+            "configured": True,
+            "state": "RUNNING",
+            "config": f'<app xmlns="{CONFIG}">{content}</app>',
+        }
+
+    others = [*FOREIGN, an_app(2, "another-cluster")]
+
+    async def scenario(host):
+        assert len(host.switch.read()["apps"]) == len(others) + 1
+        renamed = {"metadata": {"annotations": {ANNOTATION_RENAMED_FROM: "lobby"}}}
+        await host.admin.patch_merge(f"{DEVICES}/access-1", renamed)
+        await host.sleep(5)
+        await host.start()
+        await host.remove()
+        assert host.switch.read()["apps"] == others
+
+    hosting(scenario, apps=[*others, an_app(1, "lobby")])

@@ -39,6 +39,7 @@ from gitops_ctl.devices.drivers.iosxe.apps.options import PROBE_PASSED
 from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS, LeafReader, parse_apps
 from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
+from gitops_ctl.devices.model.apps import AppNetwork
 
 log = structlog.get_logger(__name__)
 
@@ -260,6 +261,7 @@ def parse_inventory(operational: XmlTrees, configuration: XmlTrees) -> DeviceRea
                 is_configured=True,
                 node=owner[1] if owner else "",
                 uses_flash=f"--label {FLASH_LABEL}=" in options,
+                network=_parse_network(entry),
             )
     failed = {
         get_leaf(event, "app-id"): get_leaf(event, "message")[:_MAX_MESSAGE_LENGTH] or "the install failed"
@@ -273,6 +275,17 @@ def parse_inventory(operational: XmlTrees, configuration: XmlTrees) -> DeviceRea
         failed_installs=failed,
     )
     return DeviceReading(inventory, (*reader.gaps, *parse_apps(operational, configuration).gaps))
+
+
+def _parse_network(entry: etree._Element) -> AppNetwork | None:
+    """Return the network in an application's configuration, as `_build_network` writes it."""
+    if get_leaf(entry, "application-network-resource/virtualportgroup-guest-interface-name-1"):
+        return AppNetwork("VirtualPortGroup")
+    if get_leaf(entry, "application-network-resource/management-interface-name"):
+        return AppNetwork("Management")
+    if get_leaf(entry, "application-network-resource/appintf-vlan-mode"):
+        return AppNetwork("AppGigabitEthernet", _read_number(entry, "appintf-vlan-rules/appintf-vlan-rule/vlan-id"))
+    return None
 
 
 def _parse_app(entry: etree._Element) -> DeviceApp:
