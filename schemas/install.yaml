@@ -17421,6 +17421,10 @@ spec:
                 description: Packed progress of a long comparison that has not ended, from which a restarted worker resumes.
                 maxLength: 786432
                 type: string
+              sealedRefusals:
+                description: The answer to `gitops-ctl explain --refusals`, encrypted to a key that only that command had.
+                maxLength: 131072
+                type: string
               conditions:
                 description: Ready, IntentValid, IntentSecretsReady, AdapterAvailable, OwnershipAcquired and RemoteCleanup.
                 items:

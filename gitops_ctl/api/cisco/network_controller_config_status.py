@@ -14,6 +14,7 @@ MAX_TASKS: Final = 32
 MAX_DRIFT_ENTRIES: Final = 50
 MAX_LISTED_ENTRIES: Final = 50
 MAX_MESSAGE_LENGTH: Final = 1024
+MAX_SEALED_LENGTH: Final = 128 * 1024
 MAX_JOURNAL_LENGTH: Final = 768 * 1024
 
 StatusMessage = Annotated[str, Field(max_length=MAX_MESSAGE_LENGTH)]
@@ -190,5 +191,7 @@ class NetworkControllerConfigStatus(Model):
     """Packed record of the entries that this object manages and of its unfinished changes. Do not edit it."""
     checkpoint: Annotated[str, Field(max_length=MAX_JOURNAL_LENGTH)] = ""
     """Packed progress of a long comparison that has not ended, from which a restarted worker resumes."""
+    sealed_refusals: Annotated[str, Field(max_length=MAX_SEALED_LENGTH)] = ""
+    """The answer to `gitops-ctl explain --refusals`, encrypted to a key that only that command had."""
     conditions: ControllerConditions = ()
     """Ready, IntentValid, IntentSecretsReady, AdapterAvailable, OwnershipAcquired and RemoteCleanup."""

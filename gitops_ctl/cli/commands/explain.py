@@ -117,10 +117,17 @@ explain.add_command(rollout)
     help="Checkout to read the history from.",
 )
 @click.option("--policy-path", default="", help="Path of the trust policy. Default: that of the GitSource.")
+@click.option("--refusals", is_flag=True, help="For nccfg/NAME: show the controller's own words, with secrets masked.")
 @cluster_options
 @output_option
 def explain_object(
-    *, what: tuple[str, ...], directory: Path, policy_path: str, target: ClusterTarget, output: OutputFormat
+    *,
+    what: tuple[str, ...],
+    directory: Path,
+    policy_path: str,
+    refusals: bool,
+    target: ClusterTarget,
+    output: OutputFormat,
 ) -> int:
     """Explain a device, an IOS command, an object, an error code or a reason.
 
@@ -151,6 +158,11 @@ def explain_object(
     except Refused as error:
         return write_lookup(_require_command(text, lookup, error), form=output)
 
+    if refusals:
+        from gitops_ctl.cli.refusals import write_refusals  # noqa: PLC0415 - it loads the encryption library
+
+        write_refusals(objects, target, output)
+        return 0
     for object_id in objects:
         found = run_async(_fetch_details(target, object_id=object_id, directory=directory))
         _write_explanation(found, directory=directory, policy_path=policy_path, form=output)

@@ -32,6 +32,7 @@ class ControllerError(TransientError):
 
     Attributes:
         status: the HTTP status, or 0 if there was none.
+        reply_text: the body of a refusal. It may quote the request, so it is never stored or logged.
     """
 
     def __init__(
@@ -40,6 +41,7 @@ class ControllerError(TransientError):
         super().__init__(message, retry_after_s=retry_after_s)
         self._reason = reason
         self.status = status
+        self.reply_text = ""
 
     @property
     def reason(self) -> FailureReason:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple, TypeAlias
 
 from gitops_ctl.api.cisco.network_controller_config_status import ChangeType, TaskPhase
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, JsonValue
 
 LeafPath: TypeAlias = tuple[str | int, ...]
 
@@ -33,6 +33,8 @@ class EntryKind:
         is_retried: False for a push to devices, which is repeated by itself only if the controller did not start it.
         keeps_failure: a failed write may have reached only some devices although the controller shows it, so the
             failure stays, and holds back what needs the entry.
+        is_stored_first: the controller stores a change before its task sends it to devices. If the task fails, the
+            controller shows the change although a device lacks it. An update with the same values sends it again.
         follows_needs: the entry is written again after an update of anything that it needs, also through other
             entries, because the controller does not show that it is outdated.
         was_partly_compared: an earlier release overlooked settings that an update resets.
@@ -50,6 +52,7 @@ class EntryKind:
     immutable: frozenset[str] = frozenset()
     is_retried: bool = True
     keeps_failure: bool = False
+    is_stored_first: bool = False
     follows_needs: bool = False
     was_partly_compared: bool = False
     is_newly_applied: bool = False
@@ -88,6 +91,7 @@ class Entry:
         needs: the entries that must exist, and be in sync if they are declared, before this one is changed.
         hold: if not empty, the reason why the entry is reported but not changed. It must not contain a value.
         is_sent_once: a change of its write-only values does not send them again.
+        is_built_in: every controller has the object, so no config comes to own it by declaring it.
         origins: if `values` has other names than the document, the document's pointer for each one that differs.
     """
 
@@ -99,6 +103,7 @@ class Entry:
     is_sent_once: bool = False
     origins: Mapping[str, str] | None = None
     push: DevicePush | None = None
+    is_built_in: bool = False
 
     def locate(self, pointer: str) -> str:
         """Translate a pointer into `values` to the pointer of that key in the document, relative to the entry."""
@@ -123,6 +128,7 @@ class Observed:
         notes: by pointer, what to say about a difference. A note names keys and never values.
         is_on_devices: an update is pushed to devices and locks what uses the object. Such updates go one at a time,
             in the order of the table of kinds, and none follows one that has failed.
+        is_unsent: the controller shows that it cannot have the declared write-only values yet.
     """
 
     id: str
@@ -132,6 +138,7 @@ class Observed:
     hidden: tuple[LeafPath, ...] = ()
     notes: Mapping[str, str] | None = None
     is_on_devices: bool = False
+    is_unsent: bool = False
 
 
 class IntentProblem(NamedTuple):
@@ -208,12 +215,14 @@ class TaskState(NamedTuple):
     Attributes:
         is_skipped: it failed because the controller did not start the work, so another try is safe.
         is_final: it failed on a device, so another try is unsafe.
+        details: what the controller says about a failure. It may quote the request, so it is never stored or logged.
     """
 
     phase: TaskPhase
     code: str = ""
     is_skipped: bool = False
     is_final: bool = False
+    details: JsonValue = None
 
 
 class ControllerHealth(NamedTuple):

@@ -128,6 +128,8 @@ class SectionApplier:
             raise errors.exceptions[0] from None
         progress.plan = compute_plan(progress.desired, observed, progress.journal, progress.policy, self._get_now_s())
         progress.journal = progress.plan.journal
+        for entry_id in progress.replies.keys() - progress.journal.attempts.keys():
+            del progress.replies[entry_id]
 
     async def _record_read(self, key: Key, observed: Observed | None) -> None:
         self._hooks.checkpoint.add(self._progress.policy.kinds[key.kind], key, observed, self._get_now_s())
@@ -257,6 +259,7 @@ class SectionApplier:
             except ControllerError as error:
                 if error.reason not in _REJECTIONS:
                     raise
+                progress.replies[entry_id] = error.reply_text
                 self._fail(entry_id, replace(self._start_attempt(difference), is_skipped=True), error.message)
                 continue
             submissions.append(_Submission(operation, request, difference, entry_id))
@@ -316,13 +319,16 @@ class SectionApplier:
             reply = await self._push_open_edit(submission, await deps.client.submit(submission.request, confirm))
         except NoCompleteReply as error:
             attempts[entry_id] = replace(attempts[entry_id], message=error.message)
+            self._progress.replies[entry_id] = error.reply_text
         except ControllerError as error:
+            self._progress.replies[entry_id] = error.reply_text
             # A rejection of the request is kept as a failure. Anything else is as if it had not been sent.
             submission.may_be_sent = submission.may_be_sent and error.reason in _REJECTIONS
             if not submission.may_be_sent:
                 raise
             self._fail(entry_id, replace(attempts[entry_id], is_skipped=True), error.message)
         else:
+            self._progress.replies[entry_id] = deps.client.read_reply_text(reply)
             attempts[entry_id] = self._read_receipt(attempts[entry_id], submission.operation, reply)
             self._progress.accepted[submission.operation.change] += attempts[entry_id].phase != "Unknown"
         deps.metrics.operations.labels(submission.operation.change, attempts[entry_id].phase).inc()

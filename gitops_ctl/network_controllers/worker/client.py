@@ -7,7 +7,7 @@ import traceback
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import partial, reduce
 from typing import Final
 
 import structlog
@@ -16,6 +16,7 @@ from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.network_controllers.adapters.api import NO_PARAMS, ControllerError, Paging, Params, Reply, Request
 from gitops_ctl.network_controllers.adapters.base import Adapter
@@ -23,6 +24,7 @@ from gitops_ctl.network_controllers.worker.material import MaterialPaths, build_
 from gitops_ctl.network_controllers.worker.transport import MAX_WAIT_S, BeforeSend, ControllerTransport, NoCompleteReply
 
 MAX_LIST_BYTES: Final = 64 << 20
+MAX_REPLY_TEXT_BYTES: Final = 256 << 10
 _LIST_TRIES: Final = 3
 _PAGE_READERS: Final = 4
 SESSION_LIFETIME_S: Final = 900.0
@@ -184,7 +186,9 @@ class ControllerClient:
         except ControllerError as error:
             if 400 <= reply.status < 500:
                 raise
-            raise NoCompleteReply(error.reason, error.message, status=error.status) from None
+            unknown = NoCompleteReply(error.reason, error.message, status=error.status)
+            unknown.reply_text = error.reply_text
+            raise unknown from None
 
     async def _send(self, session: _Session, request: Request, before_send: BeforeSend | None = None) -> Reply:
         request = replace(request, headers={**session.headers, **(request.headers or {})})
@@ -200,22 +204,34 @@ class ControllerClient:
         return reply if second.status == 404 else second
 
     def _require_success(self, reply: Reply) -> Reply:
+        if 200 <= reply.status < 300:
+            return reply
+        error = self._build_error(reply)
+        error.reply_text = self.read_reply_text(reply)
+        raise error
+
+    def read_reply_text(self, reply: Reply) -> str:
+        """Return a reply's body for a person who asks, without the session's tokens. A login's is not returned."""
+        if self._session is None or len(reply.body) > MAX_REPLY_TEXT_BYTES:
+            return ""
+        tokens = (part for value in self._session.headers.values() for part in re.findall(r"[^\s=;]{16,}", value))
+        return reduce(lambda text, token: text.replace(token, REDACTED), tokens, reply.body.decode(errors="replace"))
+
+    def _build_error(self, reply: Reply) -> ControllerError:
         status = reply.status
         text = f"{reply.request} returned HTTP {reply.status}"
-        if 200 <= status < 300:
-            return reply
         if status < 400:
-            raise ControllerError("RedirectRefused", f"{text}; set spec.endpoint to the final address", status=status)
+            return ControllerError("RedirectRefused", f"{text}; set spec.endpoint to the final address", status=status)
         if status == 403:
-            raise ControllerError("Forbidden", f"{text}; give the account the permission", status=status)
+            return ControllerError("Forbidden", f"{text}; give the account the permission", status=status)
         if status == 429:
             message = f"{text}; lower spec.connection.rateLimit"
-            raise ControllerError("RateLimited", message, status=status, retry_after_s=self.transport.pause_s)
+            return ControllerError("RateLimited", message, status=status, retry_after_s=self.transport.pause_s)
         if status >= 500:
-            raise ControllerError("Unreachable", text, status=status)
+            return ControllerError("Unreachable", text, status=status)
         with suppress(ControllerError), translate_adapter_errors("read an error code"):
             text += format_error_code(self._adapter.read_error_code(reply))
-        raise ControllerError("RequestRefused", text, status=status)
+        return ControllerError("RequestRefused", text, status=status)
 
     async def _get_session(self) -> _Session:
         """Return the current session, and log in first if it has expired or the credentials have changed.

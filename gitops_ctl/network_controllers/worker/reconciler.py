@@ -5,7 +5,7 @@ applies the differences if it may, and writes the status.
 """
 
 import asyncio
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
@@ -14,6 +14,7 @@ import structlog
 
 from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER, NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition, ConfigReason
+from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.canonical import digest
@@ -25,6 +26,7 @@ from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.kube.write_holds import fetch_hold
 from gitops_ctl.network_controllers.adapters.api import ControllerError
 from gitops_ctl.network_controllers.adapters.base import ConfigAdapter
+from gitops_ctl.network_controllers.refusals import REQUEST_FOR_REFUSALS, seal_refusals
 from gitops_ctl.network_controllers.worker.apply import ApplyHooks, SectionApplier, WritesHeld
 from gitops_ctl.network_controllers.worker.cached import CachedConfig, find_other_owners, trim_config
 from gitops_ctl.network_controllers.worker.dependencies import ControllerWorkerDependencies
@@ -37,6 +39,7 @@ from gitops_ctl.network_controllers.worker.plan.journal import decode_journal, e
 from gitops_ctl.network_controllers.worker.plan.model import DesiredState, PlanPolicy, ReconcileProgress
 from gitops_ctl.network_controllers.worker.plan.operations import compute_next_check_s, handle_reconcile_request
 from gitops_ctl.network_controllers.worker.plan.upgrade_hold import start_upgrade_hold
+from gitops_ctl.network_controllers.worker.refusal_texts import collect_refusals
 from gitops_ctl.network_controllers.worker.source import build_desired_state, fetch_source
 from gitops_ctl.network_controllers.worker.status import (
     ConfigResult,
@@ -86,6 +89,11 @@ class _ConfigState:
     failures: int = 0
     hold: WriteHold | None = None
     """Set for a reconcile without a grant. That one writes nothing, even if the pause ends meanwhile."""
+    replies: dict[str, str] = field(default_factory=dict, repr=False)
+    error: ControllerError | None = None
+    """What ended the last reconcile early."""
+    secrets: Mapping[str, str] = field(default_factory=dict, repr=False)
+    answered_request: str = ""
 
 
 class ConfigReconciler:
@@ -118,6 +126,7 @@ class ConfigReconciler:
             except ConfigRefused as refusal:
                 await self._publish(store, build_refused_status(obj, refusal.condition, deps.clock.wall()))
                 return REFUSED_RETRY_S
+            await self._answer_request_for_refusals(state, store, result.progress)
             missing = state.spec_digest and find_missing_grant(
                 controller, obj, spec_digest=state.spec_digest, source_digest=state.source_digest
             )
@@ -132,6 +141,15 @@ class ConfigReconciler:
             return await self._run(state, store, result, is_interrupted)
         except Superseded:
             return ERROR_RETRY_S
+
+    async def _answer_request_for_refusals(
+        self, state: _ConfigState, store: ConfigStatusStore, progress: ReconcileProgress
+    ) -> None:
+        answered = (state.answered_request, get_str(store.status, "lastHandledReconcileAt"))
+        if store.request.startswith(REQUEST_FOR_REFUSALS) and store.request not in answered:
+            refusals = await collect_refusals(self._deps, progress, state.error, state.secrets.values())
+            await store.save_refusals(seal_refusals(refusals, store.request))
+            state.answered_request = store.request
 
     async def _fetch_hold(self, obj: JsonObject) -> WriteHold | None:
         controller: JsonObject = {"metadata": self._deps.controller.metadata.to_dict()}
@@ -194,9 +212,13 @@ class ConfigReconciler:
             applies=spec.mode == "apply",
             prunes=is_deleted or spec.prune_policy == "Delete",
             task_timeout_s=to_seconds(spec.task_timeout),
+            owns_declared=spec.ownership_policy == "Declared",
+            sends_uncompared=spec.write_only_policy == "Send",
+            is_cleanup=is_deleted,
         )
         journal = start_upgrade_hold(journal, obj, policy, desired.revision)
-        return ConfigResult(config, ReconcileProgress(desired, policy, journal), owners, self._view.get_api_version())
+        progress = ReconcileProgress(desired, policy, journal, replies=state.replies)
+        return ConfigResult(config, progress, owners, self._view.get_api_version())
 
     async def _load(self, state: _ConfigState, adapter: ConfigAdapter) -> DesiredState:
         deps = self._deps
@@ -211,6 +233,7 @@ class ConfigReconciler:
                 build_desired_state, config, text, secrets, adapter, deps.descriptor.stripe
             )
             state.inputs = inputs
+            state.secrets = secrets
             state.source_digest = digest(text) if ref else None
         return state.desired
 
@@ -224,17 +247,19 @@ class ConfigReconciler:
         is_requested = store.request not in ("", get_str(store.status, "lastHandledReconcileAt"))
         # A comparison that began before a request does not answer it, so another one follows.
         is_answer = not is_requested or checkpoint.request == store.request
-        if is_requested and is_answer:
+        if is_requested and is_answer and not store.request.startswith(REQUEST_WITHOUT_RETRY):
             progress.journal = handle_reconcile_request(progress.journal, store.request, progress.policy)
         publish = partial(self._publish_result, store, result, is_final=False)
         save = partial(self._save_checkpoint, store, result, checkpoint)
         hooks = ApplyHooks(publish, is_interrupted, checkpoint, save, partial(self._find_hold, state, store.obj))
         applier = SectionApplier(self._deps, state.config, progress, hooks)
+        state.error = None
         try:
             try:
                 if progress.policy.owned:
                     await (applier.apply() if progress.policy.applies else applier.observe())
             except ControllerError as error:
+                state.error = error.with_traceback(None)  # its frames hold the whole observation
                 result = replace(result, error=_judge_error(error, progress))
                 pause_s = error.retry_after_s or 0.0
                 if progress.plan is None and error.reason in ("RateLimited", "Unreachable"):

@@ -4,7 +4,7 @@ import hashlib
 from collections.abc import Mapping
 from dataclasses import replace
 from graphlib import TopologicalSorter
-from typing import Final, cast
+from typing import cast
 
 from gitops_ctl.api.cisco.network_controller import ConfigMapKeyRef
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig, NetworkControllerConfigSpec
@@ -25,11 +25,8 @@ from gitops_ctl.network_controllers.adapters.model import Entry, Intent, Key
 from gitops_ctl.network_controllers.worker.client import translate_adapter_errors
 from gitops_ctl.network_controllers.worker.gate import ConfigRefused
 from gitops_ctl.network_controllers.worker.plan.diff import find_write_only
-from gitops_ctl.network_controllers.worker.plan.journal import hash_text
+from gitops_ctl.network_controllers.worker.plan.journal import MAX_APPLIED_ENTRIES, build_entry_id, hash_text
 from gitops_ctl.network_controllers.worker.plan.model import DesiredState
-
-MAX_APPLIED_ENTRIES: Final = 20_000
-"""Keeps `status.journal` within its limit."""
 
 
 async def fetch_source(client: KubeClient, namespace: str, ref: ConfigMapKeyRef) -> str:
@@ -82,6 +79,7 @@ def build_desired_state(
         fingerprints=_fingerprint_entries(intent, adapter, hashes),
         unsupported=unsupported,
         digest=document_digest,
+        excluded_ids=frozenset(map(build_entry_id, intent.excluded)),
         revision=hash_text(digest([config.metadata.generation, document_digest, hashes]), 6),
     )
 

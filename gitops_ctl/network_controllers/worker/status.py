@@ -8,9 +8,12 @@ from datetime import UTC, datetime
 from itertools import islice
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import (
     MAX_DRIFT_ENTRIES,
+    MAX_LISTED_ENTRIES,
     MAX_MESSAGE_LENGTH,
     MAX_TASKS,
     ConfigCondition,
@@ -22,8 +25,17 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import Condition, Status, format_causes, format_list, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.network_controllers.worker.plan.journal import OperationAttempt, encode_journal
+from gitops_ctl.network_controllers.adapters.model import Key
+from gitops_ctl.network_controllers.worker.plan.journal import (
+    MAX_APPLIED_ENTRIES,
+    Journal,
+    OperationAttempt,
+    decode_journal,
+    encode_journal,
+)
 from gitops_ctl.network_controllers.worker.plan.model import ControllerPlan, Difference, ReconcileProgress
+from gitops_ctl.network_controllers.worker.plan.settle import is_repeatable
+from gitops_ctl.network_controllers.worker.plan.takeover import list_uncompared
 
 _KEPT: Final = (
     "journal",
@@ -32,6 +44,7 @@ _KEPT: Final = (
     "lastAppliedTime",
     "lastAppliedSourceRevision",
     "lastControllerCheck",
+    "sealedRefusals",
 )
 _CONTROL: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 
@@ -106,10 +119,13 @@ def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonOb
     """Return a NetworkControllerConfig's complete status, with its drift and tasks, during or after a reconcile."""
     progress = result.progress
     spec = result.config.spec
-    verdict = result.error or _judge_attempts(progress, now.timestamp()) or _judge_comparison(result)
+    verdict = result.error or _judge_attempts(result, now.timestamp())
+    verdict = verdict or _judge_deliveries(result) or _judge_comparison(result)
     status = dict(build_stopped_status(obj, verdict, list(_list_conditions(result, verdict)), now))
     if progress.policy.applies:
         status |= {"journal": encode_journal(progress.journal), "tasks": _list_tasks(progress)}
+    elif progress.plan is not None and len(progress.desired.entries) <= MAX_APPLIED_ENTRIES:
+        status["journal"] = _pack_found_entries(get_str(obj, "status", "journal"), progress.journal)
     status["checkpoint"] = result.checkpoint
     status["sectionStatus"] = [_describe_section(result, name) for name in spec.managed_sections]
     if (plan := progress.plan) is not None:
@@ -119,7 +135,11 @@ def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonOb
             "lastObservedHash": _hash_comparison(progress.desired.digest, plan.differences),
             "drift": _list_drift(plan, get_object(obj, "status"), now),
             "driftCount": sum(len(difference.paths) or 1 for difference in plan.differences),
+            "retained": [clean_text(name, 512) for name in progress.journal.retained],
         }
+        if uncompared := _list_uncompared(progress):
+            status["uncompared"] = [clean_text(str(key), 512) for key in uncompared[:MAX_LISTED_ENTRIES]]
+            status["uncomparedCount"] = len(uncompared)
     if progress.policy.applies and verdict.phase == "InSync":
         has_written = progress.accepted.total() or get_objects(obj, "status", "tasks")
         if has_written or status.get("lastAppliedHash") != progress.desired.digest:
@@ -127,6 +147,26 @@ def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonOb
         status["lastAppliedHash"] = progress.desired.digest
         status["lastAppliedSourceRevision"] = spec.model_source.source_revision or ""
     return {name: value for name, value in status.items() if value not in ("", [])}
+
+
+def _pack_found_entries(stored: str, journal: Journal) -> str:
+    """Return the stored journal with what a report has found. A report polls no task, so the attempts stay as they are.
+
+    Whoever then sets apply mode asks for the writes, so none of them waits for an upgrade.
+    """
+    updated = replace(
+        decode_journal(stored) or Journal(),
+        owned=journal.owned,
+        retained=journal.retained,
+        retained_revision=journal.retained_revision,
+    )
+    return encode_journal(replace(updated, held_revision="", held_kinds_revision="") if updated.owned else updated)
+
+
+def _list_uncompared(progress: ReconcileProgress) -> list[Key]:
+    if progress.plan is None or progress.policy.sends_uncompared:
+        return []
+    return sorted(list_uncompared(progress.desired, progress.journal, progress.plan.fingerprints))
 
 
 def has_current_result(obj: JsonObject, desired_digest: str) -> bool:
@@ -152,7 +192,8 @@ def _describe_attempt(attempt: OperationAttempt) -> str:
     return f"{attempt.change} of {attempt.key}" + (f": {attempt.message}" if attempt.message else "")
 
 
-def _judge_attempts(progress: ReconcileProgress, now_s: float) -> ReconcileVerdict | None:
+def _judge_attempts(result: ConfigResult, now_s: float) -> ReconcileVerdict | None:
+    progress = result.progress
     attempts = list(progress.journal.attempts.values()) if progress.policy.applies else []
     if progress.is_sending:
         return ReconcileVerdict("Applying", ConfigReason.TASK_RUNNING, "sending changes to the controller")
@@ -163,6 +204,8 @@ def _judge_attempts(progress: ReconcileProgress, now_s: float) -> ReconcileVerdi
             message += (
                 "; the device may have it already, so check it before you send it again with `gitops-ctl reconcile`"
             )
+        elif not failed[0].is_timed_out:
+            message += f"; `gitops-ctl explain {_name_config(result)} --refusals` shows what the controller said"
         return ReconcileVerdict("Failed", reason, message)
     running = [item for item in attempts if item.is_running]
     if late := [item for item in running if now_s - item.submitted_s >= progress.policy.task_timeout_s]:
@@ -179,6 +222,25 @@ def _judge_attempts(progress: ReconcileProgress, now_s: float) -> ReconcileVerdi
     return ReconcileVerdict("Verifying", ConfigReason.TASK_RUNNING, message) if attempts else None
 
 
+def _judge_deliveries(result: ConfigResult) -> ReconcileVerdict | None:
+    progress = result.progress
+    if not (progress.policy.applies and progress.journal.undelivered):
+        return None
+    attempts = list(progress.journal.undelivered.values())
+    changes = format_list([_describe_attempt(item) for item in attempts], limit=3)
+    command = f"`gitops-ctl reconcile {_name_config(result)}`"
+    if all(is_repeatable(item, progress.policy) for item in attempts):
+        advice = f"once the devices are reachable, send it again with {command}"
+    else:
+        advice = f"provision the devices again on the controller, then run {command}"
+    message = f"the controller has stored a change that a device may lack: {changes}; {advice}"
+    return ReconcileVerdict("Failed", ConfigReason.APPLY_FAILED, message)
+
+
+def _name_config(result: ConfigResult) -> str:
+    return f"nccfg/{result.config.metadata.name} -n {result.config.metadata.namespace}"
+
+
 def _judge_comparison(result: ConfigResult) -> ReconcileVerdict:
     progress = result.progress
     ownership = _build_ownership_condition(result)
@@ -193,7 +255,12 @@ def _judge_comparison(result: ConfigResult) -> ReconcileVerdict:
     if unsupported := [pointer for pointers in progress.desired.unsupported.values() for pointer in pointers]:
         message = f"no drift in the supported keys; not compared: {format_list(unsupported)}"
         return ReconcileVerdict("Failed", ConfigReason.UNSUPPORTED, message)
-    return ReconcileVerdict("InSync", ConfigReason.IN_SYNC, "the controller matches the document")
+    notes = ["the controller matches the document"]
+    if uncompared := list(map(str, _list_uncompared(progress))):
+        notes.append(f"write-only values could not be compared and are not sent: {format_list(uncompared, limit=3)}")
+    if retained := progress.journal.retained:
+        notes.append(f"removed from the document but not deleted: {format_list(retained, limit=3)}")
+    return ReconcileVerdict("InSync", ConfigReason.IN_SYNC, "; ".join(notes))
 
 
 def _count_changes(differences: Sequence[Difference]) -> str:
@@ -234,9 +301,8 @@ def _describe_section(result: ConfigResult, name: str) -> JsonObject:
     progress = result.progress
     kinds = {kind.name for kind in progress.policy.kinds.values() if kind.section == name}
     differences = [item for item in (progress.plan.differences if progress.plan else ()) if item.section == name]
-    phases = {
-        item.phase for item in progress.journal.attempts.values() if item.kind in kinds and progress.policy.applies
-    }
+    attempts = {**progress.journal.undelivered, **progress.journal.attempts}.values()
+    phases = {item.phase for item in attempts if item.kind in kinds and progress.policy.applies}
     unsupported = progress.desired.unsupported.get(name, ())
     fingerprints = (progress.plan or progress.desired).fingerprints
     unread = (key for key in fingerprints if not (progress.policy.applies and progress.policy.kinds[key.kind].changes))
@@ -272,9 +338,7 @@ def _hash_comparison(desired_digest: str, differences: Sequence[Difference]) -> 
 def _describe_leaf(plan: ControllerPlan, difference: Difference, path: str) -> str:
     """Return the message for one path in `status.drift`: why it is not applied, and what else an update changes."""
     if not difference.is_visible:
-        cause = (
-            "this write-only value has not been sent" if path else "an update that it uses has not been pushed to it"
-        )
+        cause = "this write-only value has not been sent" if path else "an earlier change has not been pushed to it"
         return difference.obstacle or cause
     notes = plan.observed[difference.key].notes if path else None
     is_resent = difference.write_only and not difference.obstacle
@@ -304,7 +368,8 @@ def _list_drift(plan: ControllerPlan, previous: JsonObject, now: datetime) -> li
 
 def _list_tasks(progress: ReconcileProgress) -> list[JsonValue]:
     """Return the journal's attempts as `status.tasks`. One without a task id is listed under its entry id."""
-    attempts = sorted(progress.journal.attempts.items(), key=lambda item: (item[1].phase == "Succeeded", item[0]))
+    unfinished = {**progress.journal.undelivered, **progress.journal.attempts}
+    attempts = sorted(unfinished.items(), key=lambda item: (item[1].phase == "Succeeded", item[0]))
     tasks: dict[str, JsonValue] = {}
     for entry_id, attempt in attempts[:MAX_TASKS]:
         kind = progress.policy.kinds.get(attempt.kind)

@@ -79,6 +79,14 @@ class ConfigStatusStore:
         """
         await self._swap({"journal": get_str(self.status, "journal"), "checkpoint": checkpoint}, is_complete=False)
 
+    async def save_refusals(self, sealed: str) -> None:
+        """Store only `status.sealedRefusals`.
+
+        Raises:
+            Superseded: the config is gone, or another process has written the journal.
+        """
+        await self._swap({"journal": get_str(self.status, "journal"), "sealedRefusals": sealed}, is_complete=False)
+
     async def _swap(self, fields: JsonObject, *, is_complete: bool) -> None:
         known = (get_str(self.status, "journal"), get_str(fields, "journal"))
         path = NETWORK_CONTROLLER_CONFIG.path(self._controller.namespace, get_str(self.obj, "metadata", "name"))

@@ -123,6 +123,10 @@ async def test_a_push_that_fails_on_the_first_device_reaches_no_other_until_some
 
     switches.on_mutation, simulator.store.failing_devices = None, set()
     await switches.put_config(mode="apply", driftDetectInterval="1h")
+    status = await switches.reconcile()
+    # The others have continued. The controller shows the failed provisioning, so only a request sends that again.
+    assert (status["driftCount"], summarize(status) == FAILED) == (0, path == "provisionDevices")
+    await switches.request_reconcile("again")
     await switches.converge(most=1)
 
 

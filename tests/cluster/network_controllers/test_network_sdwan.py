@@ -271,11 +271,10 @@ async def test_a_variable_that_reads_back_encrypted_is_deployed_and_sent_again_o
     assert (summarize(await engine.reconcile()), take_deploys(engine)) == (IN_SYNC, [[SOUTH]])
 
 
-async def test_a_setting_that_no_key_describes_is_drift_that_names_it(engine: EngineHarness) -> None:
+async def test_a_setting_that_no_key_describes_is_no_drift(engine: EngineHarness) -> None:
     engine.simulator.state.find_parcel("staff-lan").payload["data"]["later"] = {"optionType": "global", "value": True}
     await engine.put_config()
-    (drift,) = (await engine.reconcile())["drift"]
-    assert (drift["path"], drift["message"].split()[-1]) == ("/other_settings", "later")
+    assert summarize(await engine.reconcile()) == IN_SYNC
 
 
 async def test_after_an_upgrade_nat_is_reset_only_on_request(engine: EngineHarness) -> None:

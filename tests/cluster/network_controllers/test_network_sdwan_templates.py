@@ -141,7 +141,6 @@ async def test_changes_by_hand_are_reported_by_their_keys_and_undone_on_every_ro
     await engine.put_config()
     assert {(item["resource"], item["path"]) for item in (await engine.reconcile())["drift"]} == {
         ("cisco_vpn_interface_feature_template uplink", "/tunnel_interface/color"),
-        ("cisco_vpn_interface_feature_template uplink", "/other_settings"),
         ("ipv4_acl_policy_definition no-printing", "/sequences/0/base_action"),
         (f"attachment {WEST}", "/device_variables/site_id"),
     }

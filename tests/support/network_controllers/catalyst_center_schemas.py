@@ -17,6 +17,7 @@ PROVIDER_DEPARTURES = {
     "POST v1/siteprofile": {"(no schema)"},
     "PUT v1/siteprofile/x": {"(no schema)"},
     "PUT v1/sda/anycastGateways": {"autoGenerateVlanName"},
+    "PUT v1/wirelessSettings/powerProfiles/x": {"rules.interfaceId"},
     "POST v1/tag/x/member": {"networkdevice", "template"},
     "POST v1/networkProfilesForSites/x/siteAssignments/bulk": {"items.(type)"},
     "POST v2/template-programmer/template/deploy": {"copyingConfig"},

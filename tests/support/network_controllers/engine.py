@@ -13,6 +13,7 @@ import pytest
 
 from gitops_ctl.api.cisco.network_controller import IntentSecretSource
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
+from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig, load_cluster
@@ -20,6 +21,7 @@ from gitops_ctl.kube.resources import LEASE, NETWORK_CONTROLLER, NETWORK_CONTROL
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator, LoggedRequest
 from gitops_ctl.network_controllers.adapters.registry import Registration
 from gitops_ctl.network_controllers.plan.projection import build_intent_secret_path
+from gitops_ctl.network_controllers.refusals import Refusal, fetch_refusals
 from gitops_ctl.network_controllers.roles import MUTATION_ROLE, WORKER_ROLES
 from gitops_ctl.network_controllers.worker.cached import trim_config
 from gitops_ctl.network_controllers.worker.health import ControllerMonitor
@@ -27,8 +29,10 @@ from gitops_ctl.network_controllers.worker.material import MaterialPaths
 from gitops_ctl.network_controllers.worker.reconciler import ConfigReconciler, WorkerView
 from gitops_ctl.network_controllers.worker.worker import ControllerWorker, build_dependencies
 from gitops_ctl.server.workers.volumes import write_volume
+from tests.doubles.apiserver import FakeApiServer
 from tests.support.clocks import JumpingClock
 from tests.support.cluster.plain_api import PlainApi, install_crds
+from tests.support.sync.harness import install_crds as install_double_crds
 from tests.support.waiting import until
 
 TASK_TIMEOUT_S = 120
@@ -236,6 +240,27 @@ class EngineHarness:
             self.clock.now_s += 3600
         pytest.fail(f"not in sync: {json.dumps(status, indent=1)}")
 
+    async def build_as_another_tool(self) -> None:
+        """Apply the case's sections, and leave no config that knows of it."""
+        await self.put_config(mode="apply")
+        await self.converge()
+        await self.admin.delete(NETWORK_CONTROLLER_CONFIG.path(self.namespace, "main"))
+        await self.restart()
+        self.simulator.requests.clear()
+
+    async def ask_for_refusals(self) -> list[Refusal]:
+        """Do what `gitops-ctl explain --refusals` does, and let the worker answer."""
+        path = NETWORK_CONTROLLER_CONFIG.path(self.namespace, "main")
+        before = get_reconcile_request(await self.admin.get(path))
+
+        async def is_asked() -> bool:
+            return get_reconcile_request(await self.admin.get(path)) != before
+
+        asking = asyncio.create_task(fetch_refusals(self.admin, self.namespace, "main"))
+        await until(is_asked)
+        await self.reconcile()
+        return await asking
+
     def list_repeated_mutations(self) -> list[str]:
         sent = [f"{item.method} {item.path} {item.query} {item.body!r}" for item in self.simulator.mutations]
         return [item for index, item in enumerate(sent) if item in sent[:index]]
@@ -250,6 +275,21 @@ class EngineHarness:
             self.violations.append(f"{request.method} {request.path} with Leases {holders} and tasks {tasks}")
         if self.on_mutation is not None:
             await self.on_mutation(request)
+
+
+@asynccontextmanager
+async def start_on_double(case: AdapterCase, directory: Path) -> AsyncIterator[EngineHarness]:
+    """Run the engine on the API server double."""
+    async with FakeApiServer() as server, AsyncExitStack() as stack:
+        cluster = ClusterConfig(server.url)
+        admin = await stack.enter_async_context(KubeClient(cluster, component="tests"))
+        await install_double_crds(admin)
+        await admin.create("/api/v1/namespaces", {"metadata": {"name": "net"}})
+
+        harness = EngineHarness(case, admin, "net", directory)
+        await harness.start(stack, cluster, {})
+        yield harness
+    assert harness.violations == []
 
 
 StartEngine = Callable[..., Awaitable[EngineHarness]]

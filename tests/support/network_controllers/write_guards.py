@@ -74,9 +74,11 @@ class WriteGuardTests:
         await engine.put_config({"teams": []}, mode="apply", prunePolicy="Delete")
         status = await engine.reconcile()
         assert simulator.list_names("team") == ["existed", "foreign", "in-use", "released", "replaced"]
-        assert [(item["resource"], "member guest" in item["message"]) for item in status["drift"]] == [
-            ("team in-use", True)
+        assert sorted((item["resource"], "member guest" in item["message"]) for item in status["drift"]) == [
+            ("team existed", False),
+            ("team in-use", True),
         ]
+        assert status["retained"] == ["team replaced"]
 
     async def test_report_mode_neither_creates_nor_prunes(self, engine: EngineHarness) -> None:
         await engine.put_config({"teams": [{"name": "old"}]}, mode="apply")

@@ -3,6 +3,7 @@
 import copy
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -56,19 +57,27 @@ class WriteHarness:
         assert (intent.problems, intent.unsupported) == ([], [])
         self._desired = DesiredState({entry.key: entry for entry in intent.entries})
 
-    async def plan(self) -> ControllerPlan:
+    def list_keys(self) -> list[Key]:
+        return list(self._desired.entries)
+
+    async def plan(self, *, sends_uncompared: bool = False) -> ControllerPlan:
         every = frozenset(self._descriptor.apply_sections)
         kinds = {kind.name: kind for kind in self._adapter.kinds}
         policy = PlanPolicy(
             kinds=kinds, managed=every, owned=every, writable=every, applies=False, prunes=False, task_timeout_s=60
         )
+        policy = replace(policy, sends_uncompared=sends_uncompared)
         observed = await self._adapter.observe(self._client, build_scope(self._desired, Journal(), policy))
         return compute_plan(self._desired, observed, Journal(), policy, 0)
 
     async def send(self, plan: ControllerPlan, difference: Difference) -> None:
         entry = self._desired.entries[difference.key]
         operation = EntryOperation(difference.change, entry.key, entry.values, entry.needs)
-        await self._client.submit(await self._adapter.build_request(self._client, operation, plan.observed), _allow)
+        request = await self._adapter.build_request(self._client, operation, plan.observed)
+        reply = await self._client.submit(request, _allow)
+        task_id = self._adapter.read_task_id(operation, reply)
+        while task_id and (await self._adapter.poll_task(self._client, task_id)).phase == "Running":
+            pass
 
     async def converge(self) -> None:
         for _ in range(20):

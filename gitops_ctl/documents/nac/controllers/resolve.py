@@ -9,6 +9,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.files.nac_data import PRODUCTS
+from gitops_ctl.documents.nac.controllers.nested_layout import flatten_layout
+from gitops_ctl.documents.nac.controllers.other_roots import require_no_limiting_root
 from gitops_ctl.documents.nac.controllers.template_files import CONTENT, add_template_texts
 from gitops_ctl.documents.nac.defaults import apply_defaults
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
@@ -95,6 +97,7 @@ def resolve_document(
     document = ResolvedDocument(root, product)
     try:
         inputs = find_inputs(recorded, root, product=product)
+        require_no_limiting_root(files, inputs, product)
         problems.extend(report_file_names(files, inputs, product))
         scalars = ScalarReader(DataModel(), problems)
         loaded = [
@@ -151,6 +154,8 @@ def _merge(loaded: list[Node], origin: Origin, product: str, defaults: JsonObjec
         raise NacError(f"the data has nothing below {product}", origin, hint="name the whole project")
     own = read_section(top.get("defaults", Node({}, origin)), _ROOT_KEYS, problems).fields.get(product)
     tree = _rename_sections(top[product], _EARLIER_SECTIONS.get(product, {}))
+    if product == "catalyst_center":
+        tree = flatten_layout(tree, problems)
     for layer in (own, build_node(dict(defaults), Node(None, MODULE_DEFAULTS))):
         if layer is not None:
             # A default never creates a mapping: here that would be a feature or an object that nobody asked for.

@@ -38,8 +38,8 @@ REGISTRATION: Final = Registration(
         format="netascode-catalyst-center",
         stripe="catalyst_center",
         # Documents for Cisco Virtual Kubelet name the model 0.5.0. The last version, a release of the Terraform
-        # module, is the one that `nac resolve` writes.
-        model_versions=("0.5.0", "0.4.5"),
+        # module, is the one that `nac resolve` writes unless the project pins another.
+        model_versions=("0.5.0", "0.6.0", "0.4.5"),
         sections=(*_APPLIED, "feature_templates", "pnp"),
         capabilities=("health", "inventory"),
         apply_sections=_APPLIED,

@@ -176,7 +176,9 @@ class CatalystCenterAdapter(ConfigAdapter):
         reply = await api.find(join_path(f"{V1}/task", task_id))
         task = get_object(reply.json_object(), "response") if reply else {}
         if get_bool(task, "isError"):
-            return TaskState("Failed", _find_error_code(task))
+            return TaskState(
+                "Failed", _find_error_code(task), details=[task.get("failureReason"), task.get("progress")]
+            )
         if kind == lan_automation.SESSION.name and (state := await lan_automation.SESSION.poll(api, task_id)):
             return state
         if task.get("isError") is not False:

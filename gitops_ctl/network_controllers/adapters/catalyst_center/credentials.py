@@ -26,6 +26,7 @@ def _build_type(name: str, keys: str, **defaults: str | int) -> ObjectType:
         source=f"credentials_{name}",
         keys=rows,
         defaults=defaults,
+        read_only=("credentialType",),
     )
 
 

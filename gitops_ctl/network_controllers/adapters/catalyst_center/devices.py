@@ -5,8 +5,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.json_value import get_objects, get_str
 from gitops_ctl.core.tasks import map_bounded
+from gitops_ctl.documents.nac.controllers.template_files import CONTENT
 from gitops_ctl.network_controllers.adapters.api import ControllerApi, ControllerError, Request, join_path
 from gitops_ctl.network_controllers.adapters.catalyst_center.client import PAGING, V1
 from gitops_ctl.network_controllers.adapters.catalyst_center.handler import (
@@ -25,7 +26,7 @@ from gitops_ctl.network_controllers.adapters.catalyst_center.templates import fi
 from gitops_ctl.network_controllers.adapters.definitions.codec import encode_body, set_member
 from gitops_ctl.network_controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.network_controllers.adapters.fields import Values
-from gitops_ctl.network_controllers.adapters.model import EntryOperation, Key, Observed, TaskState
+from gitops_ctl.network_controllers.adapters.model import Entry, EntryOperation, Key, Observed, TaskState
 
 DEVICES_PATH: Final = f"{V1}/network-device"
 WIRELESS: Final = "is_wireless_controller"
@@ -198,7 +199,19 @@ class _PushType(Handler):
         for entry in reading.list_entries(self.name):
             provision = reading.observed.get(entry.needs[0])
             hidden = tuple((key,) for key in self.hidden)
-            reading.add(entry.key, Observed(provision.id if provision else "", entry.values, hidden=hidden))
+            reading.add(
+                entry.key,
+                Observed(
+                    provision.id if provision else "",
+                    entry.values,
+                    hidden=hidden,
+                    is_unsent=self._is_unsent(reading, entry),
+                ),
+            )
+
+    def _is_unsent(self, reading: ControllerReading, entry: Entry) -> bool:
+        """Return True if nobody can have done this action as it is declared."""
+        return False
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
@@ -215,6 +228,14 @@ class _ReprovisionType(_PushType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _DeployType(_PushType):
+    def _is_unsent(self, reading: ControllerReading, entry: Entry) -> bool:
+        template = reading.observed.get(entry.needs[1])
+        if template is None or not find_latest_version(template):
+            return True
+        declared = reading.scope.entries.get(entry.needs[1])
+        text = declared.values.get(CONTENT) if declared else None
+        return not entry.is_sent_once and text not in (None, template.values.get(CONTENT))
+
     async def build_request(
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
@@ -260,11 +281,17 @@ async def poll_deployment(api: ControllerApi, task: Values) -> TaskState:
     """
     match = _DEPLOYMENT.search(progress := get_str(task, "progress"))
     if match is None:
-        return TaskState("Succeeded") if "already deployed" in progress else TaskState("Failed", "NotDeployed")
+        return (
+            TaskState("Succeeded")
+            if "already deployed" in progress
+            else TaskState("Failed", "NotDeployed", details=progress)
+        )
     reply = await api.find(f"{V1}/template-programmer/template/deploy/status/{match[1]}")
-    status = get_str(reply.json_object(), "status") if reply else ""
+    deployment = reply.json_object() if reply else {}
+    status = get_str(deployment, "status")
     if status == "FAILURE":
-        return TaskState("Failed", "DeployFailed", is_final=True)
+        results = [device.get("detailedStatusMessage") for device in get_objects(deployment, "devices")]
+        return TaskState("Failed", "DeployFailed", is_final=True, details=[deployment.get("statusMessage"), *results])
     return TaskState(
         "Succeeded" if status == "SUCCESS" else "Running" if status in ("INIT", "IN_PROGRESS") else "Unknown"
     )
@@ -282,6 +309,7 @@ PROVISION: Final = _ProvisionType(
     },
     identity=("device",),
     uses={"site_assignment": "{device}"},
+    is_pushed=True,
     pace="staged",
 )
 ASSIGNMENT: Final = _AssignmentType(

@@ -6,6 +6,7 @@ from typing import Any, Final
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object
 from gitops_ctl.network_controllers.adapters.api import ControllerApi, Request
+from gitops_ctl.network_controllers.adapters.catalyst_center.client import keep_other_settings
 from gitops_ctl.network_controllers.adapters.catalyst_center.fabric_options import SITE_TEMPLATE, parse_ssid_vlans
 from gitops_ctl.network_controllers.adapters.catalyst_center.handler import (
     DEVICE,
@@ -103,7 +104,7 @@ class _ExtensionType(Handler):
     async def build_request(
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
-        is_added = operation.change == "Add"
+        is_added = operation.change != "Delete"
         network, fabric = (operation.needs if is_added else observed[operation.key].needs)[:2]
         # The operation before this one may have changed the list.
         reply = await api.get(self.resource.endpoint, {"virtualNetworkName": network.name})
@@ -112,6 +113,7 @@ class _ExtensionType(Handler):
         others = [other for other in item.get("fabricIds") or () if other != observed[fabric].id]
         attributes = decode_body(self.resource, {"response": [item]})
         body = encode_body(self.resource, attributes | {"fabric_ids": others + [observed[fabric].id] * is_added})
+        keep_other_settings(self.resource, body[0], item)
         return Request("PUT", self.resource.endpoint, set_member(body, "0.id", item["id"]))
 
 
@@ -135,7 +137,11 @@ _ZONE: Final = _ZonedType(
     defaults={_AUTHENTICATION: "No Authentication"},
 )
 _NETWORK: Final = ObjectType(
-    name=NETWORK, section="fabric", source="fabric_l3_virtual_network", keys=build_rows("name=virtual_network_name")
+    name=NETWORK,
+    section="fabric",
+    source="fabric_l3_virtual_network",
+    keys=build_rows("name=virtual_network_name"),
+    built_in=("INFRA_VN", "DEFAULT_VN"),
 )
 _EXTENSION: Final = _ExtensionType(
     name=EXTENSION, section="fabric", source="fabric_l3_virtual_network", reads=(NETWORK, FABRIC)
@@ -149,7 +155,6 @@ L2_NETWORK: Final = _ZonedType(
     ),
     identity=("fabric", "vlan_name"),
     uses={EXTENSION: "{fabric}#{associated_l3_virtual_network_name}"},
-    kept=("isMultipleIpToMacAddresses",),
 )
 GATEWAY: Final = _ZonedType(
     name="anycast_gateway",

@@ -112,13 +112,16 @@ class _SdaHandoffType(_PerFabricType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _L2HandoffType(_PerFabricType):
+    def _build_kind_options(self) -> dict[str, Any]:
+        return super()._build_kind_options() | {"changes": frozenset({"Add", "Delete"})}  # the API has no update
+
     def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         (segment,) = (observed[key] for key in operation.needs if key.kind in _SEGMENTS)
         return super()._build_attributes(operation, observed) | {"internal_vlan_id": segment.raw["vlanId"]}
 
 
 _PLACE: Final = {"fabric": IN_FABRIC, "device": AttributeRow("network_device_id", id_of=DEVICE)}
-_ON_NODE: Final[Values] = {"pace": "staged", "uses": {_NODE: "{device}"}}
+_ON_NODE: Final[Values] = {"pace": "staged", "is_pushed": True, "uses": {_NODE: "{device}"}}
 _BORDER_ROWS: Final = build_rows(
     "border_types local_autonomous_system_number default_exit import_external_routes border_priority"
     " prepend_autonomous_system_count"
@@ -131,6 +134,7 @@ NODE: Final = _NodeType(
     identity=("device",),
     unset={"border_priority": 10, "prepend_autonomous_system_count": 0},
     uses={"provision": "{device}"},
+    is_pushed=True,
     pace="staged",
 )
 _PORT: Final = _PortType(
@@ -145,7 +149,6 @@ _PORT: Final = _PortType(
     identity=("device", "interface_name"),
     reads=_SEGMENTS,
     fixed=("fabric",),
-    kept=("nativeVlanId", "allowedVlanRanges"),
     **_ON_NODE,
 )
 _CHANNEL: Final = _PerFabricType(

@@ -17,7 +17,6 @@ from gitops_ctl.network_controllers.adapters.catalyst_center.handler import (
 )
 from gitops_ctl.network_controllers.adapters.catalyst_center.objects import ObjectType, format_endpoint
 from gitops_ctl.network_controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
-from gitops_ctl.network_controllers.adapters.definitions.codec import decode_body, encode_body
 from gitops_ctl.network_controllers.adapters.definitions.model import Attributes
 from gitops_ctl.network_controllers.adapters.fields import Field, Values, read_fields, read_items, to_name
 from gitops_ctl.network_controllers.adapters.model import Entry, EntryOperation, IntentProblem, Key, Observed
@@ -83,9 +82,8 @@ class _SsidVlanType(Handler):
     def list_used_kinds(self) -> set[str]:
         return set()  # a site without a wireless controller may refuse the read
 
-    async def _fetch(self, api: ControllerApi, fabric_id: str) -> list[Values]:
-        items = await api.list_all(format_endpoint(self.resource, fabric_id), replace(PAGING, id="vlanName"))
-        return decode_body(self.resource, {"response": items})["mappings"] or []
+    async def _fetch(self, api: ControllerApi, fabric_id: str) -> list[Any]:
+        return await api.list_all(format_endpoint(self.resource, fabric_id), replace(PAGING, id="vlanName"))
 
     async def observe(self, reading: ControllerReading) -> None:
         gateways = {
@@ -96,8 +94,8 @@ class _SsidVlanType(Handler):
         for site, fabric in reading.list_objects("fabric_site"):
             is_wanted = site in declared or self.name in reading.scope.owned_kinds
             for mapping in await self._fetch(reading.api, fabric.id) if is_wanted else ():
-                vlan = mapping["vlan_name"]
-                ssids = [item["name"] for item in mapping["ssid_details"] or ()]
+                vlan = mapping["vlanName"]
+                ssids = [item["name"] for item in mapping.get("ssidDetails") or ()]
                 needs = (site, gateways.get((site.name, vlan), site), *(Key("ssid", name) for name in ssids))
                 if ssids:
                     values = {"vlan_name": vlan, "ssids": ssids}
@@ -110,12 +108,20 @@ class _SsidVlanType(Handler):
         fabric_id = get_id(observed, FABRIC, change.needs[0].name)
         vlan = change.values["vlan_name"]
         # The request repeats the other VLANs and the security groups as they are now.
-        mappings = {item["vlan_name"]: item["ssid_details"] or [] for item in await self._fetch(api, fabric_id)}
-        present = {item["name"]: item for item in mappings.get(vlan, ())}
-        mappings[vlan] = [present.get(name, {"name": name}) for name in change.values["ssids"] if operation.values]
-        items = [{"vlan_name": name, "ssid_details": details} for name, details in mappings.items()]
-        body = encode_body(self.resource, {"mappings": items})
-        return Request("PUT", format_endpoint(self.resource, fabric_id), [{"ssidDetails": [], **item} for item in body])
+        mappings = {item["vlanName"]: _drop_empty(item) for item in await self._fetch(api, fabric_id)}
+        mapping = mappings.setdefault(vlan, {"vlanName": vlan})
+        present = {item["name"]: item for item in mapping.get("ssidDetails", ())}
+        names = change.values["ssids"] if operation.values else ()
+        mapping["ssidDetails"] = [present.get(name, {"name": name}) for name in names]
+        body = [{"ssidDetails": [], **item} for item in mappings.values()]
+        return Request("PUT", format_endpoint(self.resource, fabric_id), body)
+
+
+def _drop_empty(node: Any) -> Any:
+    """Return a reply's value without its nulls and empty texts, which stand for members that are not set."""
+    if isinstance(node, dict):
+        return {name: _drop_empty(value) for name, value in node.items() if value not in (None, "")}
+    return list(map(_drop_empty, node)) if isinstance(node, list) else node
 
 
 _ROWS: Final = build_rows(

@@ -130,6 +130,7 @@ class Handler(ABC):
         source: the resource type of Cisco's Terraform provider whose definition describes the request.
         reads: the kinds that must be read before this one.
         pace: `serial` if the controller takes one such change at a time, `staged` for a push to a device.
+        is_pushed: the task of a change also configures devices, as those of the section `fabric` all do.
     """
 
     name: str
@@ -137,6 +138,7 @@ class Handler(ABC):
     source: str
     reads: tuple[str, ...] = ()
     pace: Literal["parallel", "serial", "staged"] = "parallel"
+    is_pushed: bool = False
 
     @cached_property
     def resource(self) -> ProviderResource:
@@ -151,6 +153,7 @@ class Handler(ABC):
             self.section,
             is_retried=is_retried,
             is_serial=is_serial,
+            is_stored_first=self.section == "fabric" or self.is_pushed,
             is_newly_applied=True,
             **self._build_kind_options(),
         )

@@ -53,7 +53,8 @@ class _SessionType(ObjectType):
             active = [item for item in matches if not _ENDED.search(f"{item.get('status')} {item.get('action')}")]
             is_due = values["status"] == "START" and not matches
             values["status"] = "START" if active else values["status"]
-            reading.add(entry.key, Observed("", values, raw=active, hidden=(("status",),) if is_due else ()))
+            hidden = (("status",),) if is_due else ()
+            reading.add(entry.key, Observed("", values, raw=active, hidden=hidden, is_unsent=is_due))
 
     async def build_request(
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]

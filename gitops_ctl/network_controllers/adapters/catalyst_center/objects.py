@@ -9,7 +9,7 @@ from typing import Any
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.network_controllers.adapters.api import ControllerApi, Request, join_path
-from gitops_ctl.network_controllers.adapters.catalyst_center.client import PAGING
+from gitops_ctl.network_controllers.adapters.catalyst_center.client import PAGING, keep_other_settings
 from gitops_ctl.network_controllers.adapters.catalyst_center.handler import (
     READERS,
     ControllerReading,
@@ -30,7 +30,7 @@ from gitops_ctl.network_controllers.adapters.catalyst_center.rows import (
     to_values,
     walk_rows,
 )
-from gitops_ctl.network_controllers.adapters.definitions.codec import decode_body, encode_body, set_member
+from gitops_ctl.network_controllers.adapters.definitions.codec import decode_body, encode_body, get_member, set_member
 from gitops_ctl.network_controllers.adapters.definitions.model import Attributes, ProviderResource
 from gitops_ctl.network_controllers.adapters.fields import Values, read_items, to_name
 from gitops_ctl.network_controllers.adapters.model import Entry, EntryOperation, IntentProblem, Key, Observed
@@ -52,7 +52,8 @@ class ObjectType(Handler):
         unset: by key, the value that stands for an omitted one.
         uses: by kind, the format of the name of another entry that this one depends on.
         fixed: the keys that the controller cannot change, besides those that Cisco's Terraform provider knows of.
-        kept: the API members that the provider does not know, and that an update must repeat.
+        built_in: the names of the objects that every controller has.
+        read_only: the members of a reply that are no settings. An update repeats all others.
     """
 
     keys: Rows
@@ -61,7 +62,8 @@ class ObjectType(Handler):
     unset: JsonObject = field(default_factory=dict)
     uses: Mapping[str, str] = field(default_factory=dict)
     fixed: tuple[str, ...] = ()
-    kept: tuple[str, ...] = ()
+    built_in: tuple[str, ...] = ()
+    read_only: tuple[str, ...] = ()
     id_member: str = "id"
 
     @cached_property
@@ -112,7 +114,9 @@ class ObjectType(Handler):
         """
         references = list(self._list_references(values))
         needs = tuple(key for key, is_id in references if is_id)
-        return found.add(Entry(self.identify(values), pointer, values, needs), (*after, *dict(references)))
+        entry = Entry(self.identify(values), pointer, values, needs)
+        entry.is_built_in = entry.key.name in self.built_in
+        return found.add(entry, (*after, *dict(references)))
 
     def declare_items(self, found: Declarations, parent: JsonObject, pointer: str, name: str) -> None:
         """Add an entry to `found` for each valid item of the list `parent[name]`, and a problem for the others."""
@@ -183,10 +187,11 @@ class ObjectType(Handler):
             return Request("POST", self._get_path(operation.values, observed), body)
         path = options.get("put_rest_endpoint") or self._get_path({}, observed)
         prefix = "0." * isinstance(body, list)
-        for member in self.kept:
-            if current.raw.get(member):
-                set_member(body, prefix + member, current.raw[member])
-        if id_path := options.get("put_id_include_path", prefix and "id" in current.raw and "0.id"):
+        id_path = options.get("put_id_include_path", prefix and "id" in current.raw and "0.id")
+        container = (id_path or prefix).rpartition(".")[0]
+        sent = get_member(body, container)
+        keep_other_settings(self.resource, sent, current.raw, container=container, read_only=self.read_only)
+        if id_path:
             set_member(body, id_path, current.id)
         return Request("PUT", path if id_path or prefix else join_path(path, current.id), body)
 

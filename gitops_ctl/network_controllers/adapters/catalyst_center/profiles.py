@@ -79,6 +79,7 @@ _SWITCHING: Final = _SwitchingType(
     name="switching_profile",
     section=_SECTION,
     source="network_profile",
+    read_only=("type", *_LISTS),
     keys=build_rows(
         "name",
         **{
@@ -98,7 +99,6 @@ _WIRELESS: Final = ObjectType(
             items=build_rows("name=ap_zone_name ssids", rf_profile_name=AttributeRow(name_of="rf_profile"))
         ),
     ),
-    kept=("featureTemplates",),
 )
 _SITES: Final = {
     profile.name: MemberType(

@@ -15,6 +15,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_st
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.network_controllers.adapters.api import ControllerApi, ControllerError, Request
 from gitops_ctl.network_controllers.adapters.catalyst_center import credentials
+from gitops_ctl.network_controllers.adapters.catalyst_center.client import keep_other_settings
 from gitops_ctl.network_controllers.adapters.catalyst_center.handler import (
     READERS,
     SITE,
@@ -122,6 +123,7 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
             named.add((profile, name))
             for kind, values in profiles[profile][name].items():
                 entry = Entry(Key(kind, site.key.name), f"{pointer}/{profile}", values, (site.key,))
+                entry.is_built_in = site.key == ROOT and kind in _KEPT_BY_ROOT
                 found.add(entry, _list_servers(values))
     for profile in PROFILES if "sites" in found.sections else ():
         items = read_items(intent, section, "/network_settings", profile)
@@ -240,7 +242,10 @@ class _SettingType(Handler):
             members = sorted({item.path.partition(".")[0] for item in self.resource.attributes if item.path})
             body: Any = {member: {} if operation.key.name == ROOT.name else None for member in members}
         else:
-            body = self._encode(operation, await self._fetch(api, site_id), observed, site_id)
+            settings = await self._fetch(api, site_id)
+            body = self._encode(operation, settings, observed, site_id)
+            own = _select_own_members(settings, site_id)
+            keep_other_settings(self.resource, body, own)
         return Request("PUT", format_endpoint(self.resource, site_id), body)
 
     def _encode(
@@ -349,6 +354,7 @@ _SETTINGS: Final = (
     ),
     _AaaType(name="aaa", source="aaa_settings", profile="aaa_servers", table={}),
 )
+_KEPT_BY_ROOT: Final = frozenset(setting.name for setting in _SETTINGS if setting.is_kept_by_root)
 _ASSIGNED: Final = _CredentialsType(
     name="site_credentials", source="assign_credentials", table=_CREDENTIALS, reads=credentials.NAMES
 )

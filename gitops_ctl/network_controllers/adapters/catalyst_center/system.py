@@ -72,6 +72,7 @@ _COMMON: Final[Values] = {
     "identity": ("ip_address",),
     "id_member": "instanceUuid",
     "pace": "serial",
+    "read_only": ("state", "iseEnabled", "rbacUuid", "multiDnacEnabled", "trustState", "failureReason", "role", "type"),
 }
 _AAA: Final = _ServerType(name="aaa_server", keys=_ROWS, **_COMMON)
 _ISE: Final = _ServerType(

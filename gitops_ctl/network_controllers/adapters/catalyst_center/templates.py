@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from gitops_ctl.core.canonical import digest
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_int, get_list
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.nac.controllers.template_files import CONTENT, TEMPLATE_LISTS
 from gitops_ctl.network_controllers.adapters.api import ControllerApi, Request, join_path
@@ -19,7 +19,7 @@ from gitops_ctl.network_controllers.adapters.catalyst_center.handler import (
 )
 from gitops_ctl.network_controllers.adapters.catalyst_center.objects import MemberType, ObjectType, format_endpoint
 from gitops_ctl.network_controllers.adapters.catalyst_center.rows import AttributeRow, build_rows, read_rows
-from gitops_ctl.network_controllers.adapters.definitions.codec import encode_body
+from gitops_ctl.network_controllers.adapters.definitions.codec import decode_body, encode_body
 from gitops_ctl.network_controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.network_controllers.adapters.fields import (
     Values,
@@ -90,7 +90,8 @@ class _TemplateType(ObjectType):
 class _CommitType(Handler):
     """Handles the commit of a template on the controller, without which the template cannot be used.
 
-    The commit's comment is the digest of the content, which shows whether another commit is needed.
+    The commit's comment is the digest of the content, which shows whether another commit is needed. A version with
+    another tool's comment counts if it equals the template.
     """
 
     def _build_kind_options(self) -> dict[str, Any]:
@@ -100,13 +101,47 @@ class _CommitType(Handler):
         for entry in reading.list_entries(self.name):
             template = reading.observed.get(entry.needs[0])
             if template and (version := find_latest_version(template)):
-                reading.add(entry.key, Observed(template.id, {"content": version.get("versionComment")}))
+                values: JsonObject = {"content": version.get("versionComment")}
+                if values != entry.values and await self._is_committed(reading, entry.needs[0]):
+                    values = entry.values
+                reading.add(entry.key, Observed(template.id, values))
+
+    async def _is_committed(self, reading: ControllerReading, key: Key) -> bool:
+        """Return True if the latest version of a template has the declared text, and nothing was changed since.
+
+        A composite template must also be newer than each of its members.
+        """
+        template = reading.observed[key]
+        version = find_latest_version(template)
+        declared = reading.scope.entries.get(key)
+        if not version or (declared and declared.values.get(CONTENT) not in (None, template.values.get(CONTENT))):
+            return False
+        for name in get_list(template.values, _MEMBERS):
+            member = Key(key.kind, str(name))
+            if member not in reading.observed:
+                return False
+            is_newer = get_int(find_latest_version(reading.observed[member]), "versionTime") > get_int(
+                version, "versionTime"
+            )
+            if is_newer or (member in reading.scope.entries and not await self._is_committed(reading, member)):
+                return False
+        return await _equals_draft(reading, template, version)
 
     async def build_request(
         self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         attributes = {"template_id": observed[operation.needs[0]].id, "comments": operation.values["content"]}
         return Request("POST", self.resource.endpoint, encode_body(self.resource, attributes))
+
+
+async def _equals_draft(reading: ControllerReading, template: Observed, version: Values) -> bool:
+    """Return True if a committed version has the text, the variables and the members of the template's draft."""
+    path = join_path(TEMPLATE.resource.options["get_rest_endpoint"], version["id"])
+    committed = (await reading.api.get(path)).json_object()
+    both = [decode_body(TEMPLATE.resource, {**item, "response": [item]}) for item in (committed, template.raw)]
+    for attributes in both:
+        attributes[_MEMBERS] = [member["name"] for member in attributes[_MEMBERS] or ()]
+    return all(both[0][name] == both[1][name] for name in (CONTENT, "template_params", _MEMBERS))
 
 
 _VARIABLE: Final = (
@@ -119,7 +154,12 @@ _RULES: Final = build_rows(
 TAG_KEYS: Final = build_rows("name description system_tag", dynamic_rules=AttributeRow(items=_RULES))
 TAG: Final = ObjectType(name="tag", section="templates", source="tag", keys=TAG_KEYS)
 _PROJECT: Final = _ProjectType(
-    name="project", section="templates", source="project", keys=build_rows("name description"), kept=("tags",)
+    name="project",
+    section="templates",
+    source="project",
+    keys=build_rows("name description"),
+    built_in=(ONBOARDING,),
+    read_only=("templates", "isDeletable"),
 )
 TEMPLATE: Final = _TemplateType(
     name="template",
@@ -136,7 +176,7 @@ TEMPLATE: Final = _TemplateType(
     ),
     identity=("project", "name"),
     defaults={"language": "JINJA", "composite": False},
-    kept=("tags", "author", "failurePolicy", "rollbackTemplateContent", "rollbackTemplateParams"),
+    read_only=("templateId", "parentTemplateId", "versionsInfo", "latestVersionTime", "validationErrors"),
     id_member="templateId",
 )
 COMMIT: Final = _CommitType(name="template_commit", section="templates", source="template_version", reads=("template",))

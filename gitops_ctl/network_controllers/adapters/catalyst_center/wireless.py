@@ -2,16 +2,22 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Final
 
+from msgspec.structs import replace
+
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.network_controllers.adapters.api import ControllerError
 from gitops_ctl.network_controllers.adapters.catalyst_center.handler import Declarations, load_resource
 from gitops_ctl.network_controllers.adapters.catalyst_center.objects import ObjectType, format_endpoint
 from gitops_ctl.network_controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
 from gitops_ctl.network_controllers.adapters.catalyst_center.sites import ROOT
+from gitops_ctl.network_controllers.adapters.definitions.model import Attributes, ProviderAttribute, ProviderResource
 from gitops_ctl.network_controllers.adapters.fields import read_fields, read_mapping
-from gitops_ctl.network_controllers.adapters.model import Key, Observed
+from gitops_ctl.network_controllers.adapters.model import EntryOperation, Key, Observed
 
+_PSK_LIST: Final = "multi_psk_settings"
 _RADIO_TYPES: Final = {
     "Triple Band": "Triple band operation(2.4GHz, 5GHz and 6GHz)",
     **{f"{band}GHz": f"{band}GHz only" for band in ("2.4", "5", "6")},
@@ -51,8 +57,29 @@ def _to_radio_key(attribute: str) -> str:
     return f"radio_type_{radio}_properties.{groups[group] + '.' + name[len(group) + 1 :] if group else name}"
 
 
+def _correct_psk_list(attribute: ProviderAttribute) -> ProviderAttribute:
+    if attribute.name != _PSK_LIST:
+        return attribute
+    items = (replace(item, type="Int64") if item.name == "priority" else item for item in attribute.attributes)
+    return replace(attribute, type="Set", attributes=tuple(items))
+
+
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SsidType(ObjectType):
+    @cached_property
+    def resource(self) -> ProviderResource:
+        """The provider's definition, with several PSKs as Cisco's SDK has them: each has a number, in any order."""
+        resource = load_resource(self.source)
+        return replace(resource, attributes=tuple(map(_correct_psk_list, resource.attributes)))
+
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
+        attributes = super()._build_attributes(operation, observed)
+        is_hidden = not all(item.get("passphrase") for item in attributes[_PSK_LIST] or ())
+        if is_hidden and operation.change == "Update":
+            message = f"the SSID has further PSKs, which an update would clear; declare them in {_PSK_LIST}"
+            raise ControllerError("RequestRefused", message)
+        return attributes
+
     def _get_path(self, values: JsonObject, observed: Mapping[Key, Observed]) -> str:
         return format_endpoint(self.resource, observed[ROOT].id)
 
@@ -91,12 +118,15 @@ _TYPES: Final = {
         source="wireless_rf_profile",
         keys={_to_radio_key(key): AttributeRow(row.attribute or key) for key, row in _RF_ROWS.items()},
         defaults={"default_rf_profile": False},
+        built_in=("HIGH", "TYPICAL", "LOW"),
+        read_only=("enableCustom",),
     ),
     "dot11be_profiles": ObjectType(
         name="dot11be_profile",
         section="wireless",
         source="dot11be_profile",
         keys=_build_same_rows("dot11be_profile", name=AttributeRow("profile_name")),
+        read_only=("default",),
     ),
     "power_profiles": ObjectType(
         name="power_profile",

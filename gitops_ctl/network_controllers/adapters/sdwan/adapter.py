@@ -4,10 +4,10 @@ It uses the API as Cisco's `catalystwan` and Terraform provider do.
 """
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import ClassVar, Final
 
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.network_controllers.adapters.api import (
     ControllerApi,
     ControllerError,
@@ -91,7 +91,9 @@ class SdwanAdapter(ConfigAdapter):
         await send(Request("POST", "/logout", headers=headers))
 
     def is_session_expired(self, reply: Reply) -> bool:
-        return reply.status == 401 or (reply.status == 200 and _is_html_page(reply))
+        # Some releases answer a request without a session with a redirect to the login page.
+        is_sent_to_login = reply.status == 302 and "/welcome.html" in f"/{reply.headers.get('location', '')}"
+        return reply.status == 401 or is_sent_to_login or (reply.status == 200 and _is_html_page(reply))
 
     def read_error_code(self, reply: Reply) -> str:
         return get_str(reply.json_object(), "error", "code")
@@ -132,7 +134,7 @@ class SdwanAdapter(ConfigAdapter):
         if operation.key.kind in groups.TYPES_BY_KIND:
             return await group_writes.build_write(api, operation, observed)
         if operation.key.kind in (tags.TAG, tags.ROUTER_TAG):
-            return tags.build_write(operation, observed)
+            return await tags.build_write(api, operation, observed)
         return await profile_writes.build_write(api, operation, observed)
 
     def find_open_edit(
@@ -164,12 +166,16 @@ class SdwanAdapter(ConfigAdapter):
         if status != "done" and not is_invalid:
             return TaskState("Running" if status == "in_progress" else "Unknown")
         if any(map(_is_skipped, (validation, *routers))):
-            return TaskState("Failed", "DeviceBusy", is_skipped=True)
+            return TaskState("Failed", "DeviceBusy", is_skipped=True, details=_list_logs([validation, *routers]))
         if is_invalid:
-            return TaskState("Failed", "ValidationFailure")
-        if any("failure" in get_str(router, "statusId").lower() for router in routers):
-            return TaskState("Failed", "DeviceFailure", is_final=True)
+            return TaskState("Failed", "ValidationFailure", details=_list_logs([validation]))
+        if failed := [router for router in routers if "failure" in get_str(router, "statusId").lower()]:
+            return TaskState("Failed", "DeviceFailure", is_final=True, details=_list_logs(failed))
         return TaskState("Succeeded") if routers else TaskState("Failed", "NoDeviceReached", is_skipped=True)
+
+
+def _list_logs(results: Sequence[JsonObject]) -> JsonValue:
+    return [[result.get("uuid"), result.get("activity")] for result in results]
 
 
 def _is_skipped(result: JsonObject) -> bool:

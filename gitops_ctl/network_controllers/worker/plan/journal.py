@@ -1,10 +1,11 @@
-"""The durable state of a config in apply mode: what it owns, and what it has sent and not yet seen take effect.
+"""The durable state of a config: what it has found and created, and what it has sent and not yet seen take effect.
 
 It is stored as one packed string in `status.journal`, and holds hashes and entry names but no values.
 """
 
 import base64
 import hashlib
+from typing import Final
 
 import msgspec
 
@@ -12,19 +13,30 @@ from gitops_ctl.api.cisco.network_controller_config_status import ChangeType, Ta
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
 from gitops_ctl.network_controllers.adapters.model import Key
 
+MAX_APPLIED_ENTRIES: Final = 20_000
+"""Keeps `status.journal` within its limit."""
+
 
 class OwnedEntry(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """An entry that the config has created, or to which it has sent write-only values.
+    """An entry that the config has created, or has declared and found on the controller.
 
     Attributes:
         instance: a hash of the controller's id. Another object under the same name is not this one.
         is_created: the config created the object, so it may delete it.
-        fingerprint: of the write-only values that were last sent.
+        fingerprint: of the write-only values that were last sent, or that were declared when it was found.
+        is_managed: the config has declared it in apply mode, so it may delete it under `ownershipPolicy: Declared`.
+        is_uncompared: its write-only values were never sent, and are presumed to be on the controller.
     """
 
     instance: str
     is_created: bool
     fingerprint: str = ""
+    is_managed: bool = False
+    is_uncompared: bool = False
+
+    def is_owned(self, *, owns_declared: bool) -> bool:
+        """Return True if the config may delete the object. `owns_declared` stands for `ownershipPolicy: Declared`."""
+        return self.is_created or (owns_declared and self.is_managed)
 
 
 class OperationAttempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
@@ -79,9 +91,11 @@ class Journal(msgspec.Struct):
     Attributes:
         held_revision: the revision whose updates wait after an upgrade; empty if none do, None if that is undecided.
         held_kinds_revision: the same for every write of a kind that an earlier release did not apply.
-        outdated: the entries to write again, because something that they follow was updated.
+        outdated: the entries to write again, because something that they follow was updated or a push has failed.
         request: the hash of the last request for a reconcile that has released holds and failed pushes.
         first_pushes: the ended attempts that took a change to its first device, while other devices still lack it.
+        undelivered: the failed attempts whose change the controller has stored all the same. A device may lack it.
+        retained: the entries that left the document with `retained_revision` and were not deleted.
     """
 
     owned: dict[str, OwnedEntry] = {}
@@ -91,6 +105,9 @@ class Journal(msgspec.Struct):
     outdated: frozenset[str] = frozenset()
     request: str = ""
     first_pushes: tuple[OperationAttempt, ...] = ()
+    undelivered: dict[str, OperationAttempt] = {}
+    retained: tuple[str, ...] = ()
+    retained_revision: str = ""
 
 
 def build_entry_id(key: Key) -> str:

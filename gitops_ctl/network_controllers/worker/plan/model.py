@@ -8,7 +8,7 @@ from functools import cached_property
 from gitops_ctl.api.cisco.network_controller_config_status import ChangeType
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.network_controllers.adapters.model import Entry, EntryKind, Key, Observed
-from gitops_ctl.network_controllers.worker.plan.journal import Journal, build_entry_id
+from gitops_ctl.network_controllers.worker.plan.journal import Journal, OwnedEntry, build_entry_id
 
 
 @dataclass(frozen=True)
@@ -22,6 +22,7 @@ class DesiredState:
         digest: of the managed sections, with aliases in place of secrets.
         revision: changes with the spec, the document and the secrets.
         hashed_values: for the entries with secrets, their values with a salted hash in place of each.
+        excluded_ids: the ids of the entries that the module's arguments leave to another project.
     """
 
     entries: Mapping[Key, Entry] = field(default_factory=dict, repr=False)
@@ -30,6 +31,7 @@ class DesiredState:
     digest: str = ""
     revision: str = ""
     hashed_values: Mapping[Key, JsonObject] = field(default_factory=dict, repr=False)
+    excluded_ids: frozenset[str] = frozenset()
 
     @cached_property
     def entry_ids(self) -> frozenset[str]:
@@ -55,7 +57,10 @@ class PlanPolicy:
         owned: those of them that no other config has precedence for.
         writable: those of the owned sections that the adapter is qualified to change.
         applies: the mode is apply.
-        prunes: entries that the config created and no longer declares are to be deleted.
+        prunes: entries that the config owns and no longer declares are to be deleted.
+        owns_declared: it also owns the entries that it has found in apply mode.
+        sends_uncompared: the write-only values of the entries that it has found are sent once.
+        is_cleanup: the config is being deleted.
     """
 
     kinds: Mapping[str, EntryKind]
@@ -65,6 +70,13 @@ class PlanPolicy:
     applies: bool
     prunes: bool
     task_timeout_s: float
+    owns_declared: bool = False
+    sends_uncompared: bool = False
+    is_cleanup: bool = False
+
+    def owns(self, entry: OwnedEntry) -> bool:
+        """Return True if the config may delete the object of this record."""
+        return entry.is_owned(owns_declared=self.owns_declared)
 
 
 @dataclass(slots=True)
@@ -116,6 +128,7 @@ class ReconcileProgress:
         unleased: why the Lease of a section could not be acquired, by section.
         accepted: the operations that the controller has accepted, by change.
         is_sending: the attempts without a receipt are being sent, not lost.
+        replies: by entry id, the body of the last reply to its write. These quote values, so they stay in memory.
     """
 
     desired: DesiredState
@@ -125,3 +138,4 @@ class ReconcileProgress:
     unleased: dict[str, str] = field(default_factory=dict)
     accepted: Counter[str] = field(default_factory=Counter)
     is_sending: bool = False
+    replies: dict[str, str] = field(default_factory=dict, repr=False)

@@ -1,6 +1,6 @@
 """Finds the differences between a document and a controller, and those that can be applied now."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import reduce
 from operator import getitem
@@ -29,8 +29,9 @@ from gitops_ctl.network_controllers.worker.plan.model import (
     ReconcileProgress,
 )
 from gitops_ctl.network_controllers.worker.plan.serial import find_serial_obstacles
-from gitops_ctl.network_controllers.worker.plan.settle import is_unreadable_push, settle_attempts
-from gitops_ctl.network_controllers.worker.plan.upgrade_hold import apply_upgrade_hold, end_upgrade_hold, is_kind_held
+from gitops_ctl.network_controllers.worker.plan.settle import is_repeatable, is_unreadable_push, settle_attempts
+from gitops_ctl.network_controllers.worker.plan.takeover import find_deletes, list_prunable_ids, record_found_entries
+from gitops_ctl.network_controllers.worker.plan.upgrade_hold import apply_upgrade_hold, end_upgrade_hold
 
 RETRY_S: Final = (60.0, 3600.0)
 """The first and the longest pause before a failed operation is sent again."""
@@ -43,12 +44,15 @@ def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> 
     read completely.
     """
     undeclared = {item.kind for item in journal.attempts.values() if item.key not in desired.entries}
-    if policy.prunes and journal.owned:
-        undeclared.update(map(get_entry_kind, journal.owned.keys() - desired.entry_ids))
+    prunable = list_prunable_ids(desired, journal, policy)
+    undeclared.update(map(get_entry_kind, prunable))
     kinds = {*desired.counts, *desired.needed_kinds, *undeclared}
     if undeclared:
         kinds.update(name for name, kind in policy.kinds.items() if "Delete" in kind.changes)
-    written = {*journal.owned, *journal.attempts} if undeclared else set()
+    written: set[str] = set()
+    if undeclared:
+        created = (entry_id for entry_id, record in journal.owned.items() if record.is_created)
+        written = {*created, *prunable, *journal.attempts}
     return ObserveScope(
         frozenset(kinds & policy.kinds.keys()),
         desired.entries,
@@ -63,13 +67,15 @@ def compute_plan(
 ) -> ControllerPlan:
     """Compare the desired state with an observation. Return the differences, the ready ones and the new journal."""
     desired = _fingerprint_hidden_values(desired, observed)
-    planner = _Planner(desired, observed, settle_attempts(journal, desired, observed, policy, now_s), policy)
+    settled = settle_attempts(journal, desired, observed, policy, now_s)
+    record_found_entries(journal, settled, desired, observed, policy)
+    planner = _Planner(desired, observed, settled, policy)
     writes = {difference.key: difference for difference in planner.find_writes()}
-    deletes = planner.find_deletes()
+    deletes, leftovers = find_deletes(desired, observed, settled, policy)
     planner.drop_stale_failures({**writes, **deletes})
     planner.find_write_obstacles(writes)
-    planner.find_delete_obstacles(deletes)
-    settled = apply_upgrade_hold(planner.journal, writes.values(), policy, desired.revision)
+    planner.find_delete_obstacles(deletes, leftovers)
+    settled = apply_upgrade_hold(settled, writes.values(), policy, desired.revision)
     journal = hold_for_first_pushes(journal, settled, writes, desired)
     differences = [item for item in (*writes.values(), *deletes.values()) if item.section in policy.owned]
     for difference, obstacle in find_serial_obstacles(differences, journal, policy):
@@ -154,7 +160,14 @@ def handle_reconcile_request(journal: Journal, request: str, policy: PlanPolicy)
     """
     if journal.request == (used := hash_text(request, 6)):
         return journal
-    return structs.replace(forget_failed_pushes(end_upgrade_hold(journal), policy), request=used)
+    journal = _repeat_undelivered(forget_failed_pushes(end_upgrade_hold(journal), policy), policy)
+    return structs.replace(journal, request=used)
+
+
+def _repeat_undelivered(journal: Journal, policy: PlanPolicy) -> Journal:
+    """Mark the changes that a device may lack to be written again, and forget those that no request can repeat."""
+    repeated = {name: attempt for name, attempt in journal.undelivered.items() if is_repeatable(attempt, policy)}
+    return structs.replace(journal, undelivered=repeated, outdated=journal.outdated.union(repeated))
 
 
 def compute_retry_time_s(attempt: OperationAttempt, policy: PlanPolicy) -> float:
@@ -196,7 +209,6 @@ class _Planner:
         self._desired = desired
         self._observed = observed
         self._policy = policy
-        self._leftovers: set[Key] = set()
 
     def find_writes(self) -> Iterator[Difference]:
         kinds = self._policy.kinds
@@ -212,45 +224,21 @@ class _Planner:
             if key in fingerprints and "Update" in kind.changes:
                 hidden = map(format_pointer, current.hidden)
                 write_only = _locate(entry, (*dict(find_write_only(kind, entry.values)), *hidden))
-            if paths or (write_only and self._has_unsent_values(key, current)):
+            if paths or (write_only and self._has_unsent_values(key)):
                 yield Difference(key, kind.section, "Update", paths or write_only, bool(paths), write_only=write_only)
-            elif kind.follows_needs and build_entry_id(key) in self.journal.outdated:
+            elif self.journal.outdated and build_entry_id(key) in self.journal.outdated:
                 yield Difference(key, kind.section, "Update", is_visible=False, write_only=write_only)
 
-    def _has_unsent_values(self, key: Key, current: Observed) -> bool:
+    def _has_unsent_values(self, key: Key) -> bool:
         owned = self.journal.owned.get(build_entry_id(key))
-        kind = self._policy.kinds[key.kind]
-        if owned is None or owned.instance != hash_text(current.id):
-            # The journal does not know the write-only values. A report cannot call that drift, but an apply sends them.
-            is_applied = self._policy.applies and not is_kind_held(self.journal, kind, self._desired.revision)
-            # A push changes a device whatever it had before, so a report must announce it.
-            return kind.is_staged or (is_applied and kind.section in self._policy.writable)
+        if owned is None:
+            # A push to a device that is not there yet, or an entry of a section that another config manages.
+            return self._policy.kinds[key.kind].is_staged
+        if owned.is_uncompared and self._policy.sends_uncompared:
+            return True
         if owned.fingerprint and self._desired.entries[key].is_sent_once:
             return False
         return owned.fingerprint != self._desired.fingerprints[key]
-
-    def find_deletes(self) -> dict[Key, Difference]:
-        """Return a Delete for each object that the config created and no longer declares, if it prunes.
-
-        Other undeclared entries are dropped from the journal's owned entries.
-        """
-        undeclared = self.journal.owned.keys() - self._desired.entry_ids if self.journal.owned else set()
-        deletes: dict[Key, Difference] = {}
-        for key, current in self._observed.items() if undeclared and self._policy.prunes else ():
-            entry_id = build_entry_id(key)
-            kind = self._policy.kinds.get(key.kind)
-            if entry_id not in undeclared or kind is None or kind.section not in self._policy.managed:
-                continue
-            owned = self.journal.owned[entry_id]
-            if owned.is_created and owned.instance == hash_text(current.id):
-                if "Delete" in kind.changes:
-                    deletes[key] = Difference(key, kind.section, "Delete")
-                else:
-                    self._leftovers.add(key)
-        kept = map(build_entry_id, (*deletes, *self._leftovers) if deletes else ())
-        for entry_id in undeclared.difference(kept):
-            del self.journal.owned[entry_id]
-        return deletes
 
     def drop_stale_failures(self, differences: Mapping[Key, Difference]) -> None:
         for entry_id, attempt in list(self.journal.attempts.items()):
@@ -293,18 +281,20 @@ class _Planner:
             return f"the controller cannot change {', '.join(sorted(fixed))} of an existing {kind.name}"
         return entry.hold
 
-    def find_delete_obstacles(self, deletes: Mapping[Key, Difference]) -> None:
+    def find_delete_obstacles(self, deletes: Mapping[Key, Difference], leftovers: Container[Key]) -> None:
         """Set `obstacle` on each delete that cannot be sent yet.
 
-        A controller may delete what is inside an object, so nothing may still need it.
+        A controller may delete what is inside an object, so nothing may still need it but the `leftovers`.
         """
         if not deletes:
             return
         users = {need: key for key, entry in self._desired.entries.items() for need in entry.needs}
         for key, current in self._observed.items():
-            if key not in self._leftovers:
+            if key not in leftovers:
                 users.update(dict.fromkeys(current.needs, key))
         for key, difference in deletes.items():
+            if difference.obstacle:
+                continue
             if difference.section not in self._policy.writable:
                 difference.obstacle = "the adapter reports this difference but cannot apply it"
             elif difference.section in self._desired.unsupported:

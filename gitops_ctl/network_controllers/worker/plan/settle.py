@@ -32,6 +32,11 @@ def settle_attempts(
     What the finished ones created is recorded as owned, and the entries that follow an updated one as outdated.
     """
     settled = replace(journal, owned=dict(journal.owned), attempts={})
+    settled.undelivered = {
+        entry_id: attempt
+        for entry_id, attempt in journal.undelivered.items()
+        if attempt.kind in policy.kinds and _is_still_shown(attempt, desired, observed, policy)
+    }
     for entry_id, attempt in journal.attempts.items():
         if attempt.kind not in policy.kinds:
             continue
@@ -45,7 +50,12 @@ def settle_attempts(
         if (owned := settled.owned.get(entry_id)) and owned.fingerprint:
             # Until the write is confirmed, the controller may have the old or the new values.
             settled.owned[entry_id] = replace(owned, fingerprint="")
-        if not _has_taken_effect(attempt, exists=current is not None, is_equal=is_equal):
+        if kind.is_stored_first and _is_stored_despite_failure(attempt, exists=current is not None, is_equal=is_equal):
+            _record_effect(settled, entry_id, attempt, current)
+            settled.undelivered[entry_id] = attempt
+            # A failed push to one device stays an attempt too, which stops the pushes to the others.
+            settled.attempts.update({entry_id: attempt} if kind.is_staged else {})
+        elif not _has_taken_effect(attempt, exists=current is not None, is_equal=is_equal):
             if remaining := _check_deadline(attempt, desired, policy, now_s):
                 settled.attempts[entry_id] = remaining
         elif attempt.phase == "Succeeded" or (is_equal and attempt.revision == desired.revision):
@@ -58,6 +68,29 @@ def settle_attempts(
     if outdated := settled.outdated.union(_find_outdated(journal.attempts.values(), desired, policy)):
         settled.outdated = outdated & desired.entry_ids
     return settled
+
+
+def _is_stored_despite_failure(attempt: OperationAttempt, *, exists: bool, is_equal: bool) -> bool:
+    """Return True if the task of an attempt ran and failed, and the controller shows its change all the same."""
+    has_failed = (
+        attempt.phase == "Failed" and bool(attempt.task_id) and not (attempt.is_skipped or attempt.is_timed_out)
+    )
+    return has_failed and (not exists if attempt.change == "Delete" else is_equal)
+
+
+def _is_still_shown(
+    attempt: OperationAttempt, desired: DesiredState, observed: Mapping[Key, Observed], policy: PlanPolicy
+) -> bool:
+    """Return True while a change that a device may lack is still the config's business."""
+    if policy.kinds[attempt.kind].section not in policy.managed:
+        return False
+    return attempt.change == "Delete" or (attempt.key in desired.entries and attempt.key in observed)
+
+
+def is_repeatable(attempt: OperationAttempt, policy: PlanPolicy) -> bool:
+    """Return True if an update can send a change that the controller has stored to its devices again."""
+    kind = policy.kinds.get(attempt.kind)
+    return kind is not None and attempt.change != "Delete" and "Update" in kind.changes
 
 
 def is_unreadable_push(attempt: OperationAttempt, desired: DesiredState, policy: PlanPolicy) -> bool:
@@ -91,7 +124,7 @@ def _mark_deployments_owned(journal: Journal, policy: PlanPolicy) -> None:
     kinds = {kind.name: kind.deployed_by for kind in policy.kinds.values() if kind.deployed_by}
     for entry_id, owned in list(journal.owned.items()) if kinds else ():
         kind, _, name_hash = entry_id.rpartition(":")
-        if kind in kinds:
+        if kind in kinds and policy.owns(owned):
             journal.owned[f"{kinds[kind]}:{name_hash}"] = owned
 
 
@@ -106,11 +139,12 @@ def _has_taken_effect(attempt: OperationAttempt, *, exists: bool, is_equal: bool
 def _record_effect(journal: Journal, entry_id: str, attempt: OperationAttempt, current: Observed | None) -> None:
     before = journal.owned.pop(entry_id, None)
     journal.outdated -= {entry_id}
+    journal.undelivered.pop(entry_id, None)
     if current is not None:
         instance = hash_text(current.id)
-        is_created = attempt.change == "Add" or bool(before and before.is_created and before.instance == instance)
-        if is_created or attempt.fingerprint:
-            journal.owned[entry_id] = OwnedEntry(instance, is_created, attempt.fingerprint)
+        same = before if before and before.instance == instance else OwnedEntry(instance, is_created=False)
+        is_created = attempt.change == "Add" or same.is_created
+        journal.owned[entry_id] = OwnedEntry(instance, is_created, attempt.fingerprint, same.is_managed)
 
 
 def _check_deadline(

@@ -51,7 +51,7 @@ def end_upgrade_hold(journal: Journal) -> Journal:
     )
 
 
-def is_kind_held(journal: Journal, kind: EntryKind, revision: str) -> bool:
+def _is_kind_held(journal: Journal, kind: EntryKind, revision: str) -> bool:
     """Return True if writes of this kind wait because an earlier gitops-ctl release only compared it.
 
     The hold lasts while the config is at the revision that the journal has recorded.
@@ -66,7 +66,7 @@ def apply_upgrade_hold(journal: Journal, writes: Collection[Difference], policy:
     kinds lasts as long as the revision, because nobody has asked for their drift to be reverted.
     """
     for difference in writes if journal.held_kinds_revision else ():
-        if is_kind_held(journal, policy.kinds[difference.key.kind], revision):
+        if _is_kind_held(journal, policy.kinds[difference.key.kind], revision):
             difference.obstacle = _OBSTACLE
     if journal.held_kinds_revision not in (None, "", revision):
         journal = replace(journal, held_kinds_revision="")

@@ -136,11 +136,13 @@ def test_a_key_that_the_release_lacks_is_found() -> None:
     ]
 
 
-def test_a_setting_without_a_key_is_listed_and_a_new_default_is_not() -> None:
+def test_a_setting_without_a_key_is_listed_only_if_an_update_would_lose_it() -> None:
     data = encode(WAN, an_interface())
     data["advanced"]["setInLaterRelease"] = {"optionType": "global", "value": 1}
     data["addedInLaterRelease"] = {"optionType": "default", "value": 1}
-    assert compare(WAN, an_interface(), data) == {OTHER_SETTINGS: ["advanced.setInLaterRelease"]}
+    assert compare(WAN, an_interface(), data) == {}
+    data["intfIpV6Address"] = {"setInLaterRelease": {"optionType": "global", "value": 1}}
+    assert compare(WAN, an_interface(), data) == {OTHER_SETTINGS: ["intfIpV6Address.setInLaterRelease"]}
 
 
 def test_an_older_default_is_drift_at_its_key() -> None:

@@ -118,7 +118,8 @@ def test_a_feature_is_drift_if_a_write_would_change_any_member(kind: str) -> Non
                 parent[member[-1]] = held
                 if held is None:
                     del parent[member[-1]]
-                assert compare_feature(kind, declared, payload, {}, RELEASE) != declared, (member, held, sent)
+                is_drift = compare_feature(kind, declared, payload, {}, RELEASE) != declared
+                assert is_drift or build_payload(kind, declared, RELEASE, payload) == payload, (member, held, sent)
     assert tried
 
 

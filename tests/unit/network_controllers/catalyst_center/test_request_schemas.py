@@ -19,7 +19,7 @@ async def test_the_sdk_or_the_provider_describes_each_body_that_a_whole_project_
         # Without a journal, a push that the controller keeps no record of stays in the plan.
         sent = set()
         while True:
-            plan = await harness.plan()
+            plan = await harness.plan(sends_uncompared=True)
             if not (ready := [item for item in plan.ready if (item.key, item.change) not in sent]):
                 break
             for difference in ready:

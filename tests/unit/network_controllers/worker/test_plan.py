@@ -152,15 +152,32 @@ def test_nothing_is_deleted_that_is_needed_unmanaged_or_in_a_section_with_unsupp
     assert (released.differences, released.journal) == ([], Journal())
 
 
-def test_write_only_values_are_sent_once_and_unknown_ones_are_not_drift_in_a_report() -> None:
+def test_write_only_values_are_sent_when_they_change_and_found_ones_only_on_request() -> None:
     desired, observed = declare(Entry(A, "", {"key": "x"}), fingerprints={A: "f1"}), {A: Observed("id", {})}
     assert compute_plan(desired, observed, Journal(), replace(POLICY, applies=False), 0).differences == []
     for journal, ready in (
-        (Journal(), ["Update a"]),
+        (Journal(), []),
         (own(A, fingerprint="f0"), ["Update a"]),
         (own(A, fingerprint="f1"), []),
     ):
         assert list_ready(compute_plan(desired, observed, journal, POLICY, 0)) == ready
+    found = compute_plan(desired, observed, Journal(), POLICY, 0).journal
+    assert list_ready(compute_plan(desired, observed, found, replace(POLICY, sends_uncompared=True), 0)) == ["Update a"]
+    assert list_ready(compute_plan(replace(desired, fingerprints={A: "f2"}), observed, found, POLICY, 0)) == [
+        "Update a"
+    ]
+
+
+def test_a_secret_is_sent_to_an_object_whose_creation_was_lost() -> None:
+    desired = declare(Entry(A, "", {"key": "x"}), fingerprints={A: "f1"})
+    lost = compute_plan(desired, {}, attempt(Journal(), "Add", revision="r0"), POLICY, 200).journal
+    assert list_ready(compute_plan(desired, {A: Observed("id", {})}, lost, POLICY, 300)) == ["Update a"]
+
+
+def test_what_the_arguments_give_to_another_project_is_not_deleted() -> None:
+    desired = declare(excluded_ids=frozenset({build_entry_id(A)}))
+    plan = compute_plan(desired, {A: Observed("id", {})}, own(A), POLICY, 0)
+    assert (plan.differences, plan.journal) == ([], Journal())
 
 
 def test_a_secret_is_sent_again_if_it_was_reverted_after_a_write_with_an_unknown_outcome() -> None:
@@ -181,7 +198,7 @@ def test_an_object_is_ours_only_with_a_receipt_or_the_values_that_were_sent(
 ) -> None:
     journal = attempt(Journal(), "Add", phase=phase)
     plan = compute_plan(declare(Entry(A, "", {"x": 1})), {A: Observed("id", {"x": value})}, journal, POLICY, 2)
-    assert plan.journal == (own(A) if is_owned else Journal())
+    assert (plan.journal.owned[build_entry_id(A)].is_created, plan.journal.attempts) == (is_owned, {})
 
 
 def test_an_unsafe_retry_waits_for_a_change_of_the_config() -> None:

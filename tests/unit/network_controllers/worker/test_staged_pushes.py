@@ -98,12 +98,18 @@ def test_a_lost_push_that_cannot_be_read_back_is_repeated_only_on_request_or_wit
 
 
 @pytest.mark.parametrize("is_sent_once", [False, True])
-def test_a_report_announces_a_push_that_cannot_be_read_back(is_sent_once):
+def test_a_push_that_cannot_be_read_back_is_presumed_done_unless_the_controller_shows_otherwise(is_sent_once):
     desired = DesiredState({FIRST: Entry(FIRST, "", {"text": "a"}, is_sent_once=is_sent_once)})
     observed, report = {FIRST: replace(PRESENT, hidden=(("text",),))}, replace(POLICY, applies=False)
     other_text = Journal({build_entry_id(FIRST): OwnedEntry(hash_text("id"), False, "other")})
-    assert list_ready(Journal(), observed, desired, report) == [FIRST]
+    unsent = {FIRST: replace(observed[FIRST], is_unsent=True)}
+    assert [list_ready(Journal(), found, desired, report) for found in (observed, unsent)] == [[], [FIRST]]
     assert list_ready(other_text, observed, desired) == ([] if is_sent_once else [FIRST])
+
+
+def test_the_pushes_that_an_earlier_release_had_not_reached_stay_due():
+    observed = {**dict.fromkeys(KEYS, PRESENT), SECOND: replace(PRESENT, hidden=(("text",),))}
+    assert list_ready(record(phase="Succeeded"), observed) == [SECOND]
 
 
 def test_after_an_upgrade_new_kinds_wait_for_a_change_or_a_request_even_if_they_drift_later():

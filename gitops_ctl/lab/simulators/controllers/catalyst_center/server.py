@@ -79,6 +79,7 @@ class CatalystCenterSimulator(ControllerSimulator):
         design: the sites, pools and settings, which a test may change directly.
         store: all other objects, and the devices that fail.
         tasks: every task by id.
+        newer_members: the settings that a later release has added. Any object but a site or a pool may have them.
         holds_tasks: while True, a task keeps running and has no effect until `finish_tasks`.
         release: what it reports as its version.
         quirks: the misbehaviors to imitate; none by default.
@@ -91,6 +92,7 @@ class CatalystCenterSimulator(ControllerSimulator):
         self.design = NetworkDesign()
         self.store = SimulatedObjects(self.design, (table for section in _SECTIONS for table in section.TABLES))
         self.tasks: dict[str, Record] = {}
+        self.newer_members: set[str] = set()
         self.holds_tasks = False
         self.release = VERSION
         self.quirks: set[Quirk] = set()
@@ -145,7 +147,8 @@ class CatalystCenterSimulator(ControllerSimulator):
         if route.shape and request.content_type != "application/json":
             raise web.HTTPUnsupportedMediaType
         try:
-            body = conform(msgspec.json.decode(await request.read()), route.shape) if route.shape else None
+            sent = msgspec.json.decode(await request.read()) if route.shape else None
+            body = conform(sent, route.shape, newer=self.newer_members) if route.shape else None
             result = route.handle(ApiCall(self.store, request.path, dict(request.match_info), request.query, body))
         except msgspec.DecodeError as error:
             raise _refuse(str(error)) from None

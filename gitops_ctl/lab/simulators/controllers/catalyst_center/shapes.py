@@ -4,6 +4,7 @@ A shape is a type, a set of types, a tuple of the allowed values, a list of one 
 members.
 """
 
+from collections.abc import Collection
 from typing import Any, TypeAlias
 
 Shape: TypeAlias = Any
@@ -27,20 +28,23 @@ def define(texts: str = "", *, numbers: str = "", flags: str = "", lists: str = 
     return {name: shape for names, shape in groups for name in names.split()} | others
 
 
-def conform(value: Any, shape: Shape, where: str = "body") -> Any:
+def conform(value: Any, shape: Shape, where: str = "body", *, newer: Collection[str] = ()) -> Any:
     """Validate a JSON value against the schema `shape`, and return a copy. A member may be null or missing.
 
-    `where` names the value in errors.
+    `where` names the value in errors. Any object may have the members in `newer`, with any value.
 
     Raises:
         BadRequest: a member is unknown, or has the wrong type or value.
     """
     if isinstance(shape, dict) and isinstance(value, dict):
-        if unknown := sorted(value.keys() - shape.keys()):
+        if unknown := sorted(value.keys() - {*shape, *newer}):
             raise BadRequest(f"{where} has the unknown member {unknown[0]}")
-        return {k: None if item is None else conform(item, shape[k], f"{where}.{k}") for k, item in value.items()}
+        return {
+            name: item if item is None or name in newer else conform(item, shape[name], f"{where}.{name}", newer=newer)
+            for name, item in value.items()
+        }
     if isinstance(shape, list) and isinstance(value, list):
-        return [conform(item, shape[0], f"{where}[]") for item in value]
+        return [conform(item, shape[0], f"{where}[]", newer=newer) for item in value]
     if type(value) is shape or (isinstance(shape, set) and type(value) in shape):
         return value
     if isinstance(shape, tuple) and value in shape:

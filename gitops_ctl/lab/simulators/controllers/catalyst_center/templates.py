@@ -83,6 +83,7 @@ _TEMPLATES: Final = ObjectTable(
     shape=_PART
     | define(
         "projectId author softwareType softwareVariant softwareVersion",
+        flags="customParamsOrder",
         failurePolicy=("ABORT_ON_ERROR", "CONTINUE_ON_ERROR", "ABORT_TARGET_ON_ERROR"),
         containingTemplates=[_PART],
     ),
@@ -171,7 +172,8 @@ def _commit(call: ApiCall) -> Callable[[], object]:
         draft = deepcopy(call.store.get("templates", id=call.body["templateId"]))
         parent = {"parentTemplateId": draft.pop("id")}
         number = len(call.store.select("versions", **parent)) + 1
-        version = {"version": str(number), "versionTime": number, "versionComment": call.body.get("comments") or ""}
+        time = max(list_values(call.store.select("versions"), "versionTime"), default=0) + 1
+        version = {"version": str(number), "versionTime": time, "versionComment": call.body.get("comments") or ""}
         call.store.save("versions", draft | parent | version)
 
     return commit

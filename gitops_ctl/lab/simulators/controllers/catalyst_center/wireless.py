@@ -184,7 +184,8 @@ TABLES: Final = (
             apZones=[define("apZoneName rfProfileName", lists="ssids")],
             ssidDetails=[
                 define(
-                    "ssidName wlanProfileName interfaceName vlanGroupName anchorGroupName dot11beProfileId",
+                    "ssidName wlanProfileName policyProfileName interfaceName vlanGroupName anchorGroupName "
+                    "dot11beProfileId",
                     flags="enableFabric",
                     flexConnect=define(numbers="localToVlan", flags="enableFlexConnect"),
                 )

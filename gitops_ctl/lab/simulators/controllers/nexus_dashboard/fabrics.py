@@ -230,12 +230,12 @@ class FabricControllerApi:
 
     async def _list_details(self, request: web.Request) -> web.Response:
         (fabric, kind) = self._open(request)
-        name = request.query["vrf-names"]
+        name = request.query[f"{kind}-names"]
         rows = [
             {"serialNumber": serial, **fabric.attachments.get((kind, name, serial), Attachment()).details}
             for serial in request.query["serial-numbers"].split(",")
         ]
-        return web.json_response([{"vrfName": name, "switchDetailsList": rows}])
+        return web.json_response([{f"{kind}Name": name, "switchDetailsList": rows}])
 
     async def _attach(self, request: web.Request) -> web.Response:
         # A refusal has the status 200: https://github.com/CiscoDevNet/ansible-dcnm/issues/388

@@ -34,6 +34,7 @@ class SdwanSimulator(ControllerSimulator):
         classic: its templates and policies.
         group_routes: has the setting for how long tasks run.
         release: what it reports as its version. How a release before 20.15 answers these requests is not known.
+        redirects_to_login: a request without a session gets a 302 to the login page, and not the page itself.
     """
 
     login_paths = ("/j_security_check", "/dataservice/client/token", "/logout")
@@ -48,6 +49,7 @@ class SdwanSimulator(ControllerSimulator):
         self.classic.add_vsmart()
         self.group_routes = GroupRoutes(self.state)
         self.release = VERSION
+        self.redirects_to_login = False
 
     def add_routes(self, router: web.UrlDispatcher) -> None:
         router.add_post("/j_security_check", self._log_in)
@@ -58,7 +60,7 @@ class SdwanSimulator(ControllerSimulator):
         guarded = web.UrlDispatcher()
         ProfileRoutes(self.state).add_to(guarded)
         self.group_routes.add_to(guarded)
-        TagRoutes(self.state).add_to(guarded)
+        TagRoutes(self.state, lambda: self.release).add_to(guarded)
         TemplateRoutes(self.state, self.classic).add_to(guarded)
         AttachmentRoutes(self.state, self.classic, lambda: self.group_routes.task_polls).add_to(guarded)
         router.add_route("*", "/dataservice/{rest:.+}", self._guard(guarded))
@@ -67,6 +69,8 @@ class SdwanSimulator(ControllerSimulator):
         return request.cookies.get("JSESSIONID", "")
 
     def reject_session(self, request: web.Request) -> web.Response:
+        if self.redirects_to_login and request.path != "/j_security_check":
+            return web.Response(status=302, headers={"Location": f"{self.url}/welcome.html?nocache=1"})
         return web.Response(text=_LOGIN_PAGE, content_type="text/html")
 
     def _guard(self, routes: web.UrlDispatcher) -> Handler:

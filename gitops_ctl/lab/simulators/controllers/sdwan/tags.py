@@ -1,6 +1,7 @@
 """The routes of device tags."""
 
 import uuid
+from collections.abc import Callable
 from typing import Final
 
 from aiohttp import web
@@ -14,8 +15,9 @@ _ROOT: Final = "/dataservice/v1/tags"
 class TagRoutes:
     """Serves tags. A tag cannot be changed, and the reply to its creation has no id."""
 
-    def __init__(self, state: ManagerState) -> None:
+    def __init__(self, state: ManagerState, get_release: Callable[[], str]) -> None:
         self._state = state
+        self._get_release = get_release
 
     def add_to(self, router: web.UrlDispatcher) -> None:
         router.add_get(_ROOT, self._list)
@@ -25,7 +27,11 @@ class TagRoutes:
         router.add_get(_ROOT + "/{tag}", self._get)
 
     async def _list(self, request: web.Request) -> web.Response:
-        return web.json_response(list(self._state.tags.values()))
+        tags = list(self._state.tags.values())
+        # Pull request 711 of the Terraform provider: from 20.18 on, only a single tag lists its devices.
+        if tuple(map(int, self._get_release().split(".")[:2])) >= (20, 18):
+            tags = [{**tag, "tagAssociation": []} for tag in tags]
+        return web.json_response(tags)
 
     async def _get(self, request: web.Request) -> web.Response:
         return web.json_response(self._state.tags[request.match_info["tag"]])
@@ -45,11 +51,16 @@ class TagRoutes:
         return web.Response()
 
     async def _associate(self, request: web.Request) -> web.Response:
-        for item in (await request.json())["data"]:
-            tag = self._state.tags[item["tagId"]]
-            ids = {device["id"] for device in item["objects"]}
-            if ids - self._state.routers.keys():
-                raise build_refusal("INVALID_DEVICE", "a device is not in the inventory")
-            kept = [device for device in tag["tagAssociation"] if device["id"] not in ids]
-            tag["tagAssociation"] = kept + ([] if request.query.get("operationType") == "DELETE" else item["objects"])
+        devices = {item["tagId"]: item["objects"] for item in (await request.json())["data"]}
+        named = {device["id"] for objects in devices.values() for device in objects}
+        if named - self._state.routers.keys() or devices.keys() - self._state.tags.keys():
+            raise build_refusal("INVALID_DEVICE", "a device or a tag does not exist")
+
+        # Pull request 745 of the Terraform provider: each device that is named keeps only the tags of this request.
+        is_removal = request.query.get("operationType") == "DELETE"
+        for tag_id, tag in self._state.tags.items():
+            objects = devices.get(tag_id, [])
+            removed = {device["id"] for device in objects} if is_removal else named
+            kept = [device for device in tag["tagAssociation"] if device["id"] not in removed]
+            tag["tagAssociation"] = kept if is_removal else kept + objects
         return web.json_response({})

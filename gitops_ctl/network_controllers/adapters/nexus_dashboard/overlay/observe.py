@@ -34,10 +34,12 @@ def split_ports(row: Members, switch: Members) -> tuple[list[str], bool]:
     return to_interfaces(f"{own},{_NAMED_PORTS.sub('', text)}"), bool(named)
 
 
-async def read_vrf_details(api: ControllerApi, fabric: str, name: str, serials: list[str]) -> dict[str, Members]:
-    """Return by serial number what a VRF has only on that switch: a loopback, CLI text and VRF Lite."""
-    query = {"vrf-names": name, "serial-numbers": ",".join(serials)}
-    items = await read_list(api, f"{VRF.build_path(fabric)}/switches", query)
+async def read_switch_details(
+    api: ControllerApi, overlay: Overlay, fabric: str, name: str, serials: list[str]
+) -> dict[str, Members]:
+    """Return by serial number what a VRF or network has only on that switch, such as a loopback or CLI text."""
+    query = {f"{overlay.kind}-names": name, "serial-numbers": ",".join(serials)}
+    items = await read_list(api, f"{overlay.build_path(fabric)}/switches", query)
     return {row["serialNumber"]: row for item in items for row in item.get("switchDetailsList") or ()}
 
 
@@ -143,7 +145,7 @@ class OverlayReader:
         details = {}
         if overlay is VRF and any(values.keys() & VRF.switch_table.keys() for values in declared.values()):
             serials = [switch["serialNumber"] for switch in switches.values()]
-            details = await read_vrf_details(self._api, fabric.name, name, serials)
+            details = await read_switch_details(self._api, VRF, fabric.name, name, serials)
         values = {}
         for switch_name, switch in switches.items():
             row = fabric.attachments[overlay.kind, name][switch["serialNumber"]]

@@ -13,15 +13,17 @@ from gitops_ctl.network_controllers.adapters.nexus_dashboard.fabric import REST_
 from gitops_ctl.network_controllers.adapters.nexus_dashboard.overlay.model import (
     ABSENT,
     DEPLOYED,
+    NETWORK,
     OVERLAY_OF_KIND,
     VRF,
     Overlay,
     build_key,
     get_state,
 )
-from gitops_ctl.network_controllers.adapters.nexus_dashboard.overlay.observe import read_vrf_details, split_ports
+from gitops_ctl.network_controllers.adapters.nexus_dashboard.overlay.observe import read_switch_details, split_ports
 
 _RUNNING: Final = "IN PROGRESS"
+_SWITCH_SETTINGS: Final = ("freeformConfig", "extensionValues", "instanceValues")
 _ATTACH_TASK: Final = "attach:"
 _REFUSALS: Final = {
     "in use": "VlanInUse",
@@ -62,7 +64,7 @@ async def build_request(api: ControllerApi, operation: EntryOperation, observed:
     if overlay is VRF:
         items = await _build_vrf_items(api, fabric, name, wanted)
     else:
-        items = {serial: _build_network_item(fabric, serial, rows.get(serial, {}), wanted[serial]) for serial in wanted}
+        items = await _build_network_items(api, fabric, name, wanted)
     common = {"fabric": fabric_name, f"{overlay.kind}Name": name, "deployment": not is_detach}
     listed = [
         {
@@ -141,7 +143,7 @@ async def _build_vrf_items(api: ControllerApi, fabric: Fabric, name: str, wanted
     An attachment replaces the switch's loopback, CLI text and VRF Lite, so those that are not declared are sent again.
     """
     is_attached = any(serial in fabric.attachments[VRF.kind, name] for serial in wanted)
-    details = await read_vrf_details(api, fabric.name, name, list(wanted)) if is_attached else {}
+    details = await read_switch_details(api, VRF, fabric.name, name, list(wanted)) if is_attached else {}
     items = {}
     for serial, values in wanted.items():
         detail = details.get(serial, {})
@@ -152,6 +154,21 @@ async def _build_vrf_items(api: ControllerApi, fabric: Fabric, name: str, wanted
             "instanceValues": json.dumps({**read_json_member(detail, "instanceValues"), **members}),
         }
     return items
+
+
+async def _build_network_items(api: ControllerApi, fabric: Fabric, name: str, wanted: Members) -> dict[str, Values]:
+    """Return the members of a network's attachment request for each switch, by serial number.
+
+    An attachment replaces the switch's CLI text and other settings of the network, so they are sent again.
+    """
+    rows = fabric.attachments[NETWORK.kind, name]
+    is_attached = any(serial in rows for serial in wanted)
+    details = await read_switch_details(api, NETWORK, fabric.name, name, list(wanted)) if is_attached else {}
+    return {
+        serial: _build_network_item(fabric, serial, rows.get(serial, {}), values)
+        | {member: details.get(serial, {}).get(member) or "" for member in _SWITCH_SETTINGS}
+        for serial, values in wanted.items()
+    }
 
 
 def _build_network_item(fabric: Fabric, serial: str, row: Members, values: Members) -> Values:
@@ -170,7 +187,6 @@ def _build_network_item(fabric: Fabric, serial: str, row: Members, values: Membe
         "detachSwitchPorts": ",".join(port for port in current if port not in ports),
         "dot1QVlan": 0,
         "untagged": False,
-        **dict.fromkeys(("freeformConfig", "extensionValues", "instanceValues"), ""),
     }
 
 

@@ -4,9 +4,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from gitops_ctl.network_controllers.adapters.api import join_path
+from gitops_ctl.network_controllers.adapters.api import ControllerApi, join_path
 from gitops_ctl.network_controllers.adapters.definitions.codec import decode_body, encode_body
 from gitops_ctl.network_controllers.adapters.definitions.compare import observe_attributes
+from gitops_ctl.network_controllers.adapters.definitions.unknown_members import keep_unknown_members
 from gitops_ctl.network_controllers.adapters.model import Entry, Key, Observed
 from gitops_ctl.network_controllers.adapters.sdwan.classic import model
 from gitops_ctl.network_controllers.adapters.sdwan.classic.variables import CONFIG_PATH, read_variables
@@ -51,7 +52,7 @@ class ClassicObserver(Observer):
         for key, observed in self.observed.items():
             # Lists and feature templates refer to nothing that a delete must wait for.
             if key in self._scope.entries or (self._scope.is_complete and key.kind not in _TEMPLATE_KINDS.values()):
-                body = await self._read_body(key.kind, observed)
+                body = await read_body(self._api, key.kind, observed)
                 observed.needs = self._find_references(key, _drop_back_references(body), keys)
                 if entry := self._scope.entries.get(key):
                     self._compare(entry, observed, body)
@@ -74,17 +75,14 @@ class ClassicObserver(Observer):
         for item in await read_list(self._api, model.get_path(kind), "data"):
             self._add(Key(kind, item[name]), Observed(item[id_member], {}, raw=item))
 
-    async def _read_body(self, kind: str, observed: Observed) -> Any:
-        if kind.endswith("_policy_object"):
-            return observed.raw
-        return (await self._api.get(join_path(model.get_path(kind, "get_rest_endpoint"), observed.id))).json_object()
-
     def _compare(self, entry: Entry, observed: Observed, body: Any) -> None:
         resource = model.RESOURCES[entry.key.kind]
         sent = resolve_values(entry.values, self._select(entry.needs))
         values = observe_attributes(resource, dict(entry.values), body, sent)
         if entry.key.kind in _TEMPLATE_KINDS.values():
-            known = encode_body(resource, decode_body(resource, body))["templateDefinition"]
+            request = encode_body(resource, decode_body(resource, body))
+            keep_other_settings(entry.key.kind, request, body)
+            known = request["templateDefinition"]
             values[OTHER_SETTINGS] = sorted(
                 {*_list_settings(body["templateDefinition"])}.difference(_list_settings(known))
             )
@@ -136,6 +134,21 @@ class ClassicObserver(Observer):
         for key, policy in list(self.observed.items()):
             if key.kind == model.CENTRALIZED_POLICY and _is_active(policy):
                 self.observed[model.ACTIVATION] = Observed("", {"activated_policy": key.name}, (key,))
+
+
+async def read_body(api: ControllerApi, kind: str, observed: Observed) -> Any:
+    """Return a template, list, definition or policy as the Manager has it."""
+    if kind.endswith("_policy_object"):
+        return observed.raw
+    return (await api.get(join_path(model.get_path(kind, "get_rest_endpoint"), observed.id))).json_object()
+
+
+def keep_other_settings(kind: str, request: Any, held: Any) -> None:
+    """Copy the settings of the object `held` that the provider does not know into its update, `request`.
+
+    The top level of a reply is left out, because it has the Manager's records, such as who has changed the object.
+    """
+    keep_unknown_members(model.RESOURCES[kind].attributes, request, {name: held.get(name) for name in request})
 
 
 def _is_in_sync(device: Mapping[str, Any]) -> bool:

@@ -6,6 +6,7 @@ from gitops_ctl.network_controllers.adapters.api import ControllerApi, Request, 
 from gitops_ctl.network_controllers.adapters.definitions.codec import encode_body
 from gitops_ctl.network_controllers.adapters.model import EntryOperation, Key, Observed
 from gitops_ctl.network_controllers.adapters.sdwan.classic import model, pushes
+from gitops_ctl.network_controllers.adapters.sdwan.classic.observe import keep_other_settings, read_body
 from gitops_ctl.network_controllers.adapters.sdwan.values import resolve_values
 
 
@@ -23,6 +24,7 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
     if operation.change == "Add":
         return Request("POST", model.get_path(kind, "post_rest_endpoint"), body)
     current = observed[operation.key]
+    keep_other_settings(kind, body, await read_body(api, kind, current))
     # The Manager edits a security policy that routers use only through this path.
     staging = "/staging" if kind == "security_policy" and current.is_on_devices else ""
     return Request("PUT", join_path(model.get_path(kind) + staging, current.id), body)

@@ -58,7 +58,9 @@ class GroupObserver(ProfileObserver):
                     await self._read_group(names, group, with_routers=names.router in kinds or self._scope.is_complete)
             self._add_states(names)
         if tags.TAG in kinds or self._scope.is_complete:
-            self.observed |= await tags.observe_tags(self._api)
+            self.observed |= await tags.observe_tags(
+                self._api, lambda key: self._scope.is_complete or key in self._needed
+            )
         return self.observed
 
     async def _read_group(self, names: GroupType, group: Any, *, with_routers: bool) -> None:

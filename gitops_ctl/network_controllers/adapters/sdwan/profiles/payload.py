@@ -10,6 +10,7 @@ from typing import Any, Final, TypeAlias
 from gitops_ctl.network_controllers.adapters.definitions.codec import encode_body, get_member, select_release
 from gitops_ctl.network_controllers.adapters.definitions.compare import compare_bodies
 from gitops_ctl.network_controllers.adapters.definitions.model import Attributes, ProviderAttribute, ProviderResource
+from gitops_ctl.network_controllers.adapters.definitions.unknown_members import keep_unknown_members
 from gitops_ctl.network_controllers.adapters.model import Key, Observed
 from gitops_ctl.network_controllers.adapters.sdwan.profiles.model import FEATURES
 from gitops_ctl.network_controllers.adapters.sdwan.values import OTHER_SETTINGS, resolve_values
@@ -53,9 +54,14 @@ def list_newer_keys(kind: str, values: Attributes, release: Release) -> list[str
     return list(find(_select_resource(kind, release).attributes, values, ""))
 
 
-def build_payload(kind: str, sent: Attributes, release: Release) -> Any:
-    """Return the request body for a feature, in the form that this release of the Manager expects."""
+def build_payload(kind: str, sent: Attributes, release: Release, held: Any = None) -> Any:
+    """Return the request body for a feature, in the form that this release of the Manager expects.
+
+    `held` is the payload that an update replaces. Its settings that the provider does not know are repeated.
+    """
     payload = _encode(kind, sent, release)
+    if held is not None:
+        keep_unknown_members(FEATURES[kind].resource.attributes, payload, _normalize_addresses(held))
     for name in _ADDRESSES if kind.endswith("_ethernet") and release < _EITHER_RELEASE else ():
         if address := get_member(payload, f"data.{name}.either"):
             payload["data"][name] = {key: value for key, value in address.items() if key != "addressType"}
@@ -96,7 +102,9 @@ def compare_feature(
         return compare_bodies(resource, declared, encode_body(resource, resolve_values(declared, ids)), reply)
 
     def encode(values: Attributes) -> Any:
-        return _normalize_addresses(_encode(kind, resolve_values(values, ids), release))
+        payload = _encode(kind, resolve_values(values, ids), release)
+        keep_unknown_members(FEATURES[kind].resource.attributes, payload, reply)
+        return _normalize_addresses(payload)
 
     reply = _normalize_addresses(reply)
     request = encode(declared)

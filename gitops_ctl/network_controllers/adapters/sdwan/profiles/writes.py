@@ -27,5 +27,7 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
         if newer := list_newer_keys(key.kind, sent, release):
             raise ControllerError("RequestRefused", f"{newer[0]} of {key} needs a later release of the Manager")
         collection = f"{observed[operation.needs[0]].raw}/{model.FEATURES[key.kind].path}"
-        body = build_payload(key.kind, sent, release)
+        is_replaced = operation.change == "Update" and not model.FEATURES[key.kind].is_association
+        held = (await api.get(observed[key].raw)).json_object()["payload"] if is_replaced else None
+        body = build_payload(key.kind, sent, release, held)
     return Request("POST", collection, body) if operation.change == "Add" else Request("PUT", observed[key].raw, body)

@@ -1,0 +1,9 @@
+"""The setting that no adapter knows. Each adapter has a module here, named like its package, that defines:
+
+- `load_cases()`: its example projects.
+- `mark(simulator)`: adds the setting to each stored object, and returns a function that reads the objects.
+- `finish_update(simulator)`: checks the last request, and undoes what would block the next.
+- `OTHER_KINDS`: the kinds whose update replaces no object that could have a further setting.
+"""
+
+NEWER = "addedLater"

@@ -1,0 +1,28 @@
+"""The setting that no adapter knows, on a Nexus Dashboard."""
+
+from gitops_ctl.network_controllers.adapters.nexus_dashboard import REGISTRATION
+from tests.support.network_controllers.engine import AdapterCase
+from tests.support.network_controllers.nexus_dashboard import build_sections, make_simulator
+from tests.support.network_controllers.other_settings.marks import NEWER
+
+OTHER_KINDS = {"vrf_deployment", "network_deployment"}
+
+
+def load_cases():
+    return [AdapterCase(REGISTRATION, make_simulator, build_sections())]
+
+
+def mark(simulator):
+    fabrics = [simulator.configuration.get_fabric(name) for name in simulator.fabrics]
+    for fabric in fabrics:
+        for (kind, _), record in fabric.definitions.items():
+            record[NEWER] = record[f"{kind}TemplateConfig"][NEWER] = "7"
+        for attachment in fabric.attachments.values():
+            attachment.details["extensionValues"] = NEWER
+    return lambda: [
+        [*fabric.definitions.values(), *(item.details for item in fabric.attachments.values())] for fabric in fabrics
+    ]
+
+
+def finish_update(simulator):
+    """An update changes no switch, so nothing is left open."""
