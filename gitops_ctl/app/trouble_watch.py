@@ -1,6 +1,7 @@
 """Run the detectors of lasting trouble in the manager, on the informers that its controllers already have."""
 
 import asyncio
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -8,6 +9,7 @@ from gitops_ctl.api.summary import summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.jobs.state import get_key
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.informer import Informer
 from gitops_ctl.notify.model import NotificationSubject
@@ -102,7 +104,10 @@ class TroubleWatch:
         return STATUS_PERIOD_S
 
     async def _check_jobs(self) -> float:
-        if (live := self._controllers.deliveries.get_live_objects()) is not None:
+        proposals = self._controllers.proposals.informer
+        if (live := self._controllers.deliveries.get_live_objects()) is not None and proposals.usable:
+            listed = {get_key(obj): obj for _, obj in proposals.cache.items()}
+            live = replace(live, objects={**live.objects, proposals.resource.gvk.kind: listed})
             self._notifier.observe_trouble("jobs", objects.find_job_trouble(live))
         return STATUS_PERIOD_S
 

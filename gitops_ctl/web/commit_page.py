@@ -32,10 +32,11 @@ async def build_commit(request: PageRequest) -> Values:
     specs = [device.spec for device in page.rows if device.spec is not None]
     shown = await request.reader.show_changes(changes, specs) if changes else []
     files = changes.specs.files if changes else ()
+    undelivered = state.commits.list_undelivered(key, row)
     return {
         "item": item,
-        "commit": TrackedCommit(key, row, count_stages(device.stage for device in devices)),
-        "waits": state.list_waits(*_list_causes(request, key, row, devices)),
+        "commit": TrackedCommit(key, row, count_stages(device.stage for device in devices), undelivered),
+        "waits": state.list_waits(*_list_causes(request, key, row, devices), *undelivered),
         "notice": content.notice,
         "page": page,
         "groups": group_changes(

@@ -12,11 +12,14 @@ from gitops_ctl.core.reasons import load_meanings
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.progress import ConfigProgress, assess_progress, list_commits
+from gitops_ctl.jobs.registry import KINDS
 from gitops_ctl.jobs.state import CommitStage, Key
+from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.devices import split_numbers
 from gitops_ctl.web.snapshot import Snapshot
+from gitops_ctl.workflows.follow.objects import is_result
 
 _STAGES: Final = tuple(CommitStage)
 _COLORS: Final = {
@@ -85,19 +88,20 @@ class CommitDevice:
 
 @dataclass(frozen=True, slots=True)
 class TrackedCommit:
-    """A commit with the number of devices at each stage, worst first."""
+    """A commit with the number of devices at each stage, worst first, and the summaries of `list_undelivered`."""
 
     source: Key
     row: CommitRow
     stages: tuple[tuple[CommitStage, int], ...]
+    undelivered: Sequence[JsonObject] = ()
 
     @property
     def ready(self) -> str:
         """The readiness that colors the commit's badge.
 
-        It is that of `row`, but `neutral` instead of `True` while a device fails or waits, or resolved files are stale.
+        It is that of `row`, but `neutral` instead of `True` while something fails or waits, or resolved files are stale.
         """
-        is_open = any(get_stage_color(stage) in ("False", "Unknown") for stage, _ in self.stages)
+        is_open = self.undelivered or any(get_stage_color(stage) in ("False", "Unknown") for stage, _ in self.stages)
         return "neutral" if (is_open or self.row.is_stale) and self.row.ready == "True" else self.row.ready
 
 
@@ -140,9 +144,25 @@ class CommitTracker:
     def track(self, source: Key, row: CommitRow) -> TrackedCommit:
         """Return the commit with the number of devices at each stage, from the configurations' status alone."""
         keys = self._find_recorded(source, row.commits)
-        return TrackedCommit(
-            source, row, count_stages(assess_progress(self._configs[key], commits=row.commits).stage for key in keys)
-        )
+        stages = count_stages(assess_progress(self._configs[key], commits=row.commits).stage for key in keys)
+        return TrackedCommit(source, row, stages, self.list_undelivered(source, row))
+
+    def list_undelivered(self, source: Key, row: CommitRow) -> list[JsonObject]:
+        """Return the summaries of the source's other objects that fail or wait, if this is its newest commit.
+
+        They keep no record of earlier commits.
+        """
+        snapshot = self._snapshot
+        if get_str(snapshot.get_object(GIT_SOURCE, *source), "status", "accepted", "revision") != row.commit:
+            return []
+        return [
+            snapshot.get_summaries(kind.resource)[key]
+            for kind in filter(is_result, KINDS)
+            for key, obj in snapshot.get_objects(kind.resource).items()
+            if (owner := parse_owner(obj))
+            and (owner.namespace, owner.source) == source
+            and get_stage_color(kind.description.assess_delivery(obj, snapshot).stage) in ("False", "Unknown")
+        ]
 
     def list_devices(
         self, source: Key, row: CommitRow, changed: ChangedSpecs | None, later: Collection[str]

@@ -123,8 +123,20 @@ def _collect_literals() -> tuple[set[str], set[frozenset[str]]]:
             if isinstance(node, ast.Constant) and isinstance(node.value, str):
                 strings.add(node.value)
             elif isinstance(node, ast.Dict):
-                object_keys.add(frozenset(str(key.value) for key in node.keys if isinstance(key, ast.Constant)))
+                object_keys.add(frozenset(_list_keys(node)))
     return strings, object_keys
+
+
+def _list_keys(node: ast.Dict) -> Iterator[str]:
+    """Yield the keys of a dict literal, with those that a row of `status` gets from `**build_row(...)`."""
+    for key, value in zip(node.keys, node.values, strict=True):
+        if isinstance(key, ast.Constant):
+            yield str(key.value)
+        elif key is None and isinstance(value, ast.Call) and getattr(value.func, "id", "") == "build_row":
+            from gitops_ctl.jobs.description import build_row
+            from gitops_ctl.kube.resources import SYNC
+
+            yield from build_row(SYNC, {})
 
 
 def list_reasons() -> Iterator[str]:

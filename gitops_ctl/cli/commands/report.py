@@ -69,8 +69,6 @@ async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObj
     """
     live = locate_values(await fetch_live_objects(client, namespace))
     parts: dict[str, list[JsonObject]] = {part: [] for part in _PARTS}
-    parts["sources"] += map(summarize_source, live.get_objects(GIT_SOURCE.resource).values())
-    parts["syncs"] += map(summarize_sync, live.get_objects(SYNC.resource).values())
     for row in list_rows(live):
         if row["kind"] not in (GIT_SOURCE.name, SYNC.name):
             parts[_PART_BY_KIND.get(get_str(row, "kind"), "others")].append(row)
@@ -80,7 +78,13 @@ async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObj
         "kind": "Report",
         "generated": to_rfc3339(client.clock.wall()),
         "namespace": namespace,
-        **parts,
+        "sources": [summarize_source(obj) for obj in live.get_objects(GIT_SOURCE.resource).values()],
+        "syncs": [summarize_sync(obj) for obj in live.get_objects(SYNC.resource).values()],
+        "switches": parts["switches"],
+        "configurations": parts["configurations"],
+        "rollouts": parts["rollouts"],
+        "scheduling": parts["scheduling"],
+        "others": parts["others"],
         "events": await list_newest_events(client, namespace=namespace, limit=_EVENTS),
     }
     return _redact_mapping(redact_object(result))

@@ -93,11 +93,10 @@ class ModelDescription(KindDescription):
 def source_summary(obj: JsonObject) -> JsonObject:
     """Return the row of a TopologySource."""
     status = get_object(obj, "status")
-    row = build_row(resources.TOPOLOGY_SOURCE, obj)
     cause = get_str(get_condition(status, "Valid") or EMPTY, "message")
-    message = get_str(row, "message")
+    message = get_str(get_ready_condition(obj), "message")
     return {
-        **row,
+        **build_row(resources.TOPOLOGY_SOURCE, obj),
         "message": message if cause in message else "; ".join(filter(None, (cause, message))),
         "revision": get_str(status, "lastSuccessfulRevision"),
         "sourceKind": get_str(status, "sourceKind"),

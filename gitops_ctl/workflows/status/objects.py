@@ -73,8 +73,8 @@ def list_rows(live: LiveObjects) -> list[JsonObject]:
         row = description.summarize(obj, live)
         if "nextSteps" not in row and get_str(row, "ready") != "True":
             steps = next((finding.steps for finding in description.list_findings(obj, live) if finding.steps), ())
-            commands = [{"text": step.text, "command": step.format_command()} for step in steps if step.words]
-            row = {**row, "nextSteps": commands}
+            usable = (step for step in steps if step.words and not step.needs_file)  # the message has a consent
+            row = {**row, "nextSteps": [{"text": step.text, "command": step.format_command()} for step in usable]}
         rows.append(row)
     return rows
 

@@ -22,9 +22,11 @@ from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.git.source.delivery import select_condition
 from gitops_ctl.git.source.resolved_files import StaleReport
 from gitops_ctl.git.source.restore import parse_snapshot
-from gitops_ctl.kube.resources import ROLLOUT
-from gitops_ctl.workflows.follow.judge import trim_config
+from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG, ROLLOUT
+from gitops_ctl.workflows.follow.judge import trim_config, trim_object
 from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
+from tests.support.api.documents import a_condition
+from tests.support.api.network_controllers import a_controller_config
 from tests.support.devices.config.configs import MOMENT, a_config
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 from tests.support.git.source.checks_forge import KEY, ChecksForge, ChecksHarness
@@ -49,11 +51,12 @@ class Network:
         self.forge = harness.forge
         self.configs = {}
         self.rollouts = []
+        self.controller_configs = []
         self.find_stale_files = mock.AsyncMock()
         self.informers = defaultdict(lambda: mock.Mock(cache={}))
         self.restart()
 
-    def restart(self):
+    def restart(self, disabled=()):
         harness = self.harness
         documents = DocumentCache()
         shared = mock.Mock(
@@ -65,7 +68,7 @@ class Network:
         informers = self.informers
         with mock.patch.object(monitor, "Informer", lambda _client, resource, **_: informers[resource.gvk.kind]):
             self.monitor = monitor.DeliveryMonitor(
-                shared, documents, sources=informers["GitSource"], syncs=informers["Sync"]
+                shared, documents, sources=informers["GitSource"], syncs=informers["Sync"], disabled=disabled
             )
         deps = replace(harness.teller._deps, find_stale_files=self.find_stale_files)
         harness.teller = ChecksReconciler(
@@ -74,6 +77,8 @@ class Network:
 
     async def collect(self, path, *, keep, **_options):
         objects = self.rollouts if path == ROLLOUT.path(KEY.namespace) else self.configs.values()
+        if path == NETWORK_CONTROLLER_CONFIG.path(KEY.namespace):
+            objects = self.controller_configs
         return SimpleNamespace(items=list(map(keep, objects)))
 
     async def merge(self, other_files=(), **vlans):
@@ -107,6 +112,20 @@ class Network:
         self.rollouts = [rollout]
         return await self.merge({"site/upgrade.yaml": json.dumps(declared)})
 
+    async def merge_controller_config(self, phase, ready, reason):
+        """Commit another spec of a network controller's config, which at once has this result."""
+        generation = 1 + sum(obj["metadata"]["generation"] for obj in self.controller_configs)
+        declared = a_controller_config(namespace=KEY.namespace, mode="apply", taskTimeout=f"{generation}m")
+        owner = {ANNOTATION_OWNER_ID: f"c/{KEY.namespace}/{KEY.name}/{KEY.name}:a/B:c/d"}
+        status = {
+            "observedGeneration": generation,
+            "phase": phase,
+            "conditions": [a_condition(status=ready, reason=reason)],
+        }
+        metadata = {**declared["metadata"], "generation": generation, "annotations": owner}
+        self.controller_configs = [{**declared, "metadata": metadata, "status": status}]
+        return await self.merge({"site/controller.yaml": json.dumps(declared)})
+
     def finish(self, name, result="Applied"):
         status = self.configs[name]["status"]
         status["outcome"] = {"generation": status["grant"]["generation"], "result": result}
@@ -117,6 +136,9 @@ class Network:
         self.informers["GitSource"].cache = {KEY: self.harness.tree}
         self.informers["Sync"].cache = {KEY: self.harness.syncs[0]}
         if watches:
+            self.informers["NetworkControllerConfig"].cache = {
+                NamespacedName.from_object(obj): trim_object(obj) for obj in self.controller_configs
+            }
             self.informers["IOSXEConfig"].cache = {
                 NamespacedName.from_object(obj): trim_config(obj) for obj in self.configs.values()
             }
@@ -220,6 +242,23 @@ async def test_a_merge_with_an_upgrade_succeeds_only_with_the_upgrade(network, p
     network.rollouts[0]["status"] |= {"phase": phase, "targets": [a_summary(n, target) for n in range(1, 6)]}
     assert (await network.settle(commit, interval_s=60), network.delivered) == ([state], status)
     assert totals in network.forge.comments[commit]
+
+
+async def test_a_refused_write_to_a_network_controller_fails_its_commit_and_an_old_success_does_not_hide_it(network):
+    first = await network.merge_controller_config("InSync", "True", "InSync")
+    assert (await network.settle(first), network.delivered) == (["success"], "True")
+
+    second = await network.merge_controller_config("Failed", "False", "ApplyFailed")
+    assert "success" not in await network.settle(second, watches=False)
+    assert (await network.settle(second), network.delivered) == (["failure"], "False")
+    assert "gitops-ctl explain NetworkControllerConfig/campus" in network.forge.comments[second]
+
+
+async def test_a_kind_whose_job_this_manager_does_not_run_is_never_delivered(network):
+    network.restart(disabled=["network_controllers"])
+    commit = await network.merge_controller_config("InSync", "True", "InSync")
+    assert await network.settle(commit) == ["pending"]
+    assert "NotAssessed" in network.forge.comments[commit]
 
 
 async def test_the_commit_that_cancels_an_upgrade_succeeds(network):

@@ -4,6 +4,7 @@ from copy import deepcopy
 from dataclasses import dataclass
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.jobs.description import NOT_OBSERVED
 from tests.support.api import talos
 from tests.support.api.documents import a_source, a_sync
@@ -39,7 +40,9 @@ def condition(status, reason, kind="Ready", generation=2):
 def live(document, *conditions, **status):
     """The object that the Sync made of a document, at its second generation."""
     obj = deepcopy(document)
-    annotations = {**obj["metadata"].get("annotations", {}), ANNOTATION_OWNER_ID: f"c/{NAMESPACE}/main/main:a/B:c/d"}
+    name = ObjectId.from_object(obj)
+    owner = f"c/{NAMESPACE}/main/main:{name.group}/{name.kind}:{name.namespace}/{name.name}"
+    annotations = {**obj["metadata"].get("annotations", {}), ANNOTATION_OWNER_ID: owner}
     obj["metadata"] |= {"generation": 2, "annotations": annotations}
     return {**obj, "status": {"observedGeneration": 2, "conditions": list(conditions), **status}}
 

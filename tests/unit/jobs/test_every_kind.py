@@ -31,6 +31,8 @@ from gitops_ctl.notify.model import NotificationSubject
 from gitops_ctl.notify.plan import list_problems
 from gitops_ctl.notify.trouble import objects as detectors
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.web.commit_progress import CommitTracker
+from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.snapshot import LISTED, fetch_snapshot
 from gitops_ctl.web.waits import list_waits
 from gitops_ctl.workflows.changes.declared import load_declared_change
@@ -136,6 +138,10 @@ class Site:
         assert all(wait.steps for wait in waits if wait.is_failure)
         return not waits, str([(wait.reason, wait.message) for wait in waits])
 
+    async def is_commit_green_on_the_web(self):
+        tracker = CommitTracker(await fetch_snapshot(self, namespace=""))
+        return tracker.track((NAMESPACE, "main"), CommitRow(self.commit, "Accepted", "True")).ready == "True"
+
     async def ask_notifications(self):
         found = detectors.find_job_trouble(await fetch_live_objects(self, kinds=self.list_watched()))
         for obj in self.objects:
@@ -226,7 +232,7 @@ def test_only_a_good_result_is_green_and_every_output_names_the_same_cause(open_
     if situation.documents:
         answers |= {"follow": site.ask_follow(), "forge": forge}
 
-    # A wait is no news, and the manager keeps no copy of a CiscoDevice or a Proposal for its verdicts.
+    # A wait is no news, and a CiscoDevice is announced only through its configuration.
     notified = asyncio.run(site.ask_notifications())
     if state != "fail":
         assert notified[0], notified
@@ -290,6 +296,12 @@ def test_a_controller_that_is_only_compared_is_not_written_and_names_the_command
     drifted = live(document, condition("False", "Drifted"), phase="Drifted")
     code, text = open_site(Situation("", [document], [drifted, good.objects[1]])).run("follow")
     assert (code, "`gitops-ctl commit --enforce campus`" in text) == (2, True)
+
+
+@pytest.mark.parametrize("state", ["fail", "stale", "good"])
+def test_the_badge_of_the_newest_commit_waits_for_a_network_controller(open_site, state):
+    site = open_site(SITUATIONS["NetworkControllerConfig"][state])
+    assert asyncio.run(site.is_commit_green_on_the_web()) is (state == "good")
 
 
 def test_a_finished_migration_does_not_speak_for_a_cluster_that_has_changed_since(open_site):

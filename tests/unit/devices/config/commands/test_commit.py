@@ -327,3 +327,15 @@ def test_a_commit_for_several_devices_reads_each_once_and_needs_no_word_of_kuber
     shown = repo.commit("--enforce").out
     assert [call for call in client.find.call_args_list if call.args[0].startswith(DEVICE.path("net"))] == []
     assert not re.findall("DeviceNotFound|cluster|IOSXEConfig|CiscoDevice|namespace", shown)
+
+
+@pytest.mark.parametrize("command", [("plan",), ("commit", "--yes")])
+def test_a_change_of_another_kind_is_shown_and_is_not_called_no_difference(repo, command):
+    settings = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "banner"}, "data": {"text": "old"}}
+    repo.checkout.write({"site/banner.json": json.dumps(settings)})
+    repo.git("add", "site/banner.json")
+    repo.commit()
+
+    repo.checkout.write({"site/banner.json": json.dumps({**settings, "data": {"text": "hunter2"}})})
+    shown = repo.checkout.run(*command).out
+    assert ("~ banner: data.text" in shown, "hunter2" in shown, "differ" in shown) == (True, False, False)

@@ -6,6 +6,7 @@ import re
 import shlex
 from types import SimpleNamespace
 from unittest import mock
+from unittest.mock import AsyncMock
 
 import pytest
 import yaml
@@ -13,11 +14,14 @@ import yaml
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_OWNER_ID, ANNOTATION_PAUSES
 from gitops_ctl.app.checks import live_state, pull_request
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
+from gitops_ctl.app.checks.live_state import LiveStateReader
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, REMOVED_NOTE
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import build_check_status, format_comment
 from gitops_ctl.git.source.checks.model import decode_request, encode_request
+from tests.support.api.network_controllers import a_controller_config
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, build_config
 from tests.support.git.source.checks import CheckHarness, build_forge_settings
@@ -244,3 +248,15 @@ def test_data_of_someone_who_may_not_change_a_device_needs_an_endorsement(tmp_pa
     bench.scenario.repo.switch("topic")
     head = bench.scenario.repo.commit(signer=bench.team["adm"], message=f"Reviewed\n\nEndorse-Input: {GROUP}")
     assert check_pull(bench.order(head)).findings == ()
+
+
+@pytest.mark.parametrize(("owner", "count"), [("demo/network", 1), ("other/network", 0)])
+async def test_the_check_gets_the_config_of_a_network_controller_only_from_its_own_source(owner, count):
+    config = set_owner(a_controller_config(namespace="net"), owner)
+
+    async def collect(path, *, keep, **_options):
+        return SimpleNamespace(items=[keep(config)] if path.endswith("/net/networkcontrollerconfigs") else [])
+
+    client = SimpleNamespace(collect=collect, find=AsyncMock(return_value=None))
+    state = await LiveStateReader(client, NamespacedName("demo", "network")).read([("net", "campus", "")])
+    assert (len(state.objects), state.configs, state.devices) == (count, [], [])

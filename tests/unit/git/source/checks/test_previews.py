@@ -14,6 +14,9 @@ from gitops_ctl.git.source.checks.model import PullReport
 from gitops_ctl.git.source.checks.previews import MAX_LINES, MAX_PLANS, PullPlan
 from gitops_ctl.git.source.checks.sandbox import CheckSandbox
 from gitops_ctl.jobs.change import ObjectPlan
+from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
+from tests.support.api.network_controllers import a_controller_config
+from tests.support.api.talos import a_cluster
 from tests.support.devices.upgrades.planning import fleet, policy_map
 from tests.support.git.source.checks import CheckHarness
 from tests.unit.cli.rollout.test_plan import INTENT, document, policy
@@ -174,3 +177,35 @@ def test_a_rollout_that_names_its_devices_is_described_without_a_fleet_policy(tm
     assert devices_of(report) == ["edge-1", "edge-3"]
     assert {"Canaries: edge-1", "Then: edge-3"} <= set(plan.lines)
     assert any("17.18.03" in line for line in plan.lines)
+
+
+def test_a_pull_request_that_deletes_a_floor_leads_with_that_and_folds_the_names_away(tmp_path: Path) -> None:
+    def declare(*floors: str) -> dict[str, str]:
+        sites = {"floors": [{"name": name, "parent_name": "Global/North/A", "floor_number": 1} for name in floors]}
+        source = {"inline": {"catalyst_center": {"sites": sites}}}
+        config = a_controller_config(
+            mode="apply", prunePolicy="Delete", ownershipPolicy="Declared", managedSections=["sites"], source=source
+        )
+        descriptor = ADAPTERS.find("catalyst-center").descriptor
+        config["spec"]["modelSource"] |= {"format": descriptor.format, "modelVersion": max(descriptor.model_versions)}
+        return {"clusters/config.json": json.dumps(config)}
+
+    harness = CheckHarness.make(tmp_path)
+    harness.accept(declare("Ground", "Roof"))
+    report = touching(harness, declare("Ground"))
+    visible, _, folded = format_comment(report, head="a" * 40, base_branch="main").partition("<details>")
+
+    assert "Roof" in report.risks[0]
+    assert visible.index("### Risks") < visible.index("### The plan") < visible.index("### Required approvals")
+    assert ("NetworkControllerConfig" in visible, "NetworkControllerConfig" in folded) == (False, True)
+    assert (report.needs[-1].rule in visible, report.wanted) == (False, (("team-a", "campus", ""),))
+
+
+def test_a_pull_request_names_the_risks_of_talos_maintenance_and_of_a_deleted_object(tmp_path: Path) -> None:
+    harness = CheckHarness.make(tmp_path)
+    harness.accept({"clusters/north.json": json.dumps(a_cluster()), **snapshot(n1="a")})
+    upgraded = {"clusters/north.json": json.dumps(a_cluster(kubernetes={"version": "1.34.1"}))}
+    head = harness.head(upgraded, delete=tuple(snapshot()), signer=harness.team["ann"])
+
+    upgrade, deletion = check_pull(harness.order(head)).risks
+    assert ("1.34.1" in upgrade, "gpustack-system/hall" in deletion) == (True, True)
