@@ -1,6 +1,5 @@
 """Shows a frozen plan with its preflight, asks, and signs the approval of its hash."""
 
-from collections.abc import Mapping
 from functools import partial
 
 from gitops_ctl.cli.output import Table, echo, format_table
@@ -10,10 +9,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, group_by_cause
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
 from gitops_ctl.devices.model.device import Preflight
-from gitops_ctl.devices.model.versions import matches_target
+from gitops_ctl.devices.upgrades.evaluate.readiness import describe_outdated, list_unchecked_targets
+from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.documents.edit.location import DocumentLocation
 from gitops_ctl.trust.committing import find_local_signer
@@ -140,33 +139,22 @@ def _encode_preflight(result: Preflight | None) -> JsonObject:
 
 def require_runnable(session: UpgradeSession, rollout: FrozenRollout, fleet: LiveFleet) -> None:
     """Raise if the plan is out of date, or a switch has not passed its preflight."""
-    results = fleet.list_preflights(rollout)
-    if cause := _find_outdated(rollout, fleet, results):
+    fence = get_recorded_fence(rollout.obj)
+    cause = describe_outdated(rollout, fleet.devices, now=SystemClock().wall())
+    if fence is not None:
+        cause = fence.message or fence.reason
+    if cause:
         session.report["result"] = "Outdated"
         hint = "run `gitops-ctl upgrade IMAGE` again, which makes a new plan"
         raise Refused(f"the plan is out of date: {cause}", code=ErrorCode.ROLLOUT_STATE, hint=hint)
 
-    names = (target.device_name for target in rollout.targets)
-    if failed := [name for name in names if name not in results or not results[name].is_approvable]:
+    if failed := list_unchecked_targets(rollout, fleet.list_preflights(rollout)):
         session.report["result"] = "PreflightFailed"
         raise BlockedError(
             f"the checks have not passed on {format_list(failed)}, so no switch was changed",
             code=ErrorCode.ROLLOUT_STATE,
             hint="fix what is listed above and run this command again, or plan anew with --exclude DEVICE",
         )
-
-
-def _find_outdated(rollout: FrozenRollout, fleet: LiveFleet, results: Mapping[str, Preflight]) -> str:
-    version = rollout.plan.target_version
-    end = get_time(rollout.plan.activation_window, "notAfter")
-    if end is not None and end <= SystemClock().wall():
-        return "the time for its reloads has passed"
-    if fleet.is_outdated(rollout.obj):
-        return "a switch or the fleet policy has changed"
-    for name in (target.device_name for target in rollout.targets if not target.wave or end):
-        if name in results and matches_target(results[name].running_version, version):
-            return f"{name} already runs {version}"
-    return ""
 
 
 def _list_other_approvers(session: UpgradeSession, rollout: FrozenRollout, document: DocumentLocation) -> str:

@@ -64,6 +64,7 @@ from gitops_ctl.devices.upgrades.steps.fence import RevocationCause, fence_all
 from gitops_ctl.devices.upgrades.steps.invalidation import invalidate
 from gitops_ctl.devices.upgrades.steps.next_target import admit_next, merge_waiting
 from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
+from gitops_ctl.devices.upgrades.steps.readiness import check_readiness
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
 from gitops_ctl.devices.upgrades.steps.target import TargetStepResult, TargetSteps
 from gitops_ctl.kube.resources import UPGRADE
@@ -359,7 +360,8 @@ class RolloutPipeline:
             for item in self._merge_stored(results)
         ]
         progress = RolloutProgress(RolloutPhase.AWAITING_APPROVAL, targets, decision.message, reason, approved=False)
-        return self._build_result(progress, results.values())
+        outdated = check_readiness(self._deps, rollout, self._upgrades.values(), targets, is_approved=False)
+        return self._build_result(outdated or progress, results.values())
 
     async def _observe_upgrades(self) -> dict[str, TargetStepResult]:
         """Follow, settle and release the existing upgrades without starting any. Return the results by device UID."""
@@ -436,6 +438,10 @@ class RolloutPipeline:
             targets = merge_waiting(self._rollout, results)
             message = "every device succeeded"
             return self._build_result(RolloutProgress(RolloutPhase.SUCCEEDED, targets, message, approved=True))
+
+        targets = merge_waiting(self._rollout, results)
+        if held := check_readiness(self._deps, self._rollout, self._upgrades.values(), targets, is_approved=True):
+            return self._build_result(held, results.values())
 
         resume = evaluate_canary_pause(
             self._rollout.obj,

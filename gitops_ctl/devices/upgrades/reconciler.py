@@ -20,6 +20,7 @@ from gitops_ctl.devices.upgrades.evaluate.active_upgrades import has_work_after_
 from gitops_ctl.devices.upgrades.evaluate.approval import HASH_MISMATCH, REVOKED
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
 from gitops_ctl.devices.upgrades.evaluate.control import evaluate_control
+from gitops_ctl.devices.upgrades.evaluate.readiness import PLAN_OUTDATED
 from gitops_ctl.devices.upgrades.evaluate.status import (
     RolloutPhase,
     RolloutProgress,
@@ -62,6 +63,7 @@ _WARNING_REASONS: Final = frozenset(
         "PolicyChanged",
         "PolicyChangedIncompatibly",
         "SourceIdentityChanged",
+        PLAN_OUTDATED,
         "ChildIdentityConflict",
         "ActivationChildIdentityConflict",
     }

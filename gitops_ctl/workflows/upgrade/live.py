@@ -14,6 +14,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, 
 from gitops_ctl.devices.model.device import Device, Preflight, decode_device
 from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
+from gitops_ctl.devices.upgrades.evaluate.readiness import collect_preflights, list_changed_targets
 from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.kube.client import KubeClient
@@ -45,8 +46,7 @@ class LiveFleet:
 
     def list_preflights(self, rollout: FrozenRollout) -> dict[str, Preflight]:
         """Return the results for exactly this plan, by device."""
-        found = {name: device.get_preflight(rollout.uid) for name, device in self.devices.items()}
-        return {name: result for name, result in found.items() if result and result.plan_hash == rollout.plan_hash}
+        return collect_preflights(rollout, self.devices)
 
     def list_unready(self, rollout: JsonObject) -> dict[str, str]:
         """Return why each target that the worker cannot read is not ready, by device."""
@@ -68,9 +68,7 @@ class LiveFleet:
         rollout = parse_frozen_rollout(obj)
         if rollout is None:
             return False
-        current = {(device.uid, device.generation) for device in self.devices.values()}
-        has_changed = any((target.device_uid, target.device_generation) not in current for target in rollout.targets)
-        return has_changed or get_recorded_fence(obj) is not None
+        return bool(list_changed_targets(rollout, self.devices)) or get_recorded_fence(obj) is not None
 
 
 async def fetch_fleet(client: KubeClient, namespace: str) -> LiveFleet:

@@ -228,9 +228,9 @@ def _get_condition(status: JsonObject, kind: str) -> JsonObject:
 def _get_ready(status: JsonObject, phase: str) -> str:
     """Return a rollout's readiness: "True" if it succeeded or was cancelled, "False" if waiting cannot help.
 
-    That is if it failed, cannot be planned, or was stopped by a changed policy or source. Otherwise it is "Unknown".
+    That is if it failed, cannot be planned, is out of date, or was stopped by a changed policy or source. Otherwise it is "Unknown".
     """
-    if _get_reason(status, phase) == "PlanningFailed":
+    if _get_reason(status, phase) in ("PlanningFailed", "PlanOutdated"):
         return "False"
     if any(get_str(_get_condition(status, kind), "status") == "True" for kind in _STOPPED):
         return "False"

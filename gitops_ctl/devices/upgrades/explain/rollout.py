@@ -14,6 +14,7 @@ from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED
 from gitops_ctl.devices.upgrades.evaluate.authorization import NOT_FROM_GIT
 from gitops_ctl.devices.upgrades.evaluate.control import get_effective_control, has_acknowledged
+from gitops_ctl.devices.upgrades.evaluate.readiness import PLAN_OUTDATED
 from gitops_ctl.devices.upgrades.evaluate.status import (
     BLOCKING_PHASES,
     TargetPhase,
@@ -202,6 +203,8 @@ def _explain_stop(inputs: ExplainInputs) -> Iterator[UnmetCondition]:
             fence.reason, fence.message or "the policy or a source changed after the approval", _NEW_ROLLOUT
         )
     ready = get_str(get_condition(status, "Ready") or {}, "reason")
+    if ready == PLAN_OUTDATED:
+        yield UnmetCondition(ready, get_str(status, "message"), _NEW_ROLLOUT)
     if ready in _SELF_EXPLANATORY | HOLD_REASONS:
         yield UnmetCondition(ready, get_str(status, "message"))
 

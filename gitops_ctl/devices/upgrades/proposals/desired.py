@@ -17,6 +17,7 @@ from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
 from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
+from gitops_ctl.devices.upgrades.evaluate.readiness import list_unchecked_targets, needs_all_preflights
 from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_control
@@ -65,8 +66,9 @@ class RolloutProposalInputs:
     Attributes:
         preflights: this plan's results, by device name.
         upgrades: the rollout's upgrades; needed only for PrepareOnly.
-        preflight_s: after this time, approval is proposed even if preflights are missing.
+        preflight_s: after this time, approval of a plan with a selector is proposed even if preflights are missing.
         allowed: the non-public networks that image servers may be in, by device name.
+        is_outdated: the plan can no longer do what it shows.
     """
 
     rollout: FrozenRollout
@@ -75,6 +77,7 @@ class RolloutProposalInputs:
     now: datetime
     preflight_s: float
     allowed: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    is_outdated: bool = False
 
 
 def proposal_name(rollout: FrozenRollout, purpose: str, location: GitLocation) -> str:
@@ -158,6 +161,10 @@ def _needs_approval(inputs: RolloutProposalInputs, location: GitLocation) -> boo
         return False
     if get_str(location.spec, "approval", "planHash") == inputs.rollout.plan_hash:
         return False
+    if inputs.is_outdated:
+        return False
+    if needs_all_preflights(inputs.rollout):
+        return not list_unchecked_targets(inputs.rollout, inputs.preflights)
     due = get_approval_deadline(inputs)
     return due is None or due <= inputs.now
 

@@ -4,7 +4,7 @@ The rollout's location in Git comes from the accepted revision. While it is unkn
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
 import structlog
@@ -12,12 +12,12 @@ import structlog
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.devices.model.device import Device, Preflight
+from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade
+from gitops_ctl.devices.upgrades.evaluate.readiness import collect_preflights, describe_outdated
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import ENDED, FrozenRollout, parse_frozen_rollout
-from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.proposals.desired import (
     PURPOSES,
     GitLocation,
@@ -117,28 +117,16 @@ class ProposalWriter:
             )
             upgrades = tuple(map(decode_upgrade, page.items))
         now = self._deps.client.clock.wall()
+        names = (target.device_name for target in rollout.targets)
+        devices = {name: self._deps.device(NamespacedName(rollout.namespace, name)) for name in names}
         allowed = {
-            target.device_name: report.image_source_allow
-            for target in rollout.targets
-            if (device := self._get_device(rollout, target)) is not None
-            and (report := device.worker_report) is not None
+            name: report.image_source_allow
+            for name, device in devices.items()
+            if device is not None and (report := device.worker_report) is not None
         }
-        return RolloutProposalInputs(
-            rollout, self._get_preflights(rollout), upgrades, now, self._deps.preflight_s, allowed
-        )
-
-    def _get_device(self, rollout: FrozenRollout, target: FrozenTarget) -> Device | None:
-        return self._deps.device(NamespacedName(rollout.namespace, target.device_name))
-
-    def _get_preflights(self, rollout: FrozenRollout) -> Mapping[str, Preflight]:
-        """Return the preflight results for this plan, by device name."""
-        preflights: dict[str, Preflight] = {}
-        for target in rollout.targets:
-            device = self._get_device(rollout, target)
-            preflight = device.get_preflight(rollout.uid) if device is not None else None
-            if preflight is not None and preflight.plan_hash == rollout.plan_hash:
-                preflights[target.device_name] = preflight
-        return preflights
+        preflights = collect_preflights(rollout, devices)
+        is_outdated = bool(describe_outdated(rollout, devices, now=now))
+        return RolloutProposalInputs(rollout, preflights, upgrades, now, self._deps.preflight_s, allowed, is_outdated)
 
     async def _locate(self, rollout: FrozenRollout) -> GitLocation | None:
         """Locate the rollout in the accepted revision, or return None if that is not possible."""

@@ -93,6 +93,18 @@ def test_an_approval_is_asked_for_with_the_hash_alone() -> None:
     assert one.subject["uid"] == of.uid
 
 
+def test_no_approval_is_asked_for_a_plan_that_is_out_of_date() -> None:
+    of = build_rollout()
+    assert desired(replace(seen(of, every(of)), is_outdated=True)) == {}
+
+
+def test_a_plan_that_names_its_devices_is_proposed_only_once_all_have_passed() -> None:
+    of = build_rollout(targets={"devices": [target.device_name for target in build_rollout().targets], "maxTargets": 9})
+    failed = every(of) | {of.targets[-1].device_name: preflight(of, result="Failed")}
+    assert desired(seen(of, failed, after_s=7200)) == {}
+    assert list(desired(seen(of, every(of)))) == ["rollout-approval"]
+
+
 def test_nothing_is_proposed_where_no_proposal_can_be_delivered() -> None:
     of = build_rollout()
     assert desired(seen(of, every(of)), replace(place(), takes_proposals=False)) == {}
