@@ -12,7 +12,9 @@ from gitops_ctl.devices.yang.plan.overlay import Trail
 
 
 class SequencedStages(EditStages):
-    """The stages of an IOS-XE edit. If it moves entries of lists, they are:
+    """The stages of an IOS-XE edit.
+
+    If it moves entries of lists, they are:
 
     1. New object groups, which entries may name.
     2. The steps to the bridge of each list, after which it has its new effect.
