@@ -13,6 +13,7 @@ from tests.support.devices.campus.network import (
     HOST_PORTS,
     MANAGEMENT_VLAN,
     SWITCHES,
+    UNUSED_VLAN,
     USER_VLANS,
     Port,
     SwitchSettings,
@@ -97,9 +98,16 @@ class DataEditor:
     def _open_shared_rules(self) -> list[Any]:
         return self._open_shared()["access_lists"]["standard"][0]["entries"]
 
+    def _remove_vlan(self, number: int) -> None:
+        section = self._open_shared()["vlan"]
+        section["vlans"] = [vlan for vlan in section["vlans"] if vlan["id"] != number]
+
     def add_or_remove_vlan(self) -> None:
         number = self._draw.choice(_EXTRA_VLANS)
         _toggle(self._open_shared()["vlan"]["vlans"], {"id": number, "name": f"vlan-{number}"}, key="id")
+
+    def remove_unused_vlan(self) -> None:
+        self._remove_vlan(UNUSED_VLAN)
 
     def rename_vlan(self) -> None:
         self._draw.choice(self._open_shared()["vlan"]["vlans"])["name"] = f"name-{self._draw.randrange(1000)}"
@@ -152,8 +160,7 @@ class DataEditor:
         port["switchport"] = access if port["switchport"]["mode"] == "trunk" else trunk
 
     def remove_management_vlan(self) -> None:
-        section = self._open_shared()["vlan"]
-        section["vlans"] = [vlan for vlan in section["vlans"] if vlan["id"] != MANAGEMENT_VLAN]
+        self._remove_vlan(MANAGEMENT_VLAN)
 
     def deny_station(self) -> None:
         rule = _build_rule(5, "deny", "192.0.2.0", "0.0.0.7")
@@ -182,6 +189,14 @@ EVERYDAY_EDITS = (
     DataEditor.shut_or_open_host_port,
     *[DataEditor.change_user_vlans_of_trunk] * 4,
 )
+FIRST_EDITS = (
+    DataEditor.replace_next_hop,
+    DataEditor.replace_ntp_server,
+    DataEditor.remove_unused_vlan,
+    DataEditor.rename_vlan,
+    DataEditor.describe_port,
+)
+"""Made before the switches are enforced. Most take out a value that `onboard` imported."""
 RISKY_EDITS = (
     *[DataEditor.drop_or_allow_management_vlan] * 5,
     *[DataEditor.shut_or_open_cabled_port] * 2,

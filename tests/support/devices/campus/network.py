@@ -16,6 +16,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 
 MANAGEMENT_VLAN = 99
 USER_VLANS = (10, 20)
+UNUSED_VLAN = 60
 STATION, STATION_PORT = "192.0.2.1", ("core", "1/0/9")
 ACL = "MANAGEMENT"
 HOST_PORTS = ("1/0/7", "1/0/8")
@@ -161,7 +162,8 @@ def _read_rule(entry: Any) -> tuple[str, str, str]:
 
 def build_xml(name: str) -> str:
     """Return the configuration that a switch has before it is onboarded."""
-    vlans = "".join(build_vlan_xml(number, f"vlan-{number}") for number in (*USER_VLANS, MANAGEMENT_VLAN))
+    numbers = (*USER_VLANS, UNUSED_VLAN, MANAGEMENT_VLAN)
+    vlans = "".join(build_vlan_xml(number, f"vlan-{number}") for number in numbers)
     trunks = [port for switch, port in FAR_ENDS if switch == name]
     ports = [build_trunk_xml(port, (*USER_VLANS, MANAGEMENT_VLAN)) for port in trunks]
     ports += [_build_access_xml(port, USER_VLANS[0]) for port in HOST_PORTS]

@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from tests.support.devices.campus.edits import EVERYDAY_EDITS, RISKY_EDITS, DataEditor, Edit, read_declared
+from tests.support.devices.campus.edits import EVERYDAY_EDITS, FIRST_EDITS, RISKY_EDITS, DataEditor, Edit, read_declared
 from tests.support.devices.campus.network import ADDRESSES, SWITCHES, SwitchSettings, list_reachable
 from tests.support.devices.campus.preview import read_preview
 from tests.support.devices.campus.system import CampusSystem, CommandResult
@@ -65,9 +65,10 @@ class CampusTeam:
         self._network = system.network
         self._draw = random.Random(seed)
         self._troubles = Troubles(system, self._draw)
+        self._left: dict[str, set[tuple]] = {name: set() for name in SWITCHES}
 
     def onboard(self) -> None:
-        """Onboard the switches, choose a pace, and enforce."""
+        """Onboard the switches, choose a pace, make some commits under `report`, and enforce."""
         listed = [f"{name}={address}" for name, address in ADDRESSES.items()]
         self._run_successfully("onboard", *listed, "--username", "automation", "--yes")
         self._system.wait(30)  # the first read of the cabling
@@ -75,8 +76,27 @@ class CampusTeam:
         sync = self._system.checkout / "clusters/network/sync.yaml"
         pace = self._draw.choice((1, 2, 3, 6, 6))
         sync.write_text(re.sub("devicesAtOnce: .*", f"devicesAtOnce: {pace}", sync.read_text()))
-        self._run_successfully("commit", "--enforce", "--yes")
-        self._run_successfully("follow")
+        before = self._observe()
+        for _ in range(self._draw.randint(0, 2)):
+            self._commit_edits(self._draw.choices(FIRST_EDITS, k=2))
+            self._system.run("follow")
+        written = {name: _list_differences(before.settings[name], self._network.read(name)) for name in SWITCHES}
+        require(Rule.PREVIEW_IS_EXACT, not any(written.values()), written)
+        self._enforce(self._observe())
+
+    def _enforce(self, before: _Before) -> None:
+        """Nothing is owned yet, so the team chooses whether the values that it has deleted leave the switches."""
+        choice = self._draw.choice(("remove", "remove", "leave", ""))
+        options = ("--deleted-values", choice) if choice else ()
+        preview = self._commit_edits(self._draw.choices(FIRST_EDITS, k=2), "--enforce", *options)
+        followed = self._run_successfully("follow")
+
+        if choice != "remove":
+            for name, declared in self._read_declared().items():
+                self._left[name] = before.settings[name].list_values().keys() - declared.list_values().keys()
+        self._judge_green(before, followed, is_healthy=True)
+        self._judge_preview(before, preview)
+        self.counts[f"deleted values: {choice or 'no answer'}"] += 1
 
     def make_random_change(self) -> None:
         self._troubles.vary_speeds()
@@ -87,7 +107,7 @@ class CampusTeam:
 
     def make_change(self, *commits: Sequence[Edit], is_healthy: bool = True, pause_s: float = 0.0) -> None:
         """Commit each list of edits, judge the verdict on them all, and bring the campus back to health."""
-        before = _Before(self._network.read_running(), self._read_declared(), self._git("rev-parse", "HEAD"))
+        before = self._observe()
         if not is_healthy:
             self._troubles.start_one()
 
@@ -101,6 +121,8 @@ class CampusTeam:
             self.counts["landed" if followed.code == 0 else "stopped"] += 1
             if followed.code == 0:
                 self._judge_green(before, followed, is_healthy=is_healthy)
+            elif is_healthy and self._system.run("status").code == 0:
+                self._judge_green(before, followed, is_healthy=True)
             if is_healthy and len(previews) == 1:
                 self._judge_single_commit(before, previews[0], followed)
             self._repair(before, followed)
@@ -134,7 +156,7 @@ class CampusTeam:
         declared = self._read_declared()
         for name in SWITCHES:
             changed = _list_differences(before.declared[name], declared[name])
-            missing = _list_differences(self._network.read(name), declared[name])
+            missing = self._compare_with_git(name, declared[name])
             require(Rule.GREEN_HAS_GIT, not (missing if is_healthy else missing & changed), (name, missing))
 
         if cut_off := self._list_cut_off():
@@ -142,6 +164,11 @@ class CampusTeam:
             messages = " ".join(re.findall(r"^\S+: Applied: (.*)", followed.text, re.MULTILINE))
             is_named = any(name in messages for name in self._troubles.were_away)
             require(Rule.GREEN_IS_REACHABLE, is_named and cut_off <= self._troubles.were_away, cut_off)
+
+    def _compare_with_git(self, name: str, declared: SwitchSettings) -> set[tuple]:
+        """Return the keys of the values that differ, except those that the team chose to leave on the switch."""
+        left = self._left[name] - declared.list_values().keys()
+        return _list_differences(self._network.read(name), declared) - left
 
     def _list_cut_off(self) -> set[str]:
         """Return the switches that the configurations would keep unreachable if all were on."""
@@ -169,7 +196,7 @@ class CampusTeam:
         self._troubles.end_all()
         if followed.code == 0 and self._list_cut_off():
             self.counts["cut off while away, and named"] += 1
-            self._type(f"git revert --no-commit {before.commit}..HEAD && gitops-ctl commit")
+            self._revert_all(before)
             followed = self._system.run("follow")
         for attempt in range(_MOST_ATTEMPTS):
             if followed.code == 0:
@@ -195,13 +222,28 @@ class CampusTeam:
                 self._type(step)
         elif reverts:
             self.counts["reverts"] += 1
-            self._type(reverts[0])
+            self._revert(before, reverts[0])
             # Devices that another commit stopped show only in the verdict on the whole change.
             if (reverted := self._system.run("follow")).code:
                 return reverted
         else:
             require(Rule.STEP_WORKS, followed.code == _STILL_ON_ITS_WAY, followed.text)
         return self._follow_since(before)
+
+    def _revert(self, before: _Before, line: str) -> None:
+        """If a later commit has edited the same lines of the data, only a person can decide. Ours takes back both."""
+        try:
+            self._type(line)
+        except BrokenRule:
+            conflicts = self._git("diff", "--name-only", "--diff-filter=U").split()
+            if not any(path.startswith("data/") for path in conflicts):
+                raise
+            self.counts["conflicts in the data"] += 1
+            self._git("revert", "--abort")
+            self._revert_all(before)
+
+    def _revert_all(self, before: _Before) -> None:
+        self._type(f"git revert --no-commit {before.commit}..HEAD && gitops-ctl commit")
 
     def _type(self, line: str) -> None:
         """A command may report a failure, but it must be able to run."""
@@ -221,7 +263,7 @@ class CampusTeam:
         declared = self._read_declared()
         end_s = self._system.loop.time() + _SETTLE_S
         while True:
-            differences = {name: _list_differences(self._network.read(name), declared[name]) for name in SWITCHES}
+            differences = {name: self._compare_with_git(name, declared[name]) for name in SWITCHES}
             is_settled = not any(switch.has_pending_commit() for switch in self._network.switches.values())
             if is_settled and not any(differences.values()) and self._system.run("status").code == 0:
                 break
@@ -232,6 +274,9 @@ class CampusTeam:
         lost = [(name, vlan) for name, vlan in self._troubles.hand_made if vlan not in self._network.read(name).vlans]
         require(Rule.HAND_MADE_STAYS, not lost, lost)
         require(Rule.NO_BUG, not self._system.errors, self._system.errors)
+
+    def _observe(self) -> _Before:
+        return _Before(self._network.read_running(), self._read_declared(), self._git("rev-parse", "HEAD"))
 
     def _read_declared(self) -> dict[str, SwitchSettings]:
         return read_declared(self._system.checkout)
