@@ -69,7 +69,11 @@ BGP = (
     "</address-family></bgp></router>"
 )
 DISTRIBUTE_LIST = "<distribute-list><inout>out</inout><accesslist>7</accesslist></distribute-list>"
-NEW_PORT = "<interface><EightHundredGigE><name>1/1/1</name><ip>{}</ip></EightHundredGigE></interface>"
+NEW_PORT = (
+    "<interface><GigabitEthernet><name>1/0/1</name><ip><arp><inspection><trust/></inspection></arp>"
+    "<dhcp><snooping @dhcp><trust/></snooping></dhcp></ip></GigabitEthernet>"
+    "<EightHundredGigE><name>1/1/1</name><ip>{}</ip></EightHundredGigE></interface>"
+)
 ACL = (
     "<ip><access-list><extended @acl><name>EDGE</name>{}<access-list-seq-rule><sequence>20</sequence><ace-rule><action>permit</action>"
     "<protocol>ip</protocol><any/><dst-any/></ace-rule></access-list-seq-rule></extended></access-list></ip>"
@@ -291,12 +295,39 @@ def test_a_route_map_that_was_left_out_is_missed_where_the_data_uses_it():
             "<set><local-preference>50</local-preference><bgp-route-map-set @bgp><local-preference>50</local-preference></bgp-route-map-set></set>"
             "<description>in two nodes</description>"
         ),
+        ROUTE_MAP.format(
+            "<match><tag><tag_value>7</tag_value><tag-val>7</tag-val></tag></match><set><tag><tag-val>8</tag-val></tag><tag-val>8</tag-val></set>"
+        ),
+        BGP.format("").replace(
+            "</remote-as>",
+            "</remote-as><password><enctype>7</enctype><text>0822455D0A16</text></password>"
+            "<update-source><Loopback>0</Loopback><interface><Loopback>0</Loopback></interface></update-source>",
+        ),
         BGP.format("<slow-peer><detection/></slow-peer>"),
     ],
-    ids=["deprecated nodes repeat the lines", "a line that changes no route"],
+    ids=[
+        "deprecated nodes repeat the lines",
+        "so do the forms of other releases",
+        "a kept password",
+        "a line that changes no route",
+    ],
 )
 def test_a_group_does_without_lines_that_do_not_change_its_meaning(xml):
     assert import_resolvable(parse(xml), XE).partial_groups == {}
+
+
+def test_one_kind_of_trust_does_not_stand_for_another():
+    port = (
+        "<interface><GigabitEthernet><name>1/0/1</name><ip><arp><inspection><trust/></inspection></arp>"
+        "<dhcp><snooping @dhcp><trust/></snooping></dhcp></ip></GigabitEthernet></interface>"
+    )
+    old = "<ip><dhcp><snooping @dhcp/></dhcp></ip>" + port
+    data = import_resolvable(parse(old), XE).configuration
+    assert replace_chassis(data, parse(old), parse("")) == []
+
+    del data["interfaces"]["ethernets"][0]["ipv4"]["dhcp_snooping_trust"]
+
+    assert ["snooping/trust" in lost for lost in replace_chassis(data, parse(old), parse(""))] == [True]
 
 
 def list_schema_nodes(node, steps):
