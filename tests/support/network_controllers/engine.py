@@ -92,7 +92,7 @@ class EngineHarness:
 
     async def start(self, stack: AsyncExitStack, cluster: ClusterConfig, spec: Mapping[str, Any]) -> None:
         self._stack = stack
-        self._cluster = cluster
+        self.cluster = cluster
         await stack.enter_async_context(self.simulator)
         self.mount_credentials()
         self.mount(self.paths.ca, {"ca.crt": self.simulator.ca_path.read_text()})
@@ -175,7 +175,7 @@ class EngineHarness:
 
     async def connect(self) -> KubeClient:
         """A new client with the worker's rights."""
-        return await self._stack.enter_async_context(KubeClient(self._cluster, component="worker"))
+        return await self._stack.enter_async_context(KubeClient(self.cluster, component="worker"))
 
     async def restart(self) -> None:
         """Start a new process, which knows nothing of the old one."""

@@ -313,7 +313,12 @@ PROVISION: Final = _ProvisionType(
     pace="staged",
 )
 ASSIGNMENT: Final = _AssignmentType(
-    name="site_assignment", section=_SECTION, source="assign_device_to_site", reads=(DEVICE, _PROVISION), pace="staged"
+    name="site_assignment",
+    section=_SECTION,
+    source="assign_device_to_site",
+    reads=(DEVICE, _PROVISION),
+    pace="staged",
+    is_pushed=True,
 )
 REPROVISION: Final = _ReprovisionType(
     name="reprovision",

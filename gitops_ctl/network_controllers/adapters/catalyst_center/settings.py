@@ -350,7 +350,12 @@ _SETTINGS: Final = (
         name="banner", source="banner_settings", table={"banner": Field("message", _to_banner)}, is_kept_by_root=True
     ),
     _SettingType(
-        name="telemetry", source="telemetry_settings", profile="telemetry", table=_TELEMETRY, is_kept_by_root=True
+        name="telemetry",
+        source="telemetry_settings",
+        profile="telemetry",
+        table=_TELEMETRY,
+        is_kept_by_root=True,
+        is_pushed=True,
     ),
     _AaaType(name="aaa", source="aaa_settings", profile="aaa_servers", table={}),
 )
