@@ -1,6 +1,7 @@
 """`onboard NAME=URL` up to its signed commit, and `commit` after it. No cluster runs."""
 
 import asyncio
+import subprocess
 import threading
 
 import pytest
@@ -146,7 +147,7 @@ def test_an_enforced_config_is_not_given_ownership(checkout, serve):
     assert "prunePolicy" not in read_spec(checkout, CONFIG)
 
 
-@pytest.mark.ci
+@pytest.mark.quick
 def test_no_password_goes_to_a_server_that_the_given_ca_does_not_vouch_for(checkout, serve):
     POOLS.write(checkout.root)
     simulator = serve("catalyst-center")
@@ -268,3 +269,21 @@ def test_check_passes_over_the_files_of_ansible_but_not_a_broken_manifest_among_
     checkout.write({**ANSIBLE, "group_vars/map.yaml": "kind: ConfigMap\nmetadata: {name: a}\n"})
 
     assert [file for _, severity, file, _ in checkout.check() if severity == "error"] == ["group_vars/map.yaml"]
+
+
+def test_commit_does_not_carry_the_data_of_someone_who_may_not_change_the_controller(checkout, serve, tmp_path):
+    onboard_pools(checkout, serve)
+    assert checkout.run("commit", "--enforce", "--yes").code == 0
+    key = tmp_path / "junior"
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key], check=True)
+    policy = yaml.safe_load((checkout.root / POLICY_PATH).read_text())
+    policy["people"].append({"name": "junior", "keys": [{"ssh": key.with_suffix(".pub").read_text().strip()}]})
+    policy["roles"]["author"] = [*policy["roles"]["author"], "junior"]
+    policy["rules"].insert(0, {"paths": ["clusters/**"], "verbs": ["edit"], "roles": ["policy-admin"]})
+    checkout.write({POLICY_PATH: yaml.safe_dump(policy)})
+    run_git("commit", "-qam", "Add an author", directory=checkout.root)
+    checkout.edit(POOLS.file, POOLS.old, POOLS.new)
+    run_git("-c", f"user.signingKey={key}", "commit", "-qam", "Change a server", directory=checkout.root)
+
+    assert ErrorCode.AUTHORITY_MISSING.label in checkout.run("commit", "--yes").err
+    assert POOLS.new not in str(read_spec(checkout, CONFIG))
