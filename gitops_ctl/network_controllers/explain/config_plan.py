@@ -154,6 +154,15 @@ def _list_removals(revisions: ConfigRevisions) -> Iterator[EntryChange]:
             sign, note = predict_removal(key, old, new, journal)
             yield EntryChange(sign, key, note=note)
 
+    # An entry that left the data earlier may wait for a policy that this commit sets.
+    for item in view_as(NetworkControllerConfig, revisions.live).status.drift:
+        name, _, rest = item.resource.partition(" ")
+        key = Key(name, rest)
+        if new is None or item.change != "Delete" or name not in new.kinds or key in new.entries:
+            continue
+        if (old is None or key not in old.entries) and predict_removal(key, new, new, journal).sign == DELETED:
+            yield EntryChange(DELETED, key)
+
 
 def _describe_settings(revisions: ConfigRevisions) -> Iterator[str]:
     if revisions.old is None or revisions.new is None:
@@ -201,8 +210,13 @@ def _list_risks(revisions: ConfigRevisions, changes: list[EntryChange]) -> Itera
     written = (change for change in changes if change.is_written)
     if pushes := [format_text(str(change.key)) for change in written if _reaches_devices(new, change.key)]:
         yield f"Sends configuration to devices: {format_list(pushes)}."
+    live = view_as(NetworkControllerConfig, revisions.live)
     if revisions.starts_enforcing and revisions.observed is None:
-        yield from _describe_unlisted_drift(view_as(NetworkControllerConfig, revisions.live))
+        yield from _describe_unlisted_drift(live)
+    was_sending = revisions.old and revisions.old.applies and revisions.old.spec.write_only_policy == "Send"
+    if new.spec.write_only_policy == "Send" and not was_sending:
+        names = format_list([format_text(name) for name in live.status.uncompared]) or "every object that has any"
+        yield f"Sends the passwords and templates, which cannot be compared, of {names}."
 
 
 def _reaches_devices(config: DeclaredConfig, key: Key) -> bool:

@@ -31,9 +31,12 @@ def predict_removal(key: Key, old: DeclaredConfig, new: DeclaredConfig | None, j
             return _keep("a config that was not enforced owns nothing")
         return Removal(UNKNOWN, "deleted if this config owns it, which only the cluster can tell")
     owned = journal.owned.get(build_entry_id(key))
-    if owned is None or not owned.is_created:
-        return _keep("this config does not own it; delete it there")
-    return Removal(DELETED)
+    owns_declared = (new or old).spec.ownership_policy == "Declared"
+    if owned is not None and (owned.is_created or (owned.is_managed and owns_declared)):
+        return Removal(DELETED)
+    if owned is not None and owned.is_managed:
+        return _keep("this config did not create it; with ownershipPolicy: Declared, it is deleted")
+    return _keep("this config does not own it; delete it there")
 
 
 def _keep(cause: str) -> Removal:

@@ -1,4 +1,4 @@
-"""`onboard NAME=URL` up to its signed commit, and `commit` after it. No cluster runs."""
+"""`onboard NAME=URL` up to its signed commit, and `commit` after it. tests/e2e/test_controller_page.py has the cluster."""
 
 import asyncio
 import subprocess
@@ -41,7 +41,7 @@ def stored(monkeypatch):
 
     monkeypatch.setattr(TargetSystem, "start", skip)
     monkeypatch.setattr(ControllerOnboarding, "_compare", compare)
-    monkeypatch.setattr(flow, "read_cluster", lambda *_, **__: ClusterView())
+    monkeypatch.setattr(flow, "read_cluster", lambda *_, **__: ClusterView(error="no cluster runs"))
     return objects
 
 
@@ -97,6 +97,7 @@ def test_commit_resolves_an_edit_shows_both_values_and_enforces(checkout, serve)
     done = checkout.run("commit", "--enforce", "main", "--yes")
 
     assert done.code == 0, done.err
+    assert "dns_servers: [192.0.2.53] -> [192.0.2.99]" in done.out
     spec = read_spec(checkout, CONFIG)
     assert (spec["mode"], spec["modelSource"]["resolved"], POOLS.new in str(spec["source"])) == ("apply", True, True)
     assert run_git("status", "--porcelain", directory=checkout.root) == ""

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 import pytest
 
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.jobs.change import DeclaredChange
 from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.network_controllers.adapters.model import Key, Observed
@@ -88,6 +89,31 @@ def test_only_an_owned_entry_of_a_pruning_config_is_marked_as_deleted(spec, stat
 
     assert list_signs(result) == [f"{sign} ip_pool guests"]
     assert any("ip_pool guests" in risk for risk in result.risks) == (sign != "=")
+
+
+def test_owning_what_is_declared_deletes_a_found_entry_also_one_that_left_earlier():
+    found = OwnedEntry("1", is_created=False, is_managed=True)
+    status = {"journal": encode_journal(Journal({build_entry_id(Key("ip_pool", "guests")): found}))}
+    waiting = {**status, "drift": [{"section": "network_settings", "resource": "ip_pool guests", "change": "Delete"}]}
+    pruning = pools(STAFF, prunePolicy="Delete")
+    owning = pools(STAFF, prunePolicy="Delete", ownershipPolicy="Declared")
+
+    assert list_signs(plan(pools(STAFF, GUESTS), pruning, status))[-1] == "= ip_pool guests"
+    assert list_signs(plan(pools(STAFF, GUESTS), owning, status))[-1] == "- ip_pool guests"
+    assert list_signs(plan(pruning, owning, waiting))[-1] == "- ip_pool guests"
+
+
+def test_a_value_from_a_secret_is_neither_compared_with_the_controller_nor_shown():
+    building = {"name": "Vault", "parent_name": "Global", "country": "Norway", "address": SECRET_PLACEHOLDER}
+    references = [{"section": "sites", "path": "/buildings/0/address", "source": "vault"}]
+    declared = parse_declared(
+        build_config("catalyst-center", {"sites": {"buildings": [building]}}, secretRefs=references), ADAPTERS
+    )
+    observed = {Key("building", "Global/Vault"): Observed("1", {"country": "Sweden", "address": "Quay 1"})}
+
+    result = plan_config(ConfigRevisions("main", declared, declared, {}, observed))
+
+    assert [line for line in result.effects if line.startswith(" ")] == ["    country: Sweden -> Norway"]
 
 
 def test_nothing_is_deleted_from_a_section_with_an_unsupported_key():
