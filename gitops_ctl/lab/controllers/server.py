@@ -2,6 +2,7 @@
 
 import asyncio
 import importlib
+import os
 import signal
 from pathlib import Path
 
@@ -46,6 +47,9 @@ async def serve(lab: ControllerLab) -> None:
 
 
 if __name__ == "__main__":
+    # It must outlive the terminal that started it.
+    if os.getpgrp() != os.getpid():
+        os.setsid()
     _lab = ControllerLab()
     with hold_lock(_lab.lock, busy=BlockedError("the lab is already running", code=ErrorCode.LOCAL_BUSY)):
         asyncio.run(serve(_lab))
