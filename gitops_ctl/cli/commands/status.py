@@ -79,7 +79,8 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
         _warn_of_expiring_login(client)
         while True:
             items = await list_summaries(client, namespace=target.namespace)
-            unserved = build_worker_hint(target)
+            has_devices = any(item.get("kind") in DRIVER_BY_CONFIG_KIND for item in items)
+            unserved = build_worker_hint(target, has_devices=has_devices)
             hint = (await fetch_manager_hint(client, items) if items else "") or unserved
             if not watch and not hint and any(map(_find_running_check, items)) and clock.boot_s() < deadline_s:
                 await clock.sleep(_REFRESH_S / 4)
@@ -104,11 +105,11 @@ def _warn_of_expiring_login(client: "KubeClient") -> None:
         echo(f"warning: {trouble.message}; {trouble.fix}", err=True)
 
 
-def build_worker_hint(target: ClusterTarget) -> str:
+def build_worker_hint(target: ClusterTarget, *, has_devices: bool = True) -> str:
     """Return a warning if the local system runs without a device worker for this checkout's namespace, or else "".
 
     The local system is the one that `onboard` recorded in the current checkout. Returns "" if `target` selects another
-    cluster.
+    cluster, or if the checkout has only network controllers and their workers run.
     """
     recorded = read_checkout_cluster(Path())
     named = target.kubeconfig or os.environ.get("KUBECONFIG")
@@ -119,6 +120,8 @@ def build_worker_hint(target: ClusterTarget) -> str:
     system = SystemDirectory(recorded.kubeconfig.parent)
     state = system.state() if recorded.kubeconfig == system.admin_kubeconfig else None
     if state is None or state.kind != "processes" or state.devices == recorded.namespace:
+        return ""
+    if state.controllers == recorded.namespace and not has_devices:
         return ""
     fix = f"run `{system.format_command('down')}`, then `{system.format_command('up')}` in this directory"
     return f"warning: the local system runs without its device worker, so no device is compared or written; {fix}"

@@ -169,6 +169,8 @@ def _choose_options(system: SystemDirectory, flags: SystemFlags, *, reset: bool)
     """
     options = SystemOptions(endpoints=b"") if reset else SystemOptions.load(system)
     onboarded = "" if system.is_server else _find_onboarded_namespace(system)
+    if onboarded == options.controllers and not options.devices:
+        onboarded = ""  # only network controllers were onboarded
     return override_options(replace(options, devices=onboarded or options.devices), flags).with_default_history(options)
 
 

@@ -29,6 +29,7 @@ def take_over(terminal, project):
     assert re.search(r"\d+ differences", terminal.enter(onboard))
     assert re.search(r"(?m)^ *\+ \w+ ", terminal.enter(enforce))
     terminal.enter(follow)
+    terminal.enter("gitops-ctl status")
     assert "in sync" in terminal.enter(onboard)
     return onboard
 

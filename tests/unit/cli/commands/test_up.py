@@ -1,5 +1,6 @@
 """The options that `up` rejects or takes from the checkout, and the files that `down --purge` removes."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -117,3 +118,10 @@ def test_status_warns_if_the_worker_of_an_onboarded_checkout_is_not_started(onbo
     with onboarded.lock():
         onboarded.write_state(build_state(devices))
         assert bool(build_worker_hint(ClusterTarget(kubeconfig, None, ""))) is warns
+
+
+@pytest.mark.parametrize("has_devices", [True, False])
+def test_a_checkout_with_only_network_controllers_needs_no_device_worker(onboarded, has_devices):
+    with onboarded.lock():
+        onboarded.write_state(replace(build_state(""), controllers="campus"))
+        assert bool(build_worker_hint(ClusterTarget(None, None, ""), has_devices=has_devices)) is has_devices
