@@ -1,6 +1,7 @@
 """Reads from the output of `commit` which values each switch is said to gain, lose or change."""
 
 import re
+from collections.abc import Iterator
 from typing import Any
 
 from tests.support.devices.campus.network import SWITCHES
@@ -24,15 +25,25 @@ _KEYS = {
 def read_preview(text: str) -> dict[str, dict[Any, str]]:
     """Return `+`, `-` or `~` for each switch and value, under the keys of `SwitchSettings.list_values`."""
     signs: dict[str, dict[Any, str]] = {name: {} for name in SWITCHES}
+    for name, sign, path in _read_lines(text):
+        if sign != "=":
+            signs[name][_find_key(path)] = sign
+    return signs
+
+
+def list_staying(text: str) -> list[tuple[str, Any]]:
+    """Return the switches and keys of the values that leave the data, and are said to stay on the switch."""
+    return [(name, _find_key(path)) for name, sign, path in _read_lines(text) if sign == "="]
+
+
+def _read_lines(text: str) -> Iterator[tuple[str, str, str]]:
     names: list[str] = []
     for line in text.splitlines():
         if not line.startswith(" "):
             listed = line.removesuffix(":").split(", ")
             names = listed if set(listed) <= set(SWITCHES) else []
-        elif names and (change := re.fullmatch(r"  ([-+~]) (.*)", line)):
-            for name in names:
-                signs[name][_find_key(change[2])] = change[1]
-    return signs
+        elif change := re.fullmatch(r"  ([-+~=]) (.*)", line):
+            yield from ((name, change[1], change[2]) for name in names)
 
 
 def _find_key(path: str) -> Any:

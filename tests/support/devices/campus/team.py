@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 from tests.support.devices.campus.edits import EVERYDAY_EDITS, FIRST_EDITS, RISKY_EDITS, DataEditor, Edit, read_declared
 from tests.support.devices.campus.network import ADDRESSES, SWITCHES, SwitchSettings, list_reachable
-from tests.support.devices.campus.preview import read_preview
+from tests.support.devices.campus.preview import list_staying, read_preview
 from tests.support.devices.campus.system import CampusSystem, CommandResult
 from tests.support.devices.campus.troubles import HAND_MADE_VLANS, Troubles
 
@@ -65,6 +65,7 @@ class CampusTeam:
         self._network = system.network
         self._draw = random.Random(seed)
         self._troubles = Troubles(system, self._draw)
+        self._is_enforcing = False
         self._left: dict[str, set[tuple]] = {name: set() for name in SWITCHES}
 
     def onboard(self) -> None:
@@ -86,14 +87,13 @@ class CampusTeam:
 
     def _enforce(self, before: _Before) -> None:
         """Nothing is owned yet, so the team chooses whether the values that it has deleted leave the switches."""
+        self._is_enforcing = True
         choice = self._draw.choice(("remove", "remove", "leave", ""))
         options = ("--deleted-values", choice) if choice else ()
         preview = self._commit_edits(self._draw.choices(FIRST_EDITS, k=2), "--enforce", *options)
         followed = self._run_successfully("follow")
 
-        if choice != "remove":
-            for name, declared in self._read_declared().items():
-                self._left[name] = before.settings[name].list_values().keys() - declared.list_values().keys()
+        require(Rule.PREVIEW_IS_EXACT, choice != "remove" or not list_staying(preview.text), preview.text)
         self._judge_green(before, followed, is_healthy=True)
         self._judge_preview(before, preview)
         self.counts[f"deleted values: {choice or 'no answer'}"] += 1
@@ -144,7 +144,13 @@ class CampusTeam:
         head = self._git("rev-parse", "HEAD")
         done = self._run_successfully("commit", "--yes", *options)
         self.counts["commits"] += self._git("rev-parse", "HEAD") != head
+        if self._is_enforcing:
+            self._note_staying(done)
         return done
+
+    def _note_staying(self, preview: CommandResult) -> None:
+        for name, key in list_staying(preview.text):
+            self._left[name].add(key)
 
     def _follow_since(self, before: _Before) -> CommandResult:
         return self._system.run("follow", f"{before.commit}..HEAD")
@@ -166,7 +172,7 @@ class CampusTeam:
             require(Rule.GREEN_IS_REACHABLE, is_named and cut_off <= self._troubles.were_away, cut_off)
 
     def _compare_with_git(self, name: str, declared: SwitchSettings) -> set[tuple]:
-        """Return the keys of the values that differ, except those that the team chose to leave on the switch."""
+        """Return the keys of the values that differ, except those that a preview said would stay on the switch."""
         left = self._left[name] - declared.list_values().keys()
         return _list_differences(self._network.read(name), declared) - left
 
@@ -254,6 +260,7 @@ class CampusTeam:
                 continue
             self.counts["commits"] += arguments[0] == "commit"
             done = self._system.run(*arguments, typed="y\n")
+            self._note_staying(done)
             is_refused = done.code and (arguments[0] == "commit" or "error GC" in done.text)
             require(Rule.STEP_WORKS, not is_refused, done.text)
 
