@@ -31,6 +31,7 @@ UNKNOWN_WRITE_NOTE: Final = (
     "this also writes whatever differs on the device, which is not known offline; see `gitops-ctl nac diff --observed`"
 )
 LEFT_NOTE: Final = "values that were deleted from the data while Git did not own them are left on the device"
+DOUBTFUL_NOTE: Final = "if the device has it"
 REMOVED_NOTE: Final = "values that were deleted from the data while Git did not own them are removed (spec.removals)"
 _NOTHING: Final = read_device_spec({})
 _POLICY_EFFECTS: Final = {

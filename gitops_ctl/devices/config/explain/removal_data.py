@@ -29,6 +29,12 @@ def list_cuts(spec: DeclaredSpec, tree: DataNode, pointers: Collection[str]) -> 
             yield _Cutter(wanted, above, secrets, unnamed | spec.secrets.keys()).cut(spec.configuration, "")
 
 
+def drop_values(configuration: JsonObject, pointers: Collection[str]) -> JsonObject:
+    """Return a copy of a configuration without the values at `pointers`."""
+    rest: JsonObject = _Cutter((), (), (), pointers).cut(configuration, "", is_whole=True)
+    return rest
+
+
 @dataclass(frozen=True, slots=True)
 class _Cutter:
     """Copies the values at `wanted`, and the plain values of the mappings `above` them, which name their entries."""

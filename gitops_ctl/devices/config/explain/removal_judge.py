@@ -12,16 +12,16 @@ from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.commit_specs import EarlierSpec
-from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, DeviceDiff, compare_specs
+from gitops_ctl.devices.config.explain.device_diff import DOUBTFUL_NOTE, LEFT_NOTE, DeviceDiff, compare_specs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
-from gitops_ctl.devices.config.explain.removal_data import list_cuts
+from gitops_ctl.devices.config.explain.removal_data import drop_values, list_cuts
 from gitops_ctl.devices.config.explain.removal_lines import RemovalLine, RemovalReader, merge_lines
 from gitops_ctl.devices.config.explain.removal_plan import AssumedDevice, Outcomes, RemovalOutcome, adopt
 from gitops_ctl.devices.config.removals import identify_removal, list_due, render_removals
 from gitops_ctl.devices.yang.data.diff import add_note
-from gitops_ctl.devices.yang.data.tree import DataChange, DataNode, build_data_tree
+from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree
 from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.removals import add_claims
@@ -33,17 +33,27 @@ from gitops_ctl.devices.yang.tree import DesiredConfig, format_path
 _RACE_NOTE: Final = "an earlier commit has not been written yet; if it is written first, Git owns and removes them"
 _UNOWNED: Final = "stays on the device: Git does not own it"
 _UNREMOVED: Final = "stays on the device: this commit cannot remove it"
+_HAD_BEFORE: Final = (
+    "stays on the device, which had it before; to remove it, next commit it as the device has it, then delete it again"
+)
 _UNOWNED_CHASSIS: Final = "stays on the new chassis, if that has it"
 
 
 @dataclass(frozen=True, slots=True)
 class _Version:
-    """Earlier data that has values which the new data lacks, with its diff to that."""
+    """Earlier data that has values which the new data lacks, with its diff to that.
+
+    Attributes:
+        whole: all of that data, while `earlier` has only the top-level keys that are judged.
+        is_doubtful: the device was neither imported, written nor last compared with this data.
+    """
 
     earlier: EarlierSpec
     diff: DeviceDiff
     data: DataNode
     device: AssumedDevice
+    whole: JsonObject
+    is_doubtful: bool
 
 
 class RemovalJudge:
@@ -53,6 +63,7 @@ class RemovalJudge:
         self, new: DeclaredSpec, history: Sequence[EarlierSpec], live: LiveConfig, keys: set[str], *, is_replaced: bool
     ) -> None:
         self._history = history
+        self._whole = new
         self._live = live
         self._is_replaced = is_replaced
         self._enforced = next((item.spec for item in history if item.spec.settings["driftPolicy"] == "revert"), None)
@@ -121,6 +132,7 @@ class RemovalJudge:
             if offer:
                 outcomes = _mark_removable(outcomes, version.device.predict(offered)[0])  # noqa: PLW2901
             shown.add(version, outcomes)
+            shown.correct_effects(version, outcomes, self._whole)
             if version.diff is diff:
                 shown.restore([change for change in restored if change.key in self._keys], self._describe_restore)
 
@@ -145,14 +157,16 @@ class RemovalJudge:
 
             own = diff if position == 0 and self._history else compare_specs(earlier.spec, self._new)
             if any(change.operation == "remove" for change in own.changes):
-                yield self._build_version(earlier, own)
+                yield self._build_version(earlier, own, item.spec.configuration)
 
-    def _build_version(self, earlier: EarlierSpec, diff: DeviceDiff) -> _Version:
+    def _build_version(self, earlier: EarlierSpec, diff: DeviceDiff, whole: JsonObject) -> _Version:
         spec = earlier.spec
         entries = self._live.drift.entries if self._live.plan.generation else ()
         drift = {entry.path: entry for entry in entries if not entry.resent and not entry.unverified}
         data = build_data_tree(self._profile.dialect.tables, spec.configuration, spec.secrets)
-        return _Version(earlier, diff, data, AssumedDevice(self._render(spec), self._after, self._owned, drift))
+        device = AssumedDevice(self._render(spec), self._after, self._owned, drift)
+        known = [self._narrow(item.spec).configuration for item in (*self._history[:1], *self._history[-1:])]
+        return _Version(earlier, diff, data, device, whole, is_doubtful=spec.configuration not in known)
 
     def _build_offer(
         self, versions: Sequence[_Version], outcomes: Sequence[Outcomes], due: Sequence[DesiredConfig]
@@ -217,12 +231,14 @@ class _ShownRemovals:
         self._diff = diff
         self._changes = list(diff.changes)
         self._data = list(diff.data.changes)
+        self._notes = list(diff.notes)
         self._lines: list[RemovalLine] = []
+        self._restored: list[DataKey] = []
 
     def add(self, version: _Version, outcomes: Outcomes) -> None:
         reader = RemovalReader(version.data, outcomes, version.device.drifted)
         split = [reader.split(change) for change in version.diff.data.changes]
-        lines = [line for found, _ in split for line in found]
+        lines = [replace(line, is_doubtful=version.is_doubtful) for found, _ in split for line in found]
         by_path = {format_path(trail): outcome for trail, outcome in outcomes.items()}
 
         if version.diff is self._diff:
@@ -238,31 +254,55 @@ class _ShownRemovals:
             if by_path.get(change.path) is RemovalOutcome.REMOVED and change.steps not in listed:
                 self._changes.append(change)
 
+    def correct_effects(self, version: _Version, outcomes: Outcomes, new: DeclaredSpec) -> None:
+        """Warn of the effects of what the device loses, such as a VLAN in use, and not of what stays."""
+        removed = [f"{trail[-1].pointer}/" for trail, outcome in outcomes.items() if outcome is RemovalOutcome.REMOVED]
+        staying = {item for item in _list_staying(outcomes) if not any(key.startswith(f"{item}/") for key in removed)}
+        describe = new.profile.dialect.describe_effects
+
+        is_own = version.diff is self._diff
+        if is_own and staying:
+            wrong = set(describe(version.whole, new.configuration))
+            self._notes = [note for note in self._notes if note not in wrong]
+        if (is_own and staying) or (not is_own and removed and version.earlier.commit):
+            self._notes += describe(drop_values(version.whole, staying), new.configuration)
+
     def restore(self, changes: Collection[Change], describe: Callable[[Change], DataChange]) -> None:
         self._changes += changes
-        self._data += map(describe, changes)
+        described = list(map(describe, changes))
+        self._data += described
+        self._restored += (change.steps for change in described)
 
     def build(self) -> DeviceDiff:
-        by_outcome: dict[RemovalOutcome, list[DataChange]] = {outcome: [] for outcome in RemovalOutcome}
-        removed = []
-        for line in merge_lines(self._lines):
-            by_outcome[line.outcome].append(line.change)
-            if line.outcome >= RemovalOutcome.REMOVED and not line.is_implied:
-                removed.append(line.change)
-
+        lines = list(merge_lines(self._lines))
+        removed = [
+            replace(line.change, note=DOUBTFUL_NOTE) if line.is_doubtful else line.change
+            for line in lines
+            if line.outcome >= RemovalOutcome.REMOVED and not line.is_implied
+        ]
         # What earlier commits deleted comes first, and the commit's own lines keep their order.
         positions = {change.steps: position for position, change in enumerate(self._diff.data.changes)}
         data = sorted((*removed, *self._data), key=lambda change: positions.get(change.steps, -1))
 
-        removable = by_outcome[RemovalOutcome.REMOVABLE]
         return replace(
             self._diff,
+            notes=tuple(dict.fromkeys(self._notes)),
             changes=tuple(self._changes),
             data=replace(self._diff.data, changes=tuple(data)),
-            staying=(*add_note(removable, _UNOWNED), *add_note(by_outcome[RemovalOutcome.STAYS], _UNREMOVED)),
-            removable=tuple(removable),
+            staying=tuple(self._describe_staying(line) for line in lines if line.outcome.is_staying),
+            removable=tuple(line.change for line in lines if line.outcome is RemovalOutcome.REMOVABLE),
             pending=self._build_pending(),
         )
+
+    def _describe_staying(self, line: RemovalLine) -> DataChange:
+        steps = line.change.steps
+        if line.outcome is RemovalOutcome.REMOVABLE:
+            cause = _UNOWNED
+        elif any(key[: len(steps)] == steps for key in self._restored):
+            cause = _HAD_BEFORE
+        else:
+            cause = _UNREMOVED
+        return replace(line.change, note=f"{DOUBTFUL_NOTE}, it {cause}" if line.is_doubtful else cause)
 
     def _build_pending(self) -> DeviceDiff | None:
         """Return what already differed, without calling an entry new that holds a deleted value on the device."""

@@ -15,12 +15,14 @@ class RemovalLine:
     Attributes:
         is_drifted: the device has another value than the data had, which `change` shows.
         is_implied: the line of an update says the same, so this one is shown only if the value stays.
+        is_doubtful: the value was in the data only for a while, so it may never have been on the device.
     """
 
     change: DataChange
     outcome: RemovalOutcome
     is_drifted: bool = False
     is_implied: bool = False
+    is_doubtful: bool = False
 
 
 class RemovalReader:
@@ -103,6 +105,7 @@ def merge_lines(lines: Sequence[RemovalLine]) -> Iterator[RemovalLine]:
     for line in lines:
         outcomes[line.change.steps] = max(line.outcome, outcomes.get(line.change.steps, line.outcome))
     undrifted = {line.change.steps for line in lines if not line.is_drifted}
+    certain = {(line.change.steps, line.change.old) for line in lines if not line.is_doubtful}
 
     seen = set()
     for line in lines:
@@ -114,4 +117,5 @@ def merge_lines(lines: Sequence[RemovalLine]) -> Iterator[RemovalLine]:
         # A value is shown inside its entry only if both go, or both stay.
         outcome = outcomes[steps]
         is_apart = outcomes.get(line.change.entry, outcome).is_staying != outcome.is_staying
-        yield replace(line, outcome=outcome, change=replace(line.change, entry=()) if is_apart else line.change)
+        change = replace(line.change, entry=()) if is_apart else line.change
+        yield replace(line, outcome=outcome, change=change, is_doubtful=(steps, change.old) not in certain)

@@ -7,7 +7,7 @@ import yaml
 from lxml import etree
 
 from gitops_ctl.devices.config.explain.commit_specs import EarlierSpec
-from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_diff import DOUBTFUL_NOTE, compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.long_values import complete_texts
 from gitops_ctl.devices.config.explain.observation import add_comparison
@@ -172,6 +172,56 @@ def test_only_what_the_device_has_is_listed(tmp_path):
         assert list_lines(await site.preview(last, removals=removals)) == ["- vlan.vlans[id=20]: {name: imported}"]
         await site.commit(last, removals=removals)
         assert site.rig.read_vlans() == {10: "users"}
+
+    run_site(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("driver", ["XE", pytest.param("XR", marks=pytest.mark.ci)])
+def test_a_next_hop_that_never_reached_the_device_is_not_listed(tmp_path, driver):
+    route = {"XE": XE_ROUTE, "XR": XR_ROUTE}[driver]
+
+    async def scenario(site):
+        await site.onboard(route % "10.0.0.254")
+        await site.commit(route % "10.0.0.212", driftPolicy="report")
+
+        removals = list((await site.preview(route % "10.0.0.209")).removals)
+        diff = await site.preview(route % "10.0.0.209", removals=removals)
+        shown = sorted((item.operation, item.steps[-1].text) for item in diff.data_changes)
+        assert shown == [("create", "next_hops[ip=10.0.0.209]"), ("remove", "next_hops[ip=10.0.0.254]")]
+
+    run_site(tmp_path, scenario, driver)
+
+
+def test_a_value_of_an_intermediate_commit_is_marked_as_doubtful(tmp_path):
+    async def scenario(site):
+        await site.onboard(XE_ROUTE % "10.0.0.254")
+        for address in ("10.0.0.212", "10.0.0.209"):
+            await site.commit(XE_ROUTE % address, driftPolicy="report")
+
+        edited = XE_ROUTE % "10.0.0.209"
+        diff = await site.preview(edited, removals=list((await site.preview(edited)).removals))
+        assert {item.steps[-1].text: (item.operation, item.note) for item in diff.data_changes} == {
+            "next_hops[ip=10.0.0.209]": ("create", ""),
+            "next_hops[ip=10.0.0.212]": ("remove", DOUBTFUL_NOTE),
+            "next_hops[ip=10.0.0.254]": ("remove", ""),
+        }
+
+    run_site(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("is_earlier", [False, pytest.param(True, marks=pytest.mark.ci)])
+def test_the_loss_of_a_vlan_in_use_is_warned_of_only_if_it_is_removed(tmp_path, is_earlier):
+    port = "{type: GigabitEthernet, id: 1/0/1, switchport: {mode: access, access_vlan: 20}}"
+    text = "{vlan: {vlans: [{id: 10}%s]}, interfaces: {ethernets: [" + port + "]}}"
+
+    async def scenario(site):
+        await site.onboard(text % ", {id: 20, name: used}")
+        if is_earlier:
+            await site.commit(text % "", driftPolicy="report")
+
+        left = await site.preview(text % "")
+        removed = await site.preview(text % "", removals=list(left.removals))
+        assert [any("VLAN 20" in note for note in diff.notes) for diff in (left, removed)] == [False, True]
 
     run_site(tmp_path, scenario)
 
