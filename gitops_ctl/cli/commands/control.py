@@ -39,6 +39,7 @@ from gitops_ctl.kube.reconcile_requests import make_request_token
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
+_WRITING_REASONS = ("SlotPending", "NeighborChanging", "Progressing", "TaskRunning")
 _POLL_S = 0.2
 _TRIES = 5
 _WORKERS = {**dict.fromkeys(DEVICE_CONFIGS, "network worker"), NETWORK_CONTROLLER_CONFIG: "controller's worker"}
@@ -210,13 +211,13 @@ def _report_outcome(obj: JsonObject, ref: ObjectRef) -> int:
 
 
 def _is_writing(config: JsonObject) -> bool:
-    """Return True while a configuration is being written, or waits for its slot.
+    """Return True while a configuration is being written, or waits for its slot or for a neighbor's write.
 
     A worker can acknowledge a request before the write has ended.
     """
     phase = get_str(config, "status", "phase")
     reason = get_str(get_ready_condition(config), "reason")
-    return phase in ("Applying", "Verifying") or reason in ("SlotPending", "Progressing", "TaskRunning")
+    return phase in ("Applying", "Verifying") or reason in _WRITING_REASONS
 
 
 async def _lacks_secret(client: "KubeClient", ref: ObjectRef) -> bool:
@@ -254,6 +255,9 @@ async def _request_reconcile(
         if ref.kind not in DEVICE_CONFIGS or get_str(get_ready_condition(handled), "status") != "False":
             echo(f"{_format_name(ref)} reconciled")
         return _report_outcome(handled, ref)
+    if limit_s and ref.kind in DEVICE_CONFIGS and _is_writing(obj):
+        echo(f"{ref.name} is still being written after {limit_s:g} s; `gitops-ctl follow` shows the result", err=True)
+        return 1
     if limit_s:
         raise TransientError(
             f"the request was not handled within {limit_s:g} s",

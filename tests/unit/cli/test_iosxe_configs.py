@@ -217,6 +217,22 @@ def test_reconcile_with_source_requests_the_source_the_sync_and_the_config_in_tu
     assert [path.partition("/namespaces/")[2] for path in tokens] == expected
 
 
+@pytest.mark.parametrize(("reason", "blames_worker"), [("NeighborChanging", False), ("InSync", True)])
+def test_reconcile_asks_for_the_worker_only_if_the_device_is_not_being_written(
+    monkeypatch, capsys, reason, blames_worker
+):
+    class Cluster:
+        async def patch_merge(self, path, body, manager):
+            pass
+
+        async def get(self, path):
+            return {**a_config(), "status": {"conditions": [{"type": "Ready", "status": "False", "reason": reason}]}}
+
+    monkeypatch.setattr(control, "connect", lambda _target: nullcontext(Cluster()))
+    assert run(["reconcile", "iosxeconfig/access-1", "-n", "campus", "--timeout", "0.1"]) == 1
+    assert ("GC2001" in capsys.readouterr().err) == blames_worker
+
+
 def test_a_consent_is_added_to_metadata_in_flow_style(tmp_path):
     file = tmp_path / "access-1.yaml"
     file.write_text("apiVersion: config.cisco.vk/v1alpha1\nkind: IOSXEConfig\nmetadata: {name: access-1}\n")
