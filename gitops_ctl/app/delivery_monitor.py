@@ -14,7 +14,9 @@ import structlog
 
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.kinds import GitSource, Sync
+from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.app.on_demand import wait_for_group
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.errors import GitopsError
@@ -27,7 +29,7 @@ from gitops_ctl.git.source.delivery import DELIVERED, Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
-from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC, Resource
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerState
@@ -117,9 +119,8 @@ class DeliveryMonitor(ManagedController):
         self._has_devices = "devices.config" not in disabled
         kinds = (kind for kind in registry.KINDS if is_result(kind) and kind.package not in disabled)
         resources = dict.fromkeys(resource for kind in kinds for resource in (kind.resource, *kind.related))
-        self._objects: dict[Resource, Informer[JsonObject]] = {
-            item: watch(item, trim=trim_object) for item in resources
-        }
+        others = {resource: watch(resource, trim=trim_object) for resource in resources}
+        self._objects = {resource: item for resource, item in others.items() if resource.gvk.group in OUR_GROUPS}
 
         builder = ControllerBuilder("delivery", shared.client, workers=2)
         self.queue = builder.queue
@@ -129,10 +130,20 @@ class DeliveryMonitor(ManagedController):
             for informer in self._configs.values():
                 builder.watches(informer, self._on_owned_change)
             builder.watches(self._rollouts, self._on_owned_change)
-        for other in self._objects.values():
-            builder.watches(other, self._on_object_change)
+        for resource, other in others.items():
+            if resource in self._objects:
+                builder.watches(other, self._on_object_change)
+            else:
+                builder.runs(partial(self._watch_once_installed, other))
         super().__init__(builder.build(self.reconcile))
         shared.revisions.subscribe(self._enqueue)
+
+    async def _watch_once_installed(self, informer: Informer[JsonObject]) -> None:
+        """Run the informer of another project's kind. Most clusters lack it, and that is not worth a warning."""
+        await wait_for_group(self._shared.client, informer.resource.gvk.group)
+        self._objects[informer.resource] = informer
+        informer.add_handler(self._on_object_change)
+        await informer.run()
 
     def get_live_objects(self) -> LiveObjects | None:
         """Return the GitSources, the Syncs and the objects of the other jobs, or None while a cache is incomplete."""
