@@ -19,10 +19,11 @@ from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.kube.runtime.informer import run_informers
 from gitops_ctl.workflows.crds import REQUIRED_CRDS
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
-from tests.doubles.peer_crds import install
+from tests.doubles.peer_crds import install, kueue_crds
 from tests.support.api.model_deployments import build_deployment, build_role
 from tests.support.sync.harness import TIMING
 from tests.support.waiting import until
@@ -233,3 +234,30 @@ async def test_a_model_deployment_gets_a_status_although_no_namespace_is_enabled
             await running
     assert conditions == {"Ready": ("False", "NamespaceNotEnabled"), "Stalled": ("True", "NamespaceNotEnabled")}
     assert domains.scheduling.loaded is None
+
+
+@pytest.mark.parametrize("has_kueue", [False, True])
+async def test_delivery_asks_only_for_the_kinds_of_the_jobs_that_run_here(tmp_path, has_kueue):
+    api = ApiServer(lag=0)
+    install(api, [*map(build_crd, ALL_KINDS), *(kueue_crds() if has_kueue else ())])
+    async with FakeApiServer(api) as server, KubeClient(ClusterConfig(server.url), component="tests") as client:
+        events = EventRecorder(client, instance="tests")
+        options = {"timing": TIMING, "scheduling": SchedulingOptions()}
+        controllers = build_controllers(client, cache=tmp_path, events=events, require_leader=lambda: None, **options)
+        expected = {"GitSource", "Sync", "TalosCluster", "TalosOperation", "ModelDeployment", "TopologySource"}
+        expected |= {"ClusterQueue"} if has_kueue else set()
+
+        def is_complete():
+            live = controllers.deliveries.get_live_objects()
+            return live is not None and live.objects.keys() == expected
+
+        async with run_informers(controllers.sources.informer, controllers.syncs.informer):
+            running = asyncio.create_task(controllers.deliveries.run())
+            try:
+                await until(is_complete, what="the kinds are listed")
+            finally:
+                controllers.deliveries.stop()
+                await running
+
+        asked = {plural for _, plural in client.calls} & {"clusterqueues", "iosxeconfigs", "networkcontrollers"}
+        assert asked == ({"clusterqueues"} if has_kueue else set())
