@@ -9,6 +9,7 @@ import sys
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import NamedTuple
 
 import click
 
@@ -72,6 +73,13 @@ class ControllerRequest:
     owns: bool | None
     access: AccessOptions
     setup: SetupRequest
+
+
+class _StoredObject(NamedTuple):
+    """A Secret or ConfigMap that goes to the system and not into Git. `contents` tells the user what it holds."""
+
+    obj: JsonObject
+    contents: str
 
 
 def onboard_controller(directory: Path, request: ControllerRequest, form: OutputFormat) -> int:
@@ -241,12 +249,14 @@ class ControllerOnboarding:
         )
         return click.confirm("Own what the project declares?", default=False, err=True)
 
-    def _plan_stored_objects(self, controller: JsonObject, access: ControllerAccess) -> list[tuple[JsonObject, str]]:
-        """Return the objects that the system lacks and that stay out of Git, each with what it holds."""
+    def _plan_stored_objects(self, controller: JsonObject, access: ControllerAccess) -> list[_StoredObject]:
+        """Return the objects that the system lacks and that stay out of Git."""
         namespace = self._setup.layout.namespace
         planned = []
         if access.ca != self._stored_ca and get_object(controller, "spec", "tls", "caConfigMapRef"):
-            planned.append((build_ca_config_map(controller, access.ca, namespace), "the trusted certificate"))
+            planned.append(
+                _StoredObject(build_ca_config_map(controller, access.ca, namespace), "the trusted certificate")
+            )
 
         login_name = get_str(controller, "spec", "credentialSecretRef", "name")
         secrets = {login_name: dict(access.login)}
@@ -258,12 +268,12 @@ class ControllerOnboarding:
             secrets.setdefault(name, self._read_secret(name))[key] = values[alias]
             contents.setdefault(name, []).append(f"the value of {alias}")
         planned += (
-            (build_secret(namespace, name, secrets[name], "Opaque"), format_list(held))
+            _StoredObject(build_secret(namespace, name, secrets[name], "Opaque"), format_list(held))
             for name, held in contents.items()
         )
         return planned
 
-    def _describe_steps(self, files: Mapping[str, bytes], stored: Sequence[tuple[JsonObject, str]]) -> Iterator[str]:
+    def _describe_steps(self, files: Mapping[str, bytes], stored: Sequence[_StoredObject]) -> Iterator[str]:
         yield from self._setup.describe_commit(self._commits, files)
         yield from self._setup.describe_system()
         config = self._found.config
