@@ -7,14 +7,17 @@ evicted by force, the PodDisruptionBudget holds, no foreign cordon is removed, a
 import os
 import random
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any
 from unittest import mock
 
 import pytest
 
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.model.names import DRAIN_SAFE
 from gitops_ctl.devices.upgrades.drain import plan
+from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
 from gitops_ctl.devices.upgrades.steps import drain_node
 from tests.support.devices.upgrades.admission_harness import NODES
 from tests.support.devices.upgrades.simulation.drain import DRAINS, PODS, SPARE, DrainSimulation, two_pods
@@ -177,6 +180,20 @@ def test_a_policy_that_stops_allowing_the_drain_undoes_it() -> None:
     harness.write_policy(workloadDrain={"enabled": False})
     assert (_run(harness), harness.invariants.held) == ("Blocked/PolicyEpochRearmBlocked", [])
     assert len(harness.pods("edge-1")) == 1
+
+
+def test_a_revert_undoes_the_drain_at_once_and_reloads_nothing() -> None:
+    harness = two_pods()
+    _run(harness, until=lambda: _get_drain(harness).get("state") == "Evicting")
+    deadline = from_rfc3339(_get_drain(harness)["drainDeadline"])
+    approved = harness.persons.authority("spring")
+    reverted = replace(approved, approval=GitBlock(halted=True, message="it was removed from Git"))
+    with mock.patch.object(harness.persons, "authority", return_value=reverted):
+        _run(harness, until=lambda: not harness.is_cordoned("edge-1"))
+        assert harness.clock.wall() < deadline
+        _run(harness, until=lambda: _get_drain(harness).get("state") == "Settled")
+        assert (len(harness.pods("edge-1")), harness.upgrade()["status"].get("managedMutationClaims")) == (1, None)
+    assert _run(harness) == "Succeeded/HealthGatePassed"
 
 
 def test_nothing_is_evicted_before_the_maintenance_window() -> None:

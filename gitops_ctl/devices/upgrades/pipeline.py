@@ -498,7 +498,8 @@ class RolloutPipeline:
     # ---- results ----
 
     def _build_steps(self, *, may_start: bool = True) -> TargetSteps:
-        return TargetSteps(self._deps, self._rollout, self._account, self._before, self._stage, may_start)
+        is_halted = bool(self._auth.halt_message)
+        return TargetSteps(self._deps, self._rollout, self._account, self._before, self._stage, may_start, is_halted)
 
     async def _list_upgrades(self) -> Mapping[str, Upgrade]:
         page = await self._deps.client.list_all(

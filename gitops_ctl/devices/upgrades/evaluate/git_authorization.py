@@ -58,6 +58,10 @@ class GitAuthorizer:
         """
         block = read_block(declared, key)
         recorded = get_recorded_approval(rollout, key)
+        if recorded is not None and _is_reverted(rollout, declared, block, key):
+            message = f"its spec.{key} was removed from Git; restore it, or cancel the rollout with kubectl"
+            block = replace(block, halted=True, message=message)
+
         revision = declared.revision
         is_verified = (
             block.introduced is not None and recorded is not None and block.introduced.commit == recorded.commit
@@ -78,6 +82,12 @@ class GitAuthorizer:
                 return block if block.halted else replace(block, halted=True, message=message)
             self._cache[cache_key] = known
         return replace(block, revoked=known[1])
+
+
+def _is_reverted(rollout: JsonObject, declared: GitDeclaration, block: GitBlock, key: str) -> bool:
+    """Return True if Git has the rollout without this approval. The live object can never lose it."""
+    has_document = declared.document is not None and declared.revision is not None
+    return has_document and not block.declared and bool(get_object(rollout, "spec", key))
 
 
 def get_recorded_approval(rollout: JsonObject, key: str = APPROVAL) -> RecordedApproval | None:

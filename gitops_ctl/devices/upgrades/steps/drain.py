@@ -70,7 +70,16 @@ async def recover_drain(deps: StepDependencies, rollout: FrozenRollout, target: 
 class DrainSession:
     """Advances or undoes the drain of a device's Node for one upgrade. An instance serves one reconcile."""
 
-    def __init__(self, deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
+    def __init__(
+        self,
+        deps: StepDependencies,
+        rollout: FrozenRollout,
+        target: FrozenTarget,
+        upgrade: Upgrade,
+        *,
+        is_halted: bool = False,
+    ) -> None:
+        self._is_halted = is_halted
         self._deps = deps
         self._rollout = rollout
         self._target = target
@@ -209,11 +218,11 @@ class DrainSession:
         )
 
     async def _is_interrupted(self, drain: DrainRecord) -> bool:
-        """Return True if the drain must be undone, because the rollout is paused or the drain's deadline has passed.
+        """Return True if the drain must be undone, because the rollout is paused or halted, or its deadline has passed.
 
         Once the Node was cordoned, that also holds if the cordon is gone or another Pod has reached the Node.
         """
-        if self._rollout.control.pause or self._deps.clock.wall() >= drain.deadline:
+        if self._rollout.control.pause or self._is_halted or self._deps.clock.wall() >= drain.deadline:
             return True
         if drain.state == "Preparing":
             return False

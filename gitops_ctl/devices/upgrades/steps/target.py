@@ -70,6 +70,7 @@ class TargetSteps:
         before: the stored progress, by device UID.
         stage: selects each target's upgrade.
         may_start: upgrades may be admitted and granted. Otherwise accepted work is only observed.
+        is_halted: Git no longer has the rollout or its approval, so a drain is undone.
     """
 
     deps: StepDependencies
@@ -78,6 +79,7 @@ class TargetSteps:
     before: Mapping[str, TargetProgress]
     stage: RolloutStage = PREPARATION
     may_start: bool = True
+    is_halted: bool = False
 
     async def advance(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Advance one device's upgrade according to its state, and return the target's progress.
@@ -130,7 +132,8 @@ class TargetSteps:
                 self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=self.stage.activation(target)
             )
 
-        stop = await DrainSession(self.deps, self.rollout, target, upgrade).advance(limits, authorize)
+        session = DrainSession(self.deps, self.rollout, target, upgrade, is_halted=self.is_halted)
+        stop = await session.advance(limits, authorize)
         if stop is None:
             return None
         if isinstance(stop, Blocker):

@@ -136,6 +136,16 @@ async def test_an_approval_below_a_new_root_ends_when_its_person_is_revoked(is_w
     assert evaluate_approval(RUNNING, block).state is expected
 
 
+async def test_a_reverted_approval_halts_until_git_has_it_again() -> None:
+    (document,) = load(yaml.safe_dump({**TREE, "spec": {}}).encode(), file="rollouts/spring.yaml").documents
+    reader = Reader(replace(declared(), document=document))
+    authority = GitAuthorizer(reader, withdrawn=lambda _revision, _taken: False)  # type: ignore[arg-type]
+    blocks = await authority.authorize(RUNNING)
+    assert (blocks.approval.halted, blocks.activation.halted) == (True, False)
+    reader.found = declared()
+    assert not (await authority.authorize(RUNNING)).halt_message
+
+
 async def test_an_approval_whose_commit_is_evaluated_needs_no_second_check() -> None:
     def withdrawn(_revision: Any, _taken: Any) -> bool:
         raise AssertionError("nobody asks")
