@@ -326,7 +326,10 @@ def _classify_gone(response: _ErrorResponse) -> GitopsError:
 
 
 def _classify_rate_limited(response: _ErrorResponse) -> GitopsError:
-    return RateLimited(response.message, subject=response.subject, retry_after_s=response.retry_after_s)
+    # Only the cause of a denied eviction names the PodDisruptionBudget.
+    budgets = (get_str(cause, "message") for cause in response.causes if get_str(cause, "reason") == "DisruptionBudget")
+    message = truncate(" ".join((response.message, *map(redact_text, budgets))), limit=MESSAGE_LIMIT)
+    return RateLimited(message, subject=response.subject, retry_after_s=response.retry_after_s)
 
 
 _BY_STATUS: Final[Mapping[int, Callable[[_ErrorResponse], GitopsError]]] = {

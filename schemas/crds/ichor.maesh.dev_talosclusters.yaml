@@ -358,8 +358,8 @@ spec:
                         type: integer
                       cancel:
                         default: false
-                        description: Cancel a migration that has changed no machine yet, or stop maintenance after the current
-                          machine.
+                        description: Cancel a migration that has changed no machine yet, or stop maintenance before its next
+                          change.
                         type: boolean
                       breakLock:
                         default: false

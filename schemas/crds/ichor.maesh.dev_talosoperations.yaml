@@ -325,6 +325,8 @@ spec:
                       - sync-kube-proxy
                       - drain-node
                       - uncordon-node
+                      - unstage-config
+                      - evict-kube-proxy
                       type: string
                     machine:
                       maxLength: 253
@@ -349,7 +351,7 @@ spec:
                       minLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
                       type: string
-                      description: Hash of the configuration to apply.
+                      description: Hash of the configuration to apply, or of the staged one that `unstage-config` discards.
                   required:
                   - id
                   - action
@@ -866,6 +868,11 @@ spec:
                           type: string
                         maxItems: 20
                         type: array
+                      unavailable:
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                        description: Number of kube-proxy Pods that are terminating or not ready.
                     required:
                     - present
                     type: object
@@ -989,6 +996,43 @@ spec:
                         cordoned:
                           type: boolean
                           description: True if an operation has cordoned the machine's Node for a reboot.
+                        drain:
+                          description: A drain that waits.
+                          properties:
+                            message:
+                              description: The Pods that have not left the Node, and why.
+                              maxLength: 2000
+                              type: string
+                            deadline:
+                              description: Time at which the drain fails.
+                              format: date-time
+                              maxLength: 35
+                              pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                              type: string
+                          required:
+                          - message
+                          - deadline
+                          type: object
+                        proxyPod:
+                          description: The kube-proxy Pod on a machine's Node.
+                          properties:
+                            name:
+                              description: Name of the Pod.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              type: string
+                            updated:
+                              description: True if it was created from the DaemonSet's current template.
+                              type: boolean
+                            ready:
+                              description: True if it is ready and not terminating.
+                              type: boolean
+                          required:
+                          - name
+                          - updated
+                          - ready
+                          type: object
                         kubePrism:
                           description: Observed state of KubePrism, the machine's local load balancer for the API server.
                           properties:

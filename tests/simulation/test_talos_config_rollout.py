@@ -20,6 +20,7 @@ from tests.support.clusters.operations.simulation.maintenance import (
     cluster_ready,
     counts,
     ended,
+    hold,
     kill_after_every_write,
     patches,
     paused,
@@ -125,8 +126,7 @@ def set_member(name, **members):
 
 
 def hold_sick_member(harness):
-    patch = {"metadata": {"annotations": {"ichor.maesh.dev/hold": "true"}}}
-    harness.ask("PATCH", f"{API}/talosmachines/cp-3", patch, media="application/merge-patch+json")
+    hold(harness, "cp-3")
     harness.live.machines["cp-3"].etcd_healthy = False
 
 
@@ -173,10 +173,10 @@ def test_the_worker_refuses_a_reboot_if_a_member_of_etcd_failed_after_the_reques
 
 
 @pytest.mark.soak
-def test_cancel_stops_after_the_current_machine_and_rerun_finishes_the_rest():
+def test_cancel_lets_a_reboot_end_and_rerun_finishes_the_rest():
     async def play(harness):
         harness.commit(more=patches(AT_BOOT))
-        await harness.until(lambda: harness.live.machines["cp-1"].applies == 1)
+        await harness.until(lambda: harness.live.machines["cp-1"].reboots == 1)
         harness.commit(steering={"cancel": True})
         await ended(harness, "Cancelled")
         assert counts(harness) == [(1, 1), (0, 0), (0, 0), (0, 0)]

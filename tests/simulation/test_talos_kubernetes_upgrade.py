@@ -2,6 +2,7 @@
 
 import pytest
 
+from gitops_ctl.clusters.operations.summary import summarize_operation
 from gitops_ctl.clusters.operations.worker import cluster
 from tests.support.clusters.operations.simulation.maintenance import (
     ALL,
@@ -9,6 +10,7 @@ from tests.support.clusters.operations.simulation.maintenance import (
     cluster_ready,
     counts,
     ended,
+    hold,
     kill_after_every_write,
     patches,
     paused,
@@ -56,6 +58,22 @@ def test_an_upgrade_waits_for_the_patches_of_its_commit_and_leaves_kube_proxy_of
         assert {harness.live.machines[name].proxy for name in VOTERS} == {"disabled"}
 
     end_of(scenario_of(play))
+
+
+@pytest.mark.ci
+def test_a_dead_worker_on_hold_keeps_neither_the_upgrade_nor_kube_proxy_from_finishing():
+    async def play(harness):
+        harness.live.machines["node-1"].unreachable = True
+        harness.live.run_proxy_pods(dead="node-1")
+        hold(harness, "node-1")
+        harness.commit(more=UPGRADE)
+        await ended(harness, "Succeeded")
+        assert counts(harness) == [(5, 0), (5, 0), (5, 0), (0, 0)]
+        versions = {node: image.rpartition(":")[2] for node, image in harness.live.list_proxy_images().items()}
+        assert [node for node in ALL if versions[node] == "v1.37.1"] == list(VOTERS)
+        assert "kube-proxy-node-1" in summarize_operation(harness.operation)["message"]
+
+    end_of(scenario_of(play, mode="enabled"))
 
 
 @pytest.mark.soak

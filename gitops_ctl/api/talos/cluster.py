@@ -90,7 +90,7 @@ class OperationControl(Model):
     resume: Count = 0
     """Increase this counter to retry the failed step."""
     cancel: bool = False
-    """Cancel a migration that has changed no machine yet, or stop maintenance after the current machine."""
+    """Cancel a migration that has changed no machine yet, or stop maintenance before its next change."""
     break_lock: bool = False
     """End a paused operation and release the cluster lock. Nothing is reverted."""
 

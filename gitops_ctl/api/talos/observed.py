@@ -158,6 +158,8 @@ class ProxyObservation(Model):
     """True if a control plane currently renders the kube-proxy manifest."""
     lagging: Names = ()
     """The first kube-proxy Pods that are outdated or not ready."""
+    unavailable: Count | None = None
+    """Number of kube-proxy Pods that are terminating or not ready."""
 
 
 class KubePrismObservation(Model):
@@ -178,6 +180,26 @@ class Gate(Model):
     """True if the check passed."""
     message: Message = ""
     """Human-readable detail about the result."""
+
+
+class ProxyPodObservation(Model):
+    """The kube-proxy Pod on a machine's Node."""
+
+    name: DnsName
+    """Name of the Pod."""
+    updated: bool
+    """True if it was created from the DaemonSet's current template."""
+    ready: bool
+    """True if it is ready and not terminating."""
+
+
+class DrainObservation(Model):
+    """A drain that waits."""
+
+    message: Message
+    """The Pods that have not left the Node, and why."""
+    deadline: Timestamp
+    """Time at which the drain fails."""
 
 
 class OperationMachine(Model):
@@ -213,6 +235,8 @@ class OperationMachine(Model):
     """Flags, feature gates and admission plugins of its configuration that the requested Kubernetes no longer has."""
     cordoned: bool | None = None
     """True if an operation has cordoned the machine's Node for a reboot."""
+    drain: DrainObservation | None = None
+    proxy_pod: ProxyPodObservation | None = None
     kube_prism: KubePrismObservation | None = None
     gates: Annotated[tuple[Gate, ...], Field(max_length=8), KeyedList("name")] = ()
     """Results of the health checks after the machine was changed."""

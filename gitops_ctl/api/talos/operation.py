@@ -65,6 +65,8 @@ Action = Literal[
     "sync-kube-proxy",
     "drain-node",
     "uncordon-node",
+    "unstage-config",
+    "evict-kube-proxy",
 ]
 MachineStateName = Literal[
     "Pending",
@@ -145,7 +147,7 @@ class OperationRequest(Model):
     hash_before: Digest | None = None
     """Hash that the machine's active configuration must have before the change."""
     hash_wanted: Digest | None = None
-    """Hash of the configuration to apply."""
+    """Hash of the configuration to apply, or of the staged one that `unstage-config` discards."""
 
 
 class OperationClaim(Model):

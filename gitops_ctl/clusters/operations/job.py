@@ -48,6 +48,10 @@ class ClusterDescription(KindDescription):
         if get_str(operation, "status", "phase") == "Paused":
             paused = summarize_operation(operation)
             return {**row, **{name: paused[name] for name in ("ready", "reason", "message", "since")}}
+        if get_str(row, "reason") == "MaintenanceRunning" and (
+            wait := get_str(summarize_operation(operation), "message")
+        ):
+            return {**row, "message": f"{get_str(row, 'message')}: {wait}"}
         if get_str(row, "ready") == "True" and get_str(row, "reason") in IN_PROGRESS:
             return {**row, "ready": "Unknown"}
         if get_str(row, "ready") == "True" and actual != get_mode(obj):

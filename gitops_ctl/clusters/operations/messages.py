@@ -177,7 +177,7 @@ def describe_changes(operation: ClusterOperation) -> str:
     if operation.maintenance is not None and operation.claims:
         claimed = {claim.rpartition("/")[2].partition("#")[0] for claim in operation.claims}
         machines = sorted(claimed | {row.name for row in operation.state.progress if row.applied_at})
-        return f"nothing is undone, and these may have the change, active or staged: {format_list(machines)}"
+        return f"nothing is undone, and these may have the change: {format_list(machines)}"
     if not operation.helm_claims:
         return "nothing was changed"
     return (

@@ -84,12 +84,20 @@ class Action(enum.StrEnum):
     SYNC = "sync-kube-proxy"
     DRAIN = "drain-node"
     UNCORDON = "uncordon-node"
+    UNSTAGE = "unstage-config"
+    EVICT_PROXY = "evict-kube-proxy"
 
     @property
     def is_maintenance(self) -> bool:
         """True if only maintenance operations (patch rollouts and upgrades) use the action, and no migration does."""
-        on_nodes = (Action.DRAIN, Action.UNCORDON)
-        return self in (Action.PREPARE, Action.CONFIGURE, Action.STAGE, Action.REBOOT, Action.SYNC, *on_nodes)
+        on_machines = (Action.CONFIGURE, Action.STAGE, Action.UNSTAGE, Action.REBOOT)
+        on_nodes = (Action.DRAIN, Action.UNCORDON, Action.EVICT_PROXY)
+        return self in (Action.PREPARE, Action.SYNC, *on_machines, *on_nodes)
+
+    @property
+    def is_cleanup(self) -> bool:
+        """True if the action only takes back what the operation has prepared for a reboot."""
+        return self in (Action.UNSTAGE, Action.UNCORDON)
 
     @property
     def is_effect(self) -> bool:

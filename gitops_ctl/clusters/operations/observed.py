@@ -153,6 +153,15 @@ class ObservedKubeProxy(Record, frozen=True):
     missing: Annotated[tuple[str, ...], _read_object_names] = ()
     rendered: bool = False
     lagging: tuple[str, ...] = ()
+    unavailable: int = 0
+
+
+class ObservedProxyPod(Record, frozen=True):
+    """The kube-proxy Pod on one machine's Node."""
+
+    name: str
+    updated: bool
+    ready: bool
 
 
 class PendingChange(Record, frozen=True):
@@ -198,6 +207,8 @@ class ObservedMachine(Record, frozen=True):
     prism_port: Annotated[int, lambda obj, _: get_int(obj, "kubePrism", "port")] = 0
     gates: tuple[HealthGate, ...] = ()
     cordoned: bool = False
+    drain_message: Annotated[str, lambda obj, _: get_str(obj, "drain", "message")] = ""
+    proxy_pod: Annotated[ObservedProxyPod | None, _if_present(ObservedProxyPod)] = None
 
 
 class ObservedService(Record, frozen=True):

@@ -36,18 +36,41 @@ def summarize_operation(obj: JsonObject) -> JsonObject:
     """Summarize a TalosOperation. The keys are part of the JSON output."""
     status = get_object(obj, "status")
     phase = get_str(status, "phase", default="Pending")
-    condition = get_condition(status, "Paused" if phase == "Paused" else "Succeeded") or EMPTY
+    condition = _get_current_condition(status)
     reason = get_str(condition, "reason") if phase == "Paused" else phase
     return {
         **build_row(resources.TALOS_OPERATION, obj, condition),
         "ready": _READY_BY_PHASE.get(phase, "Unknown"),
         "reason": reason,
+        "message": _add_deadline(get_str(condition, "message"), status),
         "revision": get_str(obj, "spec", "sourceCommit"),
         "cluster": get_str(obj, "spec", "clusterRef", "name"),
         "target": _describe_target(get_object(obj, "spec")),
         "phase": phase,
         "step": get_str(status, "step"),
     }
+
+
+def _get_current_condition(status: JsonObject) -> JsonObject:
+    return get_condition(status, "Paused" if get_str(status, "phase") == "Paused" else "Succeeded") or EMPTY
+
+
+def _list_deadlines(status: JsonObject) -> dict[str, str]:
+    """Return the deadline of each of an operation's waits, by name. That of a drain comes from the worker."""
+    deadlines = {get_str(clock, "name"): get_str(clock, "deadline") for clock in get_objects(status, "clocks")}
+    for machine in get_objects(status, "observed", "machines") if "request" in deadlines else ():
+        if deadline := get_str(machine, "drain", "deadline"):
+            deadlines["drain"] = deadline
+    return deadlines
+
+
+def _add_deadline(message: str, status: JsonObject) -> str:
+    """Return the message of an operation with the time at which its current wait ends, if it has one."""
+    deadlines = _list_deadlines(status)
+    deadlines.pop("operation", None)
+    if len(deadlines) > 1:
+        deadlines.pop("worker", None)  # it restarts for as long as the worker answers
+    return f"{message} (until {min(deadlines.values())})" if message and deadlines else message
 
 
 def _describe_target(spec: JsonObject) -> str:
@@ -72,7 +95,7 @@ def explain_operation(obj: JsonObject) -> dict[str, JsonValue]:
         "phase": get_str(summary, "phase"),
         "step": get_str(summary, "step"),
         "reason": get_str(summary, "reason"),
-        "waitsFor": get_str(summary, "message"),
+        "waitsFor": get_str(_get_current_condition(status), "message"),
         "requestedBy": get_str(obj, "metadata", "annotations", f"{GROUP}/introduced-by"),
         "sourceCommit": get_str(obj, "spec", "sourceCommit"),
         "liveValue": get_str(cilium, "value", default="unset") if cilium else "",
@@ -91,8 +114,8 @@ def explain_operation(obj: JsonObject) -> dict[str, JsonValue]:
         details[f"job {get_str(job, 'name')}"] = get_str(job, "message") or get_str(job, "state")
     for request in get_objects(status, "requests"):
         details[f"request {get_str(request, 'action')}"] = get_str(request, "id")
-    for clock in get_objects(status, "clocks"):
-        details[f"until {get_str(clock, 'name')}"] = get_str(clock, "deadline")
+    for name, deadline in _list_deadlines(status).items():
+        details[f"until {name}"] = deadline
     return details
 
 

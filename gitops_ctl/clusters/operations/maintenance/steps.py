@@ -20,6 +20,7 @@ from gitops_ctl.clusters.operations.maintenance.checks import (
     needs_reboot,
     run_checks,
 )
+from gitops_ctl.clusters.operations.maintenance.cleanup import release_machine
 from gitops_ctl.clusters.operations.maintenance.patches import list_limited_effects, parse_patch
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout
 from gitops_ctl.clusters.operations.model import Action, Machine, MachinePhase, RequestResult, StatusMessage
@@ -28,6 +29,8 @@ from gitops_ctl.clusters.operations.plan.checks import REACHABLE_S, TRANSIENT_RE
 from gitops_ctl.clusters.operations.plan.machines import MachinesContext, fail_machine, read_receipts
 from gitops_ctl.clusters.operations.plan.step import (
     MINUTE_S,
+    RETURN_S,
+    RETURN_TIMER,
     StepInputs,
     StepOutcome,
     StepVerdict,
@@ -44,10 +47,6 @@ from gitops_ctl.core.conditions import format_list, pluralize
 HEALTHY_S: Final = 5 * MINUTE_S
 """How long the operation waits for the machines that it is not changing."""
 
-RETURN_S: Final = 20 * MINUTE_S
-"""How long a changed machine may take to be healthy again, which includes a server's firmware at a reboot."""
-
-_RETURN_TIMER: Final = "gate/return"
 _READY_TIMER: Final = "gate/min-ready"
 _FINISHED: Final = (MachinePhase.DONE, MachinePhase.ON_HOLD)
 
@@ -96,18 +95,37 @@ def request_for_cluster(inputs: StepInputs, action: Action, message: str) -> Ste
 def change_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Advance the machine whose turn it is. The step passes when every machine that is not on hold is done."""
     context = read_receipts(inputs)
-    if context.stop is not None or context.observe or context.requests:
+    if context.stop is not None:
         return context.outcome()
-    for machine in sorted(inputs.machines, key=lambda item: _rank_machine(context, item, observed)):
+    if context.observe or context.requests:
+        return _await_worker(context, observed)
+
+    # A machine that is put on hold during its turn keeps neither the staged change nor the cordon.
+    held = (machine for machine in inputs.machines if context.progress[machine.name].state is MachinePhase.ON_HOLD)
+    if any(release_machine(inputs, context, machine, observed) for machine in held):
+        return context.wait()
+
+    for machine in sorted(inputs.machines, key=lambda item: _rank_machine(inputs, context, item, observed)):
         if context.progress[machine.name].state in _FINISHED:
             continue
         if context.progress[machine.name].state is not MachinePhase.VERIFYING:
             _start(inputs, context, machine, observed)
         if context.progress[machine.name].state is MachinePhase.VERIFYING:
             _verify(inputs, context, machine, observed)
+        if context.progress[machine.name].state is MachinePhase.ON_HOLD:
+            return context.wait()  # its cordon may be left
         if context.progress[machine.name].state is not MachinePhase.DONE or context.observe:
             break
     return context.outcome()
+
+
+def _await_worker(context: MachinesContext, observed: ClusterObservation) -> StepOutcome:
+    """Return the wait for a request or an observation. For a drain, it names the Pods that have not left."""
+    for request in context.requests:
+        actual = observed.machines.get(request.machine)
+        if actual is not None and actual.drain_message:
+            context.message = f"waiting for the drain of {actual.name}: {actual.drain_message}"
+    return context.wait()
 
 
 def verify_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
@@ -146,11 +164,16 @@ def _list_limits(patch: ConfigPatch, inputs: StepInputs) -> list[LimitedEffect]:
     return list_limited_effects(parse_patch(patch.patch)) if is_used else []
 
 
-def _rank_machine(context: MachinesContext, machine: Machine, observed: ClusterObservation) -> int:
-    """Return a machine's sort key: started machines first, then unhealthy ones, whose change may be the repair."""
+def _rank_machine(inputs: StepInputs, context: MachinesContext, machine: Machine, observed: ClusterObservation) -> int:
+    """Return a machine's sort key: started machines first, then unhealthy ones, whose change may be the repair.
+
+    The machine at which the previous operation ended follows, because it may still fail.
+    """
     if context.progress[machine.name].state is not MachinePhase.PENDING:
         return 0
-    return 1 if describe_health(machine, observed) else 2
+    if describe_health(machine, observed):
+        return 1
+    return 2 if machine.name in inputs.unverified else 3
 
 
 def _start(inputs: StepInputs, context: MachinesContext, machine: Machine, observed: ClusterObservation) -> None:
@@ -218,14 +241,18 @@ def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, obse
     is_old = active not in ("", entry.hash_desired)
     failing = f"{entry.name}: it still runs the old configuration" if is_old else describe_result(machine, observed)
     rollout = inputs.operation.maintenance
-    ready_s = rollout.min_ready_seconds if isinstance(rollout, ConfigRollout) and entry.applied_at else 0
-    if failing and _has_expired(inputs, _RETURN_TIMER):
+    is_changed = bool(entry.applied_at) or entry.name in inputs.unverified
+    ready_s = rollout.min_ready_seconds if isinstance(rollout, ConfigRollout) and is_changed else 0
+    if failing and machine.held and not is_old:  # one that is about to reboot would pass as a healthy member of etcd
+        context.progress[entry.name] = replace(entry, state=MachinePhase.ON_HOLD, message="on hold")
+        context.observe = True
+    elif failing and inputs.has_expired(RETURN_TIMER):
         fail_machine(context, entry, "GateFailed", failing)  # so that a resume looks at the machine as it is
     elif failing:
-        _wait(context, ClusterProblem("GateFailed", failing), timer=_RETURN_TIMER, seconds=RETURN_S)
+        _wait(context, ClusterProblem("GateFailed", failing), timer=RETURN_TIMER, seconds=RETURN_S)
     elif actual is not None and actual.cordoned:  # also by an operation that ended before the machine was healthy
         context.add_request(new_request(inputs, Action.UNCORDON, machine=entry.name))
-    elif ready_s and not _has_expired(inputs, _READY_TIMER):
+    elif ready_s and not inputs.has_expired(_READY_TIMER):
         _wait(
             context,
             ClusterProblem("GateFailed", f"{entry.name} must stay healthy"),
@@ -236,12 +263,7 @@ def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, obse
         context.progress[entry.name] = replace(entry, state=MachinePhase.DONE, message="")
         context.message = f"{entry.name} is done"
         # The next machine starts from a new observation, and with new timers.
-        context.observe = bool(entry.applied_at or inputs.state.timer(_RETURN_TIMER))
-
-
-def _has_expired(inputs: StepInputs, name: str) -> bool:
-    timer = inputs.state.timer(name)
-    return timer is not None and inputs.now >= timer.deadline
+        context.observe = is_changed or inputs.state.timer(RETURN_TIMER) is not None
 
 
 def _wait(context: MachinesContext, problem: ClusterProblem, *, timer: str, seconds: float) -> None:

@@ -4,15 +4,15 @@ Talos ends by applying all of its bootstrap manifests. That could recreate kube-
 its old mode, so only a kube-proxy that runs is updated here.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from gitops_ctl.clusters.operations.maintenance import steps
 from gitops_ctl.clusters.operations.maintenance.checks import describe_health, run_checks
 from gitops_ctl.clusters.operations.maintenance.releases import KUBERNETES_BY_TALOS, REMOVED
 from gitops_ctl.clusters.operations.maintenance.spec import KubernetesUpgrade
-from gitops_ctl.clusters.operations.model import Action, Mode
-from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem
+from gitops_ctl.clusters.operations.model import Action, Mode, RequestResult, WorkerRequest
+from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedKubeProxy
 from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.clusters.operations.plan.step import (
     VERIFY_S,
@@ -20,9 +20,11 @@ from gitops_ctl.clusters.operations.plan.step import (
     StepOutcome,
     StepVerdict,
     Timeout,
+    new_request,
     pass_step,
     pause_step,
     wait_step,
+    worker_timeout,
 )
 from gitops_ctl.clusters.operations.plan.versions import parse_minor
 from gitops_ctl.core.conditions import format_list
@@ -39,12 +41,16 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     request = inputs.operation.maintenance
     assert isinstance(request, KubernetesUpgrade)
     held = _check_holds(inputs)
-    problems = [*check_versions(request.version, observed), *run_checks(inputs, observed), *([held] if held else [])]
+    skipped = {machine.name for machine in inputs.machines if machine.held}
+    versions = check_versions(request.version, observed, skipped=skipped)
+    problems = [*versions, *run_checks(inputs, observed), *([held] if held else [])]
     return steps.conclude_checks(problems)
 
 
-def check_versions(version: str, observed: ClusterObservation) -> Iterator[ClusterProblem]:
-    """Yield each reason why this cluster cannot be upgraded to `version`."""
+def check_versions(
+    version: str, observed: ClusterObservation, *, skipped: Collection[str] = ()
+) -> Iterator[ClusterProblem]:
+    """Yield each reason why this cluster, without the `skipped` machines, cannot be upgraded to `version`."""
     target = parse_minor(version)
     lowest = parse_minor(observed.lowest_version)
     if target is None or target not in REMOVED:
@@ -57,7 +63,7 @@ def check_versions(version: str, observed: ClusterObservation) -> Iterator[Clust
     elif lowest is not None and target not in (lowest, lowest + 1):
         message = f"the cluster runs {observed.lowest_version}, so spec.kubernetes.version must be in 1.{lowest}"
         yield ClusterProblem(_UNSUPPORTED, f"{message} or 1.{lowest + 1}, not {version}")
-    for actual in (actual for actual in observed.machines.values() if actual.version):
+    for actual in (actual for actual in observed.machines.values() if actual.version and actual.name not in skipped):
         if target not in KUBERNETES_BY_TALOS.get(parse_minor(actual.version) or 0, ()):
             message = f"{actual.name} runs Talos {actual.version}, which is not known to support Kubernetes {version}"
             yield ClusterProblem(_UNSUPPORTED, message)
@@ -98,9 +104,62 @@ def sync_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOut
 
 def verify_upgrade(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Wait until kube-proxy, if it runs, is ready. Then finish once the machines are healthy and upgraded."""
-    if _runs_kube_proxy(inputs, observed) and (missing := "; ".join(check_kube_proxy(observed.proxy))):
-        return wait_step(missing, Timeout("kube-proxy", VERIFY_S, "KubeProxyNotReady", missing))
-    return steps.verify_machines(inputs, observed)
+    proxy = observed.proxy
+    if proxy is None or not _runs_kube_proxy(inputs, observed) or not check_kube_proxy(proxy):
+        return steps.verify_machines(inputs, observed)
+    if (waiting := _advance_kube_proxy(inputs, observed, proxy)) is not None:
+        return waiting
+
+    outcome = steps.verify_machines(inputs, observed)
+    if outcome.verdict is not StepVerdict.FINISH or not proxy.lagging:
+        return outcome
+    note = f"on Nodes that were left out, these Pods are outdated or not ready: {format_list(proxy.lagging)}"
+    return replace(outcome, status=replace(outcome.status, message=f"{outcome.status.message}; {note}"))
+
+
+def _advance_kube_proxy(
+    inputs: StepInputs, observed: ClusterObservation, proxy: ObservedKubeProxy
+) -> StepOutcome | None:
+    """Return the wait until each machine that is not on hold runs the new kube-proxy; None once all do.
+
+    A DaemonSet replaces no Pod while another is unavailable, so a dead Node would stop it for good. The outdated Pods
+    are then evicted one at a time, and the DaemonSet recreates them.
+    """
+    if (request := inputs.state.request(Action.EVICT_PROXY)) is not None:
+        return _await_eviction(inputs, request)
+    if proxy.missing:
+        return _wait_for_kube_proxy("; ".join(check_kube_proxy(proxy)))
+
+    outdated = {}
+    for machine in (machine for machine in inputs.machines if not machine.held):
+        actual = observed.machines.get(machine.name)
+        pod = actual.proxy_pod if actual is not None else None
+        if pod is None or not pod.ready:
+            name = pod.name if pod is not None else "of kube-proxy"
+            return _wait_for_kube_proxy(f"the Pod {name} on {machine.name} is not ready")
+        if not pod.updated:
+            outdated[machine.name] = pod.name
+    if not outdated:
+        return None
+
+    name = next(iter(outdated))
+    if proxy.unavailable:
+        return _await_eviction(inputs, new_request(inputs, Action.EVICT_PROXY, machine=name))
+    return _wait_for_kube_proxy(f"the Pod {outdated[name]} on {name} is not updated yet")
+
+
+def _await_eviction(inputs: StepInputs, request: WorkerRequest) -> StepOutcome:
+    receipt = inputs.operation.receipts.get(request.id)
+    message = f"the cluster worker is replacing the Pod of kube-proxy on {request.machine}"
+    if receipt is None:
+        return replace(wait_step(message, worker_timeout(f"{request.id} has no receipt")), requests=(request,))
+    if receipt.result is not RequestResult.DONE:
+        return pause_step("KubeProxyNotReady", receipt.message)
+    return replace(wait_step(message), observe=True)
+
+
+def _wait_for_kube_proxy(message: str) -> StepOutcome:
+    return wait_step(f"waiting: {message}", Timeout("kube-proxy", VERIFY_S, "KubeProxyNotReady", message))
 
 
 def _runs_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> bool:

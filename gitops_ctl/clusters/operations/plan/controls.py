@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from gitops_ctl.clusters.operations import messages
+from gitops_ctl.clusters.operations.maintenance.cleanup import needs_cleanup
 from gitops_ctl.clusters.operations.maintenance.start import is_still_requested
 from gitops_ctl.clusters.operations.model import (
     ClusterRecord,
@@ -11,8 +12,7 @@ from gitops_ctl.clusters.operations.model import (
     Phase,
     StatusMessage,
 )
-from gitops_ctl.clusters.operations.plan.machines import IN_FLIGHT
-from gitops_ctl.clusters.operations.plan.sequence import count_steps_since_mode
+from gitops_ctl.clusters.operations.plan.sequence import CLEANUP_STEP, count_steps_since_mode
 from gitops_ctl.clusters.operations.plan.step import StepInputs
 
 
@@ -37,7 +37,7 @@ def check_cancellation(inputs: StepInputs) -> OperationState | None:
     """Return the operation's Cancelled state if a user's commit ends it now; otherwise None.
 
     `breakLock` ends a paused operation. `cancel` or a changed target ends a migration that has not set the cluster's
-    mode yet, and maintenance between two machines.
+    mode yet, and maintenance that has nothing to clean up.
     """
     controls = inputs.authorization.controls
     operation = inputs.operation
@@ -50,9 +50,25 @@ def check_cancellation(inputs: StepInputs) -> OperationState | None:
     if not _may_cancel(inputs):
         return None
     if controls.cancel:
-        status = StatusMessage("Cancelled", f"cancelled by a signed commit; {messages.describe_changes(operation)}")
-        return finish(replace(state, controls=controls), Phase.CANCELLED, status)
+        return finish_cancelled(inputs, remains=messages.describe_changes(operation))
     return check_target_changed(inputs)
+
+
+def should_clean_up(inputs: StepInputs) -> bool:
+    """Return True if a commit has ended a patch rollout that must first enter its step for cleaning up."""
+    operation = inputs.operation
+    if not needs_cleanup(operation) or inputs.state.step == CLEANUP_STEP.name:
+        return False
+    return inputs.authorization.controls.cancel or not is_still_requested(operation, inputs.authorization)
+
+
+def finish_cancelled(inputs: StepInputs, *, remains: str) -> OperationState:
+    """Return the Cancelled state of an operation that a commit has ended. `remains` says what it has changed."""
+    controls = inputs.authorization.controls
+    if not controls.cancel and (cause := _describe_changed_target(inputs)):
+        return finish(inputs.state, Phase.CANCELLED, StatusMessage("TargetChanged", f"{cause}; {remains}"))
+    status = StatusMessage("Cancelled", f"cancelled by a signed commit; {remains}")
+    return finish(replace(inputs.state, controls=controls), Phase.CANCELLED, status)
 
 
 def check_target_changed(inputs: StepInputs) -> OperationState | None:
@@ -62,27 +78,31 @@ def check_target_changed(inputs: StepInputs) -> OperationState | None:
     accepted revision has another mode. The revision alone is enough, because a Sync does not apply a change back
     without a new consent.
     """
+    cause = _describe_changed_target(inputs)
+    if not cause:
+        return None
+    status = StatusMessage("TargetChanged", f"{cause}; {messages.describe_changes(inputs.operation)}")
+    return finish(inputs.state, Phase.CANCELLED, status)
+
+
+def _describe_changed_target(inputs: StepInputs) -> str:
     operation = inputs.operation
     if operation.maintenance is not None:
         if is_still_requested(operation, inputs.authorization):
-            return None
-        cause = f"the accepted revision no longer has this spec.{operation.maintenance.field}"
-    elif inputs.cluster.mode != inputs.target:
-        cause = f"spec.cni.kubeProxy is now {inputs.cluster.mode}"
-    elif inputs.authorization.mode not in (None, inputs.target):
-        cause = f"spec.cni.kubeProxy is now {inputs.authorization.mode} in the accepted revision"
-    else:
-        return None
-
-    status = StatusMessage("TargetChanged", f"{cause}; {messages.describe_changes(operation)}")
-    return finish(operation.state, Phase.CANCELLED, status)
+            return ""
+        return f"the accepted revision no longer has this spec.{operation.maintenance.field}"
+    if inputs.cluster.mode != inputs.target:
+        return f"spec.cni.kubeProxy is now {inputs.cluster.mode}"
+    if inputs.authorization.mode not in (None, inputs.target):
+        return f"spec.cni.kubeProxy is now {inputs.authorization.mode} in the accepted revision"
+    return ""
 
 
 def describe_ignored_controls(inputs: StepInputs) -> str:
     """Say why a `cancel` or `breakLock` that did not end the operation has no effect now. Empty if neither is set."""
     controls = inputs.authorization.controls
     if controls.cancel and inputs.operation.maintenance is not None:
-        return "spec.cni.operation.cancel takes effect when the current machine is done"
+        return "spec.cni.operation.cancel takes effect when nothing is staged, cordoned or under way"
     if controls.cancel:
         return messages.describe_cancel_ignored(inputs.target)
     return messages.describe_break_ignored() if controls.break_lock else ""
@@ -97,14 +117,13 @@ def _may_cancel(inputs: StepInputs) -> bool:
     """Return True if the operation can be cancelled now.
 
     A migration can until it sets the cluster's mode or touches a machine. A Helm Job before that point is like a merged
-    pull request: Cilium and kube-proxy then run side by side. Maintenance can while it is paused or between two
-    machines, if every request that the worker has started has a result.
+    pull request: Cilium and kube-proxy then run side by side. Maintenance can if every request that the worker
+    has started has a result, and there is nothing to clean up. Otherwise its step for that ends it.
     """
     operation = inputs.operation
     state = inputs.state
     if operation.maintenance is not None:
-        is_busy = state.phase is not Phase.PAUSED and any(entry.state in IN_FLIGHT for entry in state.progress)
-        return not is_busy and operation.claims <= operation.receipts.keys()
+        return not needs_cleanup(operation) and operation.claims <= operation.receipts.keys()
     if state.progress or operation.claims - operation.helm_claims:
         return False
     since = count_steps_since_mode(operation)

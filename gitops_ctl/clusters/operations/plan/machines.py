@@ -1,15 +1,17 @@
 """Track each machine's progress through an operation, from the requests to the worker and their receipts."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from gitops_ctl.clusters.operations.model import (
     Action,
+    ClusterOperation,
     MachinePhase,
     MachineProgress,
     RequestResult,
     WorkerRequest,
 )
+from gitops_ctl.clusters.operations.plan.start import newest_operation
 from gitops_ctl.clusters.operations.plan.step import (
     StepInputs,
     StepOutcome,
@@ -34,6 +36,7 @@ _ACTIVITIES = {
     Action.DRAIN: "draining",
     Action.REBOOT: "rebooting",
     Action.UNCORDON: "uncordoning",
+    Action.UNSTAGE: "discarding the staged change of",
 }
 
 
@@ -65,8 +68,13 @@ class MachinesContext:
             return replace(self.stop, progress=progress, requests=requests)
         if all(entry.state in (MachinePhase.DONE, MachinePhase.ON_HOLD) for entry in progress):
             return replace(pass_step(), progress=progress)
+        return self.wait()
+
+    def wait(self) -> StepOutcome:
+        """Return the outcome that keeps the step waiting, even if no machine is left to change."""
+        waiting = wait_step(self.message, *self.timeouts)
         return replace(
-            wait_step(self.message, *self.timeouts), progress=progress, requests=requests, observe=self.observe
+            waiting, progress=tuple(self.progress.values()), requests=tuple(self.requests), observe=self.observe
         )
 
 
@@ -75,11 +83,15 @@ def read_receipts(inputs: StepInputs) -> MachinesContext:
 
     It keeps the requests that have no result yet. Its `stop` is set if a machine failed or a needed one was deleted.
     """
-    context = MachinesContext({entry.name: entry for entry in _list_progress(inputs)})
-    context.stop = check_missing_machines(inputs)
-    if context.stop is not None:
-        return context
+    missing = check_missing_machines(inputs)
+    if missing is not None:
+        return MachinesContext({entry.name: entry for entry in _list_progress(inputs)}, stop=missing)
+    return collect_progress(inputs)
 
+
+def collect_progress(inputs: StepInputs) -> MachinesContext:
+    """Return the context of `read_receipts` for the machines that still exist, whichever were deleted."""
+    context = MachinesContext({entry.name: entry for entry in _list_progress(inputs)})
     for request in inputs.state.requests:
         if request.machine in context.progress:
             _handle_request(inputs, context, request)
@@ -111,6 +123,14 @@ def _is_still_needed(entry: MachineProgress) -> bool:
     return entry.state is not MachinePhase.DONE and (entry.role == "controlplane" or entry.state in IN_FLIGHT)
 
 
+def list_unverified(operations: Iterable[ClusterOperation]) -> frozenset[str]:
+    """Return the machines that the last operation with any progress changed, and did not see stay healthy."""
+    ended = (operation for operation in operations if operation.is_finished and operation.state.progress)
+    last = newest_operation(ended)
+    progress = last.state.progress if last is not None else ()
+    return frozenset(entry.name for entry in progress if entry.state in (MachinePhase.VERIFYING, MachinePhase.FAILED))
+
+
 def reset_failed(progress: tuple[MachineProgress, ...]) -> tuple[MachineProgress, ...]:
     """Return the progress after a resume: machines that failed, or are in their second attempt, are Pending again."""
     retried = (MachinePhase.FAILED, MachinePhase.PREPARING)
@@ -140,12 +160,12 @@ def _list_progress(inputs: StepInputs) -> Iterator[MachineProgress]:
 def _handle_request(inputs: StepInputs, context: MachinesContext, request: WorkerRequest) -> None:
     """Update `context` for one request to the worker: process its result, or keep waiting for it.
 
-    A request that the worker has not started is withdrawn if its machine is now on hold.
+    A request that the worker has not started is withdrawn if its machine is now on hold, unless it only cleans up.
     """
     entry = context.progress[request.machine]
     receipt = inputs.operation.receipts.get(request.id)
     is_held = any(machine.held and machine.name == entry.name for machine in inputs.machines)
-    if receipt is None and is_held and not inputs.is_claimed(request):
+    if receipt is None and is_held and not request.action.is_cleanup and not inputs.is_claimed(request):
         context.progress[entry.name] = replace(entry, state=MachinePhase.ON_HOLD, message="on hold")
         context.observe = True
         return
@@ -164,6 +184,9 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
         case RequestResult.DONE if request.action is Action.DRAIN:
             context.progress[entry.name] = replace(entry, state=MachinePhase.DRAINED, message="")
             context.message = f"{entry.name} is drained for its reboot"
+        case RequestResult.DONE if request.action is Action.UNSTAGE:
+            context.progress[entry.name] = replace(entry, state=MachinePhase.PENDING, message="")
+            context.message = f"{entry.name} no longer has the change staged"
         case RequestResult.DONE if request.action is Action.UNCORDON:
             context.message = f"{entry.name} takes Pods again"
         case RequestResult.DONE:

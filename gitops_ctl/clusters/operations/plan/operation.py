@@ -45,9 +45,12 @@ from gitops_ctl.clusters.operations.plan.controls import (
     describe_ignored_controls,
     find_queue_reason,
     finish,
+    finish_cancelled,
+    should_clean_up,
 )
-from gitops_ctl.clusters.operations.plan.machines import reset_failed
+from gitops_ctl.clusters.operations.plan.machines import list_unverified, reset_failed
 from gitops_ctl.clusters.operations.plan.sequence import (
+    CLEANUP_STEP,
     OperationStep,
     count_steps_since_mode,
     get_current_step,
@@ -267,9 +270,12 @@ def _plan_running(inputs: ClusterPlanInputs, operation: ClusterOperation) -> Clu
 
     # A signed commit can cancel the operation, or resume it after a failure.
     step_inputs = _build_step_inputs(inputs, operation)
-    cancelled = check_cancellation(step_inputs)
-    if cancelled is not None:
-        return _decide(inputs, operation, cancelled)
+    ending = check_cancellation(step_inputs)
+    if ending is None and should_clean_up(step_inputs):
+        # This write withdraws a drain or a reboot, so the worker evicts no further Pod and cannot claim the reboot.
+        ending = _enter_step(inputs, operation, CLEANUP_STEP)
+    if ending is not None:
+        return _decide(inputs, operation, ending)
     if state.phase is Phase.PAUSED:
         return _decide(inputs, operation, _resume_if_requested(inputs, operation))
 
@@ -395,6 +401,8 @@ def _apply_outcome(inputs: ClusterPlanInputs, operation: ClusterOperation, outco
             return _enter_step(inputs, operation, get_previous_step(operation))
         case StepVerdict.FINISH:
             return finish(operation.state, Phase.SUCCEEDED, outcome.status)
+        case StepVerdict.CANCEL:
+            return finish_cancelled(_build_step_inputs(inputs, operation), remains=outcome.status.message)
         case StepVerdict.PAUSE:
             return _pause(inputs, operation, outcome.status)
         case StepVerdict.WAIT:
@@ -525,7 +533,10 @@ def _describe_suspension(inputs: ClusterPlanInputs) -> str:
 
 
 def _build_step_inputs(inputs: ClusterPlanInputs, operation: ClusterOperation) -> StepInputs:
-    return StepInputs(inputs.cluster, inputs.machines, operation, inputs.authorization, inputs.now, inputs.location)
+    unverified = list_unverified(inputs.operations)
+    return StepInputs(
+        inputs.cluster, inputs.machines, operation, inputs.authorization, inputs.now, inputs.location, unverified
+    )
 
 
 def _decide(inputs: ClusterPlanInputs, operation: ClusterOperation, state: OperationState) -> ClusterDecision:

@@ -15,6 +15,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.steps_objects import (
 )
 from gitops_ctl.clusters.operations.maintenance import steps as maintenance
 from gitops_ctl.clusters.operations.maintenance import upgrade
+from gitops_ctl.clusters.operations.maintenance.cleanup import clean_up
 from gitops_ctl.clusters.operations.model import ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.operations.plan.step import StepFunction
 
@@ -56,12 +57,16 @@ STEPS: Final[dict[Mode, tuple[OperationStep, ...]]] = {
     ),
 }
 
+CLEANUP_STEP: Final = OperationStep("config/5-clean-up", Phase.CONFIGURING, clean_up)
+"""Entered from any step when a commit ends the rollout. A rollout that succeeds finishes before it."""
+
 MAINTENANCE_STEPS: Final[dict[str, tuple[OperationStep, ...]]] = {
     "config": (
         OperationStep("config/1-preflight", Phase.PREFLIGHT, maintenance.preflight),
         OperationStep("config/2-dry-run", Phase.PREFLIGHT, maintenance.prepare),
         OperationStep("config/3-configure-machines", Phase.CONFIGURING, maintenance.change_machines),
         OperationStep("config/4-verify", Phase.CONFIGURING, maintenance.verify_machines),
+        CLEANUP_STEP,
     ),
     # The worker takes the component to change from the name of the step.
     "kubernetes": (

@@ -37,6 +37,10 @@ OPERATION_S: Final = 72 * 3600.0
 MACHINE_S: Final = 30 * MINUTE_S
 """Added to `OPERATION_S` for each machine."""
 
+RETURN_S: Final = 20 * MINUTE_S
+"""How long a changed machine may take to be healthy again, which includes a server's firmware at a reboot."""
+
+RETURN_TIMER: Final = "gate/return"
 OPERATION_TIMER: Final = "operation"
 WORKER_TIMER: Final = "worker"
 REQUEST_TIMER: Final = "request"
@@ -53,6 +57,8 @@ class StepVerdict(enum.Enum):
     WAIT = enum.auto()
     PAUSE = enum.auto()
     FINISH = enum.auto()
+    CANCEL = enum.auto()
+    """End an operation that is no longer wanted. The outcome's message says what remains of it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +100,7 @@ class StepInputs:
     Attributes:
         machines: the cluster's machines, control planes first, each group sorted by name.
         location: where the Cilium values must be changed.
+        unverified: the machines that the previous operation changed, and did not see stay healthy before it ended.
     """
 
     cluster: Cluster
@@ -102,6 +109,7 @@ class StepInputs:
     authorization: ClusterAuthorization
     now: datetime
     location: ValuesStatus = DEFAULT_LOCATION
+    unverified: frozenset[str] = frozenset()
 
     @property
     def state(self) -> OperationState:
@@ -114,6 +122,11 @@ class StepInputs:
     def is_claimed(self, request: WorkerRequest) -> bool:
         """Return True if the worker has started the request and has not reported its result yet."""
         return request.id in self.operation.claims and request.id not in self.operation.receipts
+
+    def has_expired(self, name: str) -> bool:
+        """Return True if the operation has a timer of that name, and its deadline has passed."""
+        timer = self.state.timer(name)
+        return timer is not None and self.now >= timer.deadline
 
 
 StepFunction = Callable[[StepInputs, ClusterObservation], StepOutcome]

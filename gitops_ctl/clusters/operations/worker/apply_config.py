@@ -32,7 +32,11 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError, TransientError
 
 POLL_S: Final = 2.0
-_RESULTS: Final = {Action.STAGE: ("staged", "for the next boot"), Action.REBOOT: ("rebooted", "into the change")}
+_RESULTS: Final = {
+    Action.STAGE: ("staged", "for the next boot"),
+    Action.UNSTAGE: ("discarded", "the staged change"),
+    Action.REBOOT: ("rebooted", "into the change"),
+}
 
 
 class ReadBackState(enum.Enum):
@@ -117,6 +121,36 @@ async def apply_mode(
     return replace(outcome, message=f"{outcome.message}: {difference}")
 
 
+async def unstage_config(
+    request: WorkerRequest,
+    watch: MachineWatch,
+    *,
+    claim: Callable[[], Awaitable[RequestClaim]],
+    settle: Callable[[ApplyAttempt], Awaitable[RequestOutcome]],
+) -> RequestOutcome:
+    """Discard the staged configuration that the request names. The arguments and errors are those of `apply_mode`.
+
+    Talos has no call for that. Staging the active configuration replaces the saved one, and restarts nothing.
+    """
+    try:
+        async with watch.connect() as machine:
+            await machine.require_identity()
+            configuration = await read_configuration(machine, base=None)
+    except TransientError as error:
+        raise MachineUnavailable(error) from error
+    except GitopsError as error:
+        return refused_outcome(error)
+    if (configuration.hash_active, configuration.hash_persistent) != (request.hash_before, request.hash_desired):
+        return RequestOutcome(RequestResult.DONE, "nothing to discard: the change is no longer staged")
+
+    claimed = await claim()
+    try:
+        claimed.require_fresh()
+    except PreconditionFailed as error:
+        return refused_outcome(error)
+    return await settle(await _send(watch, configuration.active, staged=True))
+
+
 async def _prepare_config(
     request: WorkerRequest,
     watch: MachineWatch,
@@ -182,7 +216,8 @@ async def read_back(
             done, detail = _RESULTS.get(request.action, ("applied", "without a reboot"))
             lost = "the reply was lost, but reading the configuration back confirmed it"
             message = f"{done} {detail}" if attempt.accepted else f"{done}; {lost}"
-            return RequestOutcome(RequestResult.DONE, message, request.hash_desired, attempt.warnings)
+            applied = request.hash_before if request.action is Action.UNSTAGE else request.hash_desired
+            return RequestOutcome(RequestResult.DONE, message, applied, attempt.warnings)
         if state is ReadBackState.UNCHANGED and attempt.errors:
             return RequestOutcome(
                 RequestResult.REFUSED, "; ".join(attempt.errors), warnings=attempt.warnings, reason="ApplyRefused"
@@ -216,7 +251,11 @@ async def _read_state(request: WorkerRequest, watch: MachineWatch) -> ReadBackSt
     hashes = (configuration.hash_active, configuration.hash_persistent)
     old = request.hash_before
     new = request.hash_desired
-    if hashes == ((old, new) if request.action is Action.STAGE else (new, new)):
+    before, after = {
+        Action.STAGE: ((old, old), (old, new)),
+        Action.UNSTAGE: ((old, new), (old, old)),
+        Action.REBOOT: ((old, new), (new, new)),
+    }.get(request.action, ((old, old), (new, new)))
+    if hashes == after:
         return ReadBackState.DESIRED
-    is_unchanged = hashes == ((old, new) if request.action is Action.REBOOT else (old, old))
-    return ReadBackState.UNCHANGED if is_unchanged else ReadBackState.OTHER
+    return ReadBackState.UNCHANGED if hashes == before else ReadBackState.OTHER

@@ -116,6 +116,7 @@ class ClusterRunner:
         self._watches: dict[str, MachineWatch] = {}
         self._tasks: dict[str, asyncio.Task[None]] = {}
         self._executions: dict[str, asyncio.Task[None]] = {}
+        self._drains: set[str] = set()
         self._retry_at_s: dict[str, float] = {}
         self._requested_s: dict[str, float] = {}
         self._written_s = -deps.intervals.write_s
@@ -293,8 +294,10 @@ class ClusterRunner:
         for known in (self._requested_s, self._retry_at_s):
             for gone in known.keys() - pending.keys():
                 del known[gone]
+        # A withdrawn drain may still cordon its Node, so the observation that decides what to clean up waits for it.
+        is_drain_ending = bool(self._drains - pending.keys())
         for request in pending.values():
-            if request.action is Action.OBSERVE and request.id not in self._requested_s:
+            if request.action is Action.OBSERVE and request.id not in self._requested_s and not is_drain_ending:
                 self._requested_s[request.id] = self._clock.boot_s()
                 self._observe_now()
             elif request.action.is_effect and request.id not in operation.receipts and not self._stopping:
@@ -315,6 +318,8 @@ class ClusterRunner:
         executor = RequestExecutor(
             store, own=self._deps.own, cluster=self.key, access=self, timeouts=self._deps.intervals.timeouts
         )
+        if request.action in (Action.DRAIN, Action.REBOOT):
+            self._drains.add(request.id)
         self._executions[request.id] = asyncio.create_task(self._execute(request, executor), name=request.id)
 
     def _has_observed_all(self) -> bool:
@@ -335,6 +340,7 @@ class ClusterRunner:
         finally:
             self._retry_at_s[request.id] = self._clock.boot_s() + self._deps.intervals.observe_s
             del self._executions[request.id]
+            self._drains.discard(request.id)
             self._target_task.trigger()
             self.trigger()
 

@@ -12,7 +12,7 @@ from typing import Final, Literal
 from gitops_ctl.api.talos.cluster import DEFAULT_PROXY_IMAGE
 from gitops_ctl.api.talos.fields import PendingConfigPath
 from gitops_ctl.api.talos.machine import MachineObservation
-from gitops_ctl.api.talos.observed import Gate, KubePrismObservation, OperationMachine
+from gitops_ctl.api.talos.observed import Gate, KubePrismObservation, OperationMachine, ProxyPodObservation
 from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.clusters.operations.worker.drain import is_cordoned_by_us
 from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit
@@ -153,6 +153,7 @@ def build_operation_machine(
     snapshots: Iterable[MachineSnapshot],
     nodes: Mapping[str, JsonObject],
     mirrors: Sequence[JsonObject],
+    proxy_pod: ProxyPodObservation | None = None,
 ) -> OperationMachine:
     """Return a machine's entry of `TalosOperation.status.observed.machines`: its state, hashes and health checks.
 
@@ -191,6 +192,8 @@ def build_operation_machine(
         removed_settings=_list_removed(configuration, desired_mode.edit) or None,
         etcd_voters=tuple(name[:MAX_NAME_LENGTH] for name in snapshot.etcd_voters[:_MAX_LISTED]) or None,
         cordoned=is_cordoned_by_us(node) or None,
+        drain=snapshot.drain,
+        proxy_pod=proxy_pod,
         kube_prism=KubePrismObservation(healthy=snapshot.prism.healthy, port=snapshot.prism.port or None)
         if snapshot.prism
         else None,

@@ -1,27 +1,41 @@
-"""Drain a Node before its Talos machine reboots, and uncordon it afterwards.
+"""Drain a Node before its Talos machine reboots, uncordon it afterwards, and evict an outdated kube-proxy.
 
 As in Talos's own upgrade, Pods leave through the eviction API, which respects PodDisruptionBudgets, and those that
-nothing would recreate elsewhere stay. Both actions are safe to repeat, so the worker records no claim before them.
+nothing would recreate elsewhere stay. These actions are safe to repeat, so the worker records no claim before them.
 """
 
 from collections.abc import Awaitable, Callable
+from datetime import timedelta
 from typing import Final
 
 import structlog
 
 from gitops_ctl.api.names import ANNOTATION_CORDONED_BY, FIELD_MANAGER_CNI_WORKER
+from gitops_ctl.api.talos.observed import DrainObservation
 from gitops_ctl.clusters.operations.model import RequestResult
-from gitops_ctl.clusters.operations.worker.operation_store import PreconditionFailed, RequestOutcome, refused_outcome
-from gitops_ctl.core.conditions import format_list, is_true
-from gitops_ctl.core.errors import Conflict, GitopsError, NotFound, RateLimited, TransientError
+from gitops_ctl.clusters.operations.worker.observe import kube_proxy
+from gitops_ctl.clusters.operations.worker.observe.rollout_status import is_pod_updated
+from gitops_ctl.clusters.operations.worker.operation_store import (
+    PreconditionFailed,
+    RequestOutcome,
+    RequestWithdrawn,
+    refused_outcome,
+)
+from gitops_ctl.clusters.talos.manifests import NAMESPACE
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, format_list, is_true, truncate
+from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, NotFound, RateLimited, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import NODE
+from gitops_ctl.kube.resources import DAEMON_SET, NODE
 from gitops_ctl.kube.retry import with_preconditions
 
 _POLL_S: Final = 5.0
 _UNCORDON_S: Final = 60.0
+
+RequirePending = Callable[[], Awaitable[object]]
+"""Raises RequestWithdrawn if the drain is no longer wanted."""
 
 log = structlog.get_logger(__name__)
 
@@ -32,21 +46,31 @@ def is_cordoned_by_us(node: JsonObject) -> bool:
 
 
 async def drain_node(
-    client: KubeClient, name: str, *, operation: str, timeout_s: float, require_pending: Callable[[], Awaitable[object]]
+    client: KubeClient,
+    name: str,
+    *,
+    operation: str,
+    timeout_s: float,
+    require_pending: RequirePending,
+    on_wait: Callable[[DrainObservation], None],
 ) -> RequestOutcome:
     """Cordon a Node and evict its Pods, and return the outcome.
 
     If they do not leave within `timeout_s`, or an error is permanent, the Node is uncordoned and the outcome is
-    refused. `operation` is the name of the TalosOperation, which is recorded on the Node.
+    refused. `operation` is the name of the TalosOperation, which is recorded on the Node. `on_wait` is told what
+    remains after each round of evictions.
 
     Raises:
-        RequestWithdrawn: from `require_pending`, which is called before each round of evictions.
+        RequestWithdrawn: from `require_pending`, which is called before the cordon and before each eviction.
     """
     end_s = client.clock.boot_s() + timeout_s
+    deadline = to_rfc3339(client.clock.wall() + timedelta(seconds=timeout_s))
     while True:
         await require_pending()
         try:
-            remaining = await _evict_pods(client, name, operation=operation)
+            remaining = await _evict_pods(client, name, operation=operation, require_pending=require_pending)
+        except RequestWithdrawn:
+            raise
         except (Conflict, TransientError) as error:
             log.info("drain is retried", node=name, code=error.code.name, error=error.message)
             remaining = [error.message]
@@ -57,6 +81,7 @@ async def drain_node(
             return RequestOutcome(RequestResult.DONE, f"the Node {name} is drained")
         if client.clock.boot_s() >= end_s:
             break
+        on_wait(DrainObservation(message=truncate(format_list(remaining), limit=MESSAGE_LIMIT), deadline=deadline))
         await client.clock.sleep(_POLL_S)
     reopened = await uncordon_node(client, name)
     message = (
@@ -87,7 +112,23 @@ async def uncordon_node(client: KubeClient, name: str) -> RequestOutcome:
             return RequestOutcome(RequestResult.DONE, "the Node has no cordon of this operation")
 
 
-async def _evict_pods(client: KubeClient, name: str, *, operation: str) -> list[str]:
+async def evict_kube_proxy(client: KubeClient, name: str) -> RequestOutcome:
+    """Evict the kube-proxy Pod of a Node if it is outdated, so that its DaemonSet creates a current one."""
+    try:
+        daemonset = await client.get(DAEMON_SET.path(NAMESPACE, kube_proxy.NAME))
+        pods = await client.list_all(kube_proxy.PODS, label_selector=kube_proxy.POD_LABELS)
+        for pod in pods.items:
+            if get_str(pod, "spec", "nodeName") == name and not is_pod_updated(daemonset, pod):
+                await _request_eviction(client, pod)
+    except NotFound as error:
+        log.info("kube-proxy needs no eviction", node=name, error=error.message)
+    except (BlockedError, RateLimited, Refused) as error:
+        message = f"the Pod of kube-proxy on {name} could not be evicted: {error.message}"
+        return RequestOutcome(RequestResult.REFUSED, message)
+    return RequestOutcome(RequestResult.DONE, f"the Node {name} has no outdated Pod of kube-proxy")
+
+
+async def _evict_pods(client: KubeClient, name: str, *, operation: str, require_pending: RequirePending) -> list[str]:
     """Cordon the Node and request the eviction of the Pods that must leave. Return a description of each.
 
     A Pod that is already terminating is left out if the Node is not Ready.
@@ -102,6 +143,7 @@ async def _evict_pods(client: KubeClient, name: str, *, operation: str) -> list[
     for pod in filter(_must_leave, pods.items):
         subject = f"Pod {NamespacedName.from_object(pod)}"
         if not is_terminating(pod):
+            await require_pending()
             remaining.append(f"{subject} {await _evict(client, pod)}")
         elif has_kubelet:
             remaining.append(f"{subject} is still terminating")
@@ -116,7 +158,18 @@ def _must_leave(pod: JsonObject) -> bool:
 
 
 async def _evict(client: KubeClient, pod: JsonObject) -> str:
-    """Request the eviction of this Pod, never of a successor with its name, and describe the result."""
+    """Request the eviction of a Pod, and describe the result."""
+    try:
+        await _request_eviction(client, pod)
+    except RateLimited as error:
+        return f"is protected: {error.message}"
+    except NotFound:
+        return "has just ended"
+    return "is still terminating"
+
+
+async def _request_eviction(client: KubeClient, pod: JsonObject) -> None:
+    """Request the eviction of this Pod, never of a successor with its name."""
     key = NamespacedName.from_object(pod)
     eviction: JsonObject = {
         "apiVersion": "policy/v1",
@@ -124,13 +177,7 @@ async def _evict(client: KubeClient, pod: JsonObject) -> str:
         "metadata": {"namespace": key.namespace, "name": key.name},
         "deleteOptions": {"preconditions": {"uid": get_str(pod, "metadata", "uid")}},
     }
-    try:
-        await client.create(f"/api/v1/namespaces/{key.namespace}/pods/{key.name}/eviction", eviction)
-    except RateLimited:
-        return "is protected by its PodDisruptionBudget"
-    except NotFound:
-        return "has just ended"
-    return "is still terminating"
+    await client.create(f"/api/v1/namespaces/{key.namespace}/pods/{key.name}/eviction", eviction)
 
 
 def _is_cordoned_by_another(node: JsonObject) -> bool:

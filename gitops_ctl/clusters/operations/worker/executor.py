@@ -8,8 +8,11 @@ again.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Protocol
+from typing import Final, Protocol
 
+import structlog
+
+from gitops_ctl.api.talos.observed import DrainObservation
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.clusters.operations.decode import parse_cluster, parse_observation
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium
@@ -17,9 +20,15 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import check_p
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.operations.model import Action, ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.operations.plan.step import VERIFY_S
-from gitops_ctl.clusters.operations.worker.apply_config import ApplyAttempt, MachineUnavailable, apply_mode, read_back
+from gitops_ctl.clusters.operations.worker.apply_config import (
+    ApplyAttempt,
+    MachineUnavailable,
+    apply_mode,
+    read_back,
+    unstage_config,
+)
 from gitops_ctl.clusters.operations.worker.desired import DesiredMode
-from gitops_ctl.clusters.operations.worker.drain import drain_node, uncordon_node
+from gitops_ctl.clusters.operations.worker.drain import drain_node, evict_kube_proxy, uncordon_node
 from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit, find_edit
 from gitops_ctl.clusters.operations.worker.helm_plan import uses_helm
 from gitops_ctl.clusters.operations.worker.helm_release import HelmRelease
@@ -56,6 +65,11 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.write_holds import fetch_hold
+
+_MACHINE_ACTIONS: Final = (Action.APPLY, Action.CONFIGURE, Action.STAGE, Action.UNSTAGE, Action.REBOOT)
+_NODE_ACTIONS: Final = (Action.DRAIN, Action.UNCORDON, Action.EVICT_PROXY)
+
+log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +180,7 @@ class RequestExecutor:
             return refused_outcome(error)
 
         match request.action:
-            case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT | Action.DRAIN | Action.UNCORDON:
+            case action if action in (*_MACHINE_ACTIONS, *_NODE_ACTIONS):
                 return await self._change_machine(request, operation)
             case Action.PREPARE | Action.SYNC if edit is not None:
                 return await self._maintain_cluster(request, edit)
@@ -203,7 +217,7 @@ class RequestExecutor:
     async def _recover_claim(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
         """Find the outcome of a request that is claimed but has no result, by observing and without acting again."""
         match request.action:
-            case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT:
+            case action if action in _MACHINE_ACTIONS:
                 watch = self._access.machine(request.machine)
                 if watch is None:
                     return RequestOutcome(RequestResult.UNKNOWN, f"TalosMachine {request.machine} no longer exists")
@@ -231,20 +245,35 @@ class RequestExecutor:
             claim=lambda: self._store.claim(request.id, checked_s=checked_s),
         )
 
-    async def _change_node(self, request: WorkerRequest, operation: ClusterOperation, *, node: str) -> RequestOutcome:
+    async def _change_node(
+        self, request: WorkerRequest, operation: ClusterOperation, watch: MachineWatch
+    ) -> RequestOutcome:
         async def require_pending() -> None:
             if self._access.is_stopping:  # such as when the drain has evicted this worker
                 raise RequestWithdrawn("the worker is stopping; the next one will continue")
             await self._store.get_pending(request.id)
             await self._require_no_hold()
 
+        def report_wait(drain: DrainObservation) -> None:
+            watch.drain = drain
+
         client = await self._access.target.client()
+        node = watch.spec.node
         if request.action is Action.UNCORDON:
             return await uncordon_node(client, node)
-        timeout_s = self._timeouts.eviction_s
-        return await drain_node(
-            client, node, operation=operation.key.name, timeout_s=timeout_s, require_pending=require_pending
-        )
+        if request.action is Action.EVICT_PROXY:
+            return await evict_kube_proxy(client, node)
+        try:
+            return await drain_node(
+                client,
+                node,
+                operation=operation.key.name,
+                timeout_s=self._timeouts.eviction_s,
+                require_pending=require_pending,
+                on_wait=report_wait,
+            )
+        finally:
+            watch.drain = None
 
     async def _change_machine(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
         watch = self._access.machine(request.machine)
@@ -252,13 +281,16 @@ class RequestExecutor:
             return refused_outcome(
                 PreconditionFailed("MachineUnknown", f"there is no TalosMachine {request.machine} in this cluster")
             )
-        if request.action in (Action.DRAIN, Action.UNCORDON):
-            return await self._change_node(request, operation, node=watch.spec.node)
+        if request.action in _NODE_ACTIONS:
+            return await self._change_node(request, operation, watch)
+
+        if request.action is Action.UNSTAGE:
+            await self._try_uncordon(watch.spec.node)
 
         rollout = operation.maintenance
         if request.action is Action.REBOOT and isinstance(rollout, ConfigRollout) and rollout.drain:
             # Someone may have uncordoned the Node since its drain, as during a pause.
-            drained = await self._change_node(request, operation, node=watch.spec.node)
+            drained = await self._change_node(request, operation, watch)
             if drained.result is not RequestResult.DONE:
                 return drained
 
@@ -272,6 +304,13 @@ class RequestExecutor:
                     claim=lambda: self._store.claim(request.id, checked_s=checked_s),
                     settle=lambda: self._read_back(request, watch, attempt=ApplyAttempt()),
                 )
+            if request.action is Action.UNSTAGE:
+                return await unstage_config(
+                    request,
+                    watch,
+                    claim=lambda: self._store.claim(request.id, checked_s=checked_s),
+                    settle=lambda attempt: self._read_back(request, watch, attempt=attempt),
+                )
             return await apply_mode(
                 request,
                 watch,
@@ -280,6 +319,16 @@ class RequestExecutor:
                 claim=lambda: self._store.claim(request.id, checked_s=checked_s),
                 settle=lambda attempt: self._read_back(request, watch, attempt=attempt),
             )
+
+    async def _try_uncordon(self, node: str) -> None:
+        """Uncordon a Node before its machine is unstaged, so that neither failure keeps the other from being done.
+
+        If the cordon stays, the manager sees that and requests its removal.
+        """
+        try:
+            await uncordon_node(await self._access.target.client(), node)
+        except GitopsError as error:
+            log.warning("Node not uncordoned", node=node, code=error.code.name, error=error.message)
 
     async def _read_back(
         self, request: WorkerRequest, watch: MachineWatch, *, attempt: ApplyAttempt, extra_s: float = 0.0

@@ -6,14 +6,16 @@ its ServiceAccount. `clusters.talos.manifests` decides which objects belong to k
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.api.talos.fields import ProxyObject as ProxyObjectEntry
-from gitops_ctl.api.talos.observed import ProxyObservation
+from gitops_ctl.api.talos.observed import ProxyObservation, ProxyPodObservation
 from gitops_ctl.api.talos.operation import ChangedObject
 from gitops_ctl.clusters.operations.worker.observe.rollout_status import (
     daemonset_counts,
+    is_pod_available,
+    is_pod_updated,
     list_lagging_pods,
 )
 from gitops_ctl.clusters.talos.manifests import (
@@ -101,12 +103,14 @@ class KubeProxyState:
         objects: all kube-proxy objects, in removal order.
         pods: the names of the existing pods, including terminating ones.
         lagging: the pods that the rollout is waiting for.
+        pods_by_node: the pod of each Node. Of several, one that is not ready.
     """
 
     daemonset: JsonObject | None
     objects: tuple[ProxyObject, ...]
     pods: tuple[str, ...]
     lagging: tuple[str, ...]
+    pods_by_node: Mapping[str, ProxyPodObservation] = field(default_factory=dict)
 
     @property
     def is_gone(self) -> bool:
@@ -138,6 +142,7 @@ class KubeProxyState:
             missing=tuple(ProxyObject(id).to_observed() for id in missing)[:_MAX_OBJECTS],
             rendered=bool(rendered),
             lagging=self.lagging,
+            unavailable=sum(not pod.ready for pod in self.pods_by_node.values()) or None,
         )
 
 
@@ -154,7 +159,15 @@ async def read_kube_proxy(client: KubeClient) -> KubeProxyState:
     pods = (await client.list_all(PODS, label_selector=POD_LABELS)).items
     daemonset = named[NAMED.index(DAEMON_SET)]
     names = tuple(sorted(get_str(pod, "metadata", "name") for pod in pods))
-    return KubeProxyState(daemonset, tuple(objects), names, list_lagging_pods(daemonset or {}, pods))
+    by_node = {
+        get_str(pod, "spec", "nodeName"): ProxyPodObservation(
+            name=get_str(pod, "metadata", "name"),
+            updated=is_pod_updated(daemonset or {}, pod),
+            ready=is_pod_available(pod),
+        )
+        for pod in sorted(pods, key=is_pod_available, reverse=True)
+    }
+    return KubeProxyState(daemonset, tuple(objects), names, list_lagging_pods(daemonset or {}, pods), by_node)
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import Final, Literal, Protocol
 
 from gitops_ctl.api.talos.fields import WorkerProblem
+from gitops_ctl.api.talos.observed import DrainObservation
 from gitops_ctl.clusters.operations.worker.credentials import MountedCredentials
 from gitops_ctl.clusters.operations.worker.observe.kube_proxy import index_manifests
 from gitops_ctl.clusters.talos.config_documents import split_documents
@@ -132,6 +133,7 @@ class MachineSnapshot:
         failing: the services that are not running and healthy.
         static_pods, static_versions: the kubelet's static pods, and the config versions that Talos defines.
         boot_id, etcd_voters: read only for maintenance. The voters are empty if this machine's etcd does not answer.
+        drain: what the drain of its Node waits for, if one runs.
     """
 
     spec: MachineSpec
@@ -148,6 +150,7 @@ class MachineSnapshot:
     static_versions: Mapping[str, str] = field(default_factory=dict)
     boot_id: str = ""
     etcd_voters: tuple[str, ...] = ()
+    drain: DrainObservation | None = None
 
     @property
     def type(self) -> MachineType | Literal[""]:
@@ -266,6 +269,7 @@ class MachineWatch:
         lock: held while a connection to the machine is in use.
         task: the periodic observation; the owner runs it.
         for_maintenance: set by the owner while observations must include what only maintenance needs.
+        drain: set by a drain of the machine's Node while it waits.
     """
 
     def __init__(
@@ -283,6 +287,7 @@ class MachineWatch:
         self.latest: MachineSnapshot | None = None
         self.lock = asyncio.Lock()
         self.for_maintenance = False
+        self.drain: DrainObservation | None = None
         self._cluster = cluster
         self._credentials = credentials
         self._connect = connect
@@ -311,7 +316,7 @@ class MachineWatch:
         return self._connect(self.spec, self._credentials.talosconfig(self._cluster()))
 
     async def _refresh(self) -> None:
-        self.latest = await self.observe()
+        self.latest = replace(await self.observe(), drain=self.drain)
         self._on_observed()
 
     async def observe(self) -> MachineSnapshot:

@@ -41,6 +41,7 @@ def build_observation(
     desired_mode = with_contract(desired_mode, snapshots)
     is_upgrade = desired_mode.edit is not None and bool(desired_mode.edit.version)
     daemonset = target.kube_proxy.daemonset if known and target.kube_proxy is not None else None
+    proxy_pods = target.kube_proxy.pods_by_node if is_upgrade and target.kube_proxy is not None else {}
     return Observed(
         at=at,
         request=request or None,
@@ -48,7 +49,12 @@ def build_observation(
         kube_proxy=target.kube_proxy.to_observation(known) if target.kube_proxy is not None else None,
         machines=tuple(
             build_operation_machine(
-                snapshot, desired_mode=desired_mode, snapshots=snapshots, nodes=target.nodes, mirrors=target.mirrors
+                snapshot,
+                desired_mode=desired_mode,
+                snapshots=snapshots,
+                nodes=target.nodes,
+                mirrors=target.mirrors,
+                proxy_pod=proxy_pods.get(snapshot.spec.node),
             )
             for snapshot in snapshots
         ),

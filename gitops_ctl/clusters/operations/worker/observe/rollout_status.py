@@ -49,14 +49,17 @@ def template_generation(daemonset: JsonObject) -> int:
     return int(text) if text.isdigit() else get_int(daemonset, "metadata", "generation")
 
 
+def is_pod_available(pod: JsonObject) -> bool:
+    """Return True if a Pod is Ready and not terminating."""
+    return is_true(get_object(pod, "status"), "Ready") and not is_terminating(pod)
+
+
+def is_pod_updated(daemonset: JsonObject, pod: JsonObject) -> bool:
+    """Return True unless a Pod was created from an earlier template of its DaemonSet."""
+    return get_str(pod, "metadata", "labels", _POD_GENERATION) in ("", str(template_generation(daemonset)))
+
+
 def list_lagging_pods(daemonset: JsonObject, pods: Iterable[JsonObject]) -> tuple[str, ...]:
     """Return the first few names of pods that are not Ready, are terminating, or have an outdated template."""
-    current = ("", str(template_generation(daemonset)))
-    late = (
-        pod
-        for pod in pods
-        if is_terminating(pod)
-        or not is_true(get_object(pod, "status"), "Ready")
-        or get_str(pod, "metadata", "labels", _POD_GENERATION) not in current
-    )
+    late = (pod for pod in pods if not is_pod_available(pod) or not is_pod_updated(daemonset, pod))
     return tuple(sorted(get_str(pod, "metadata", "name") for pod in late))[:MAX_NAMES]

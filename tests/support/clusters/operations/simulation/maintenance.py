@@ -1,16 +1,16 @@
 """A simulated cluster for maintenance: three control planes and a worker that take time to reboot."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from gitops_ctl.api.names import ICHOR_API_VERSION
+from gitops_ctl.clusters.operations.worker.observe.rollout_status import template_generation
 from gitops_ctl.clusters.talos.errors import AnswerUnusable, ApplyRefused, MachineUnreachable
 from gitops_ctl.clusters.talos.model import ApplyResult, ServiceState
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.lab.simulators.talos.config import SimulatedConfig
-from tests.doubles.apiserver.answers import ApiError
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.request import Answer, Request
 from tests.support.clusters.operations.simulation.environment import (
@@ -118,6 +118,7 @@ class MaintainedCluster(Scripted):
         self._images: dict[str, str] = {}
         self.protected: set[str] = set()
         """The Pods whose PodDisruptionBudget denies an eviction."""
+        self.at_eviction: Callable[[], None] = lambda: None
         self._dispatch = self.target._dispatch
         self.target._dispatch = self._serve_evictions  # type: ignore[method-assign]
         self.tick()
@@ -144,11 +145,48 @@ class MaintainedCluster(Scripted):
             return self._dispatch(request)
         name = request.path.split("/")[-2]
         if name in self.protected:
-            raise ApiError(429, "Cannot evict pod as it would violate the pod's disruption budget.", "TooManyRequests")
+            # As in pkg/registry/core/pod/storage/eviction.go of Kubernetes, only the cause names the budget.
+            cause = {"reason": "DisruptionBudget", "message": f"The disruption budget keep-{name} needs 1 healthy pods"}
+            message = "Cannot evict pod as it would violate the pod's disruption budget."
+            status = {"kind": "Status", "reason": "TooManyRequests", "message": message, "details": {"causes": [cause]}}
+            return Answer(429, status)
+        if request.path.startswith(SYSTEM):
+            self.target.store.remove(("", "pods"), ("kube-system", name))
+            return Answer(201, {"kind": "Status", "status": "Success"})
         if self._fakes.send(self.target, "GET", f"{PODS}/{name}")["spec"]["nodeName"] not in self.list_cordoned():
             self.broken.append(f"{name} could return to its Node")
         self.target.store.remove(("", "pods"), ("default", name))
+        self.at_eviction()
         return Answer(201, {"kind": "Status", "status": "Success"})
+
+    def run_proxy_pods(self, *, dead: str) -> None:
+        """From now on, run the Pods of kube-proxy, of which the one on the Node `dead` never becomes ready.
+
+        As with `maxUnavailable: 1` in pkg/controller/daemon/update.go of Kubernetes, that Pod keeps the DaemonSet from
+        replacing any other. It still creates those that are missing.
+        """
+
+        def roll_out() -> None:
+            daemonset = self._fakes.send(self.target, "GET", f"{APPS}/daemonsets/kube-proxy")
+            labels = {"k8s-app": "kube-proxy", "tier": "node"}
+            labels["pod-template-generation"] = str(template_generation(daemonset))
+            for node in self.machines.keys() - self.list_proxy_images().keys():
+                metadata = {"name": f"kube-proxy-{node}", "labels": labels}
+                spec = {**daemonset["spec"]["template"]["spec"], "nodeName": node}
+                pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+                status = {"conditions": [{"type": "Ready", "status": str(node != dead)}]}
+                self._fakes.put(f"{SYSTEM}/pods/kube-proxy-{node}", pod, status=status)
+            if daemonset["status"]["numberReady"] == len(self.machines):
+                status = {"numberReady": len(self.machines) - 1, "numberAvailable": len(self.machines) - 1}
+                self._fakes.send(self.target, "PATCH", f"{APPS}/daemonsets/kube-proxy/status", {"status": status})
+
+        self._roll_out_proxy = roll_out  # type: ignore[method-assign]
+        roll_out()
+
+    def list_proxy_images(self) -> dict[str, str]:
+        """The image of the kube-proxy Pod on each Node."""
+        pods = (pod for (_, name), pod in self.target.store.all(("", "pods")) if name.startswith("kube-proxy-"))
+        return {pod["spec"]["nodeName"]: pod["spec"]["containers"][0]["image"] for pod in pods}
 
     @property
     def proxy_image(self) -> str:
@@ -241,6 +279,12 @@ def patches(text: str, *, roles: tuple[str, ...] = (), **members: Any) -> dict[s
     """The part of a TalosCluster's spec that rolls one patch out."""
     patch = {"name": "site", "patch": text, **({"roles": list(roles)} if roles else {})}
     return {"machineConfig": {"patches": [patch], "minReadySeconds": 0, **members}}
+
+
+def hold(harness: TalosClusterSimulation, name: str) -> None:
+    """Put a machine on hold."""
+    patch = {"metadata": {"annotations": {"ichor.maesh.dev/hold": "true"}}}
+    harness.ask("PATCH", f"{API}/talosmachines/{name}", patch, media="application/merge-patch+json")
 
 
 def counts(harness: TalosClusterSimulation) -> list[tuple[int, int]]:
