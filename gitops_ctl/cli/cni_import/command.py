@@ -50,13 +50,16 @@ def _validate_name(_context: click.Context, _option: click.Parameter, value: str
 )
 @group_options("request", ImportRequest)
 def import_cluster(request: ImportRequest) -> None:
-    """Declare a running Talos cluster in Git, ready for a migration. The cluster is only read.
+    """Declare a running Talos cluster in Git, ready for patches, upgrades and a migration. The cluster is only read.
 
-    Run it in the repository from which Flux or Argo CD deploys Cilium. The documents go to a branch of their own, which
-    those tools do not read. The command shows its plan, signs a commit, and starts the local system. Credentials stay
+    Run it in the repository from which Flux or Argo CD deploys Cilium, or without Cilium in any repository. The
+    documents go to a branch of their own, which those tools do not read. A worker that is off is put on hold, and a Node
+    without Talos is left out.
+
+    The command shows its plan, signs a commit, and starts the local system. Credentials stay
     out of Git. Run it again to add machines or a cluster, or to renew the talosconfig or the token.
 
-    Exit code: 0 if the worker has read every machine, 1 otherwise.
+    Exit code: 0 if the worker has read every running machine, 1 otherwise.
     """
     if request.context and not request.kubeconfig:
         raise click.UsageError("--context needs --kubeconfig; for the talosconfig, use --talos-context")

@@ -23,7 +23,7 @@ from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
 from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.documents.edit.location import scan_documents
 from gitops_ctl.git.forge.address import parse_project_url
@@ -34,7 +34,7 @@ from gitops_ctl.server.system import Provider, bring_up
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.checkout.files import normalize_repository_path
 from gitops_ctl.workflows.cni_import import documents, repository, values_source
-from gitops_ctl.workflows.cni_import.cluster import read_cluster
+from gitops_ctl.workflows.cni_import.cluster import FoundCluster, read_cluster
 from gitops_ctl.workflows.cni_import.credentials import read_kubeconfig, read_talosconfig, require_same_ca
 from gitops_ctl.workflows.cni_import.documents import ImportedCluster
 from gitops_ctl.workflows.cni_import.readiness import wait_until_observed
@@ -74,7 +74,7 @@ class ClusterImport:
         # 2. Try the forge. A system that has never run is not started yet.
         if self._system.has_stored_state():
             self._start_system()
-        url, push_url = self._choose_urls()
+        url, push_url = self._choose_urls(cluster)
 
         # 3. Show the plan, sign the commit, and push it.
         with repository.open_verified_checkout(self._verified, self._deployed, push_url=push_url):
@@ -99,16 +99,20 @@ class ClusterImport:
         if request.kubeconfig:
             credentials["kubeconfig"] = read_kubeconfig(request.kubeconfig, context=request.context)
 
-        files = repository.read_tracked_files(self._deployed.checkout)
-        given = normalize_repository_path(request.values) if request.values else ""
-        values_path = documents.locate_values(files, given, warn=_warn)
-
         echo(f"reading the cluster of the context {talosconfig.context} in {file}", err=True)
         found = run_async(read_cluster(talosconfig, credentials.get("kubeconfig"), clock=self._clock, warn=_warn))
         name = request.name or documents.derive_name(talosconfig.context)
-        cluster = ImportedCluster(name, self._namespace, found, values_path, credentials)
+        cluster = ImportedCluster(name, self._namespace, found, self._locate_values(found), credentials)
         echo(*_describe_cluster(cluster), err=True)
         return cluster
+
+    def _locate_values(self, found: FoundCluster) -> str:
+        given = normalize_repository_path(self._request.values) if self._request.values else ""
+        if found.cilium_namespace:
+            return documents.locate_values(repository.read_tracked_files(self._deployed.checkout), given, warn=_warn)
+        if given:
+            _warn("--values has no effect, because Cilium does not run in this cluster")
+        return ""
 
     def _start_system(self) -> None:
         local = self._system.local
@@ -117,7 +121,7 @@ class ClusterImport:
             with open_progress(sys.stderr) as progress:
                 run_async(bring_up(request, progress=progress, clock=self._clock))
 
-    def _choose_urls(self) -> tuple[str, str]:
+    def _choose_urls(self, cluster: ImportedCluster) -> tuple[str, str]:
         """Return the URL at which the controller reads the repository, and that at which the user pushes to it."""
         request = self._request
         stored = None
@@ -136,7 +140,10 @@ class ClusterImport:
 
         if request.token_file or request.ca_file or self._system.local is None:
             raise click.UsageError("--token-file, --ca-file and --server-kubeconfig need a forge; name it with --url")
-        _warn("without a forge there is no pull request; you change Cilium's values when the migration waits for them")
+        if cluster.found.cilium_namespace:
+            _warn(
+                "without a forge there is no pull request; you change Cilium's values when a migration waits for them"
+            )
         url = self._deployed.checkout.as_uri()
         return url, url
 
@@ -190,7 +197,7 @@ class ClusterImport:
             yield f"create the branch {repository.BRANCH} in {self._verified}; {branch} stays as it is"
         yield from setup.describe(where)
         yield f"store the {' and the '.join(cluster.credentials)} of {cluster.name} in {where}, not in Git"
-        yield f"have {where} read Cilium's values from {branch}, and apply nothing of that branch"
+        yield f"have {where} read {branch} for Cilium's values, and apply nothing of that branch"
         if self._access:
             yield f"let it open pull requests for {branch}, with the token and a signing key of its own"
 
@@ -203,21 +210,31 @@ class ClusterImport:
     def _print_next_steps(self, cluster: ImportedCluster) -> None:
         machines = pluralize(len(cluster.found.machines), "machine")
         echo(f"Imported {cluster.name} with {machines} into {self._verified}. The cluster was not changed.")
+        if stopped := [machine.node for machine in cluster.found.machines if machine.is_off]:
+            echo(f"Operations skip {format_list(stopped)}. When a machine is back, remove the hold from its file.")
+
         if cluster.found.mode == "replaced":
             echo("Cilium has replaced its kube-proxy already.")
-            return
-        echo("To migrate it:")
+        can_migrate = bool(cluster.found.cilium_namespace) and cluster.found.mode == "enabled"
+        echo("To migrate it:" if can_migrate else "To patch its machines or upgrade Kubernetes:")
         if self._verified != Path.cwd():
             echo(f"  cd {shlex.quote(os.path.relpath(self._verified))}")
-        echo(f"  gitops-ctl cni kube-proxy replaced --cluster {cluster.name}")
+        if can_migrate:
+            echo(f"  gitops-ctl cni kube-proxy replaced --cluster {cluster.name}")
+        else:
+            file = f"{documents.DIRECTORY}/{cluster.name}/cluster.yaml"
+            echo(f"  add spec.machineConfig or spec.kubernetes to {file}", "  gitops-ctl commit --push")
 
 
 def _describe_cluster(cluster: ImportedCluster) -> Iterator[str]:
     found = cluster.found
     width = max(len(machine.node) for machine in found.machines)
-    yield f"{cluster.name} at {found.host}: kube-proxy is {found.mode}, Cilium runs in {found.cilium_namespace}"
+    cni = f"kube-proxy is {found.mode}, Cilium runs in {found.cilium_namespace}"
+    if not found.cilium_namespace:
+        cni = "Cilium does not run, so it is imported for patches and upgrades only"
+    yield f"{cluster.name} at {found.host}: {cni}"
     for machine in found.machines:
-        yield f"  {machine.node:{width}}  {machine.role:12}  {machine.version}  {machine.route}"
+        yield f"  {machine.node:{width}}  {machine.role:12}  {machine.version or 'off':7}  {machine.route}"
     if cluster.values_path:
         yield f"Cilium's values: {cluster.values_path}"
 

@@ -109,7 +109,7 @@ def build_worker_hint(target: ClusterTarget, *, has_devices: bool = True) -> str
     """Return a warning if the local system runs without a device worker for this checkout's namespace, or else "".
 
     The local system is the one that `onboard` recorded in the current checkout. Returns "" if `target` selects another
-    cluster, or if the checkout has only network controllers and their workers run.
+    cluster, or if the checkout has only Talos clusters, or only network controllers whose workers run.
     """
     recorded = read_checkout_cluster(Path())
     named = target.kubeconfig or os.environ.get("KUBECONFIG")
@@ -121,7 +121,8 @@ def build_worker_hint(target: ClusterTarget, *, has_devices: bool = True) -> str
     state = system.state() if recorded.kubeconfig == system.admin_kubeconfig else None
     if state is None or state.kind != "processes" or state.devices == recorded.namespace:
         return ""
-    if state.controllers == recorded.namespace and not has_devices:
+    is_for_other_job = recorded.is_pinned or state.controllers == recorded.namespace  # `cni import` pins its checkout
+    if is_for_other_job and not has_devices:
         return ""
     fix = f"run `{system.format_command('down')}`, then `{system.format_command('up')}` in this directory"
     return f"warning: the local system runs without its device worker, so no device is compared or written; {fix}"

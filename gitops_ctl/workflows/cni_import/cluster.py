@@ -11,7 +11,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_remote_cluster
 from gitops_ctl.kube.resources import CONFIG_MAP, NODE
@@ -20,7 +20,10 @@ from gitops_ctl.workflows.cni_import.machines import FoundMachine, MachineFinder
 
 @dataclass(frozen=True, slots=True)
 class FoundCluster:
-    """A cluster as it runs. `mode` is `replaced` only if Cilium and every control plane agree on that."""
+    """A cluster as it runs. `mode` is `replaced` only if Cilium and every control plane agree on that.
+
+    `cilium_namespace` is empty if it has another CNI. Such a cluster can be maintained, but not migrated.
+    """
 
     host: str
     machines: Sequence[FoundMachine]
@@ -49,7 +52,8 @@ async def read_cluster(
         hint = "wait until the control plane has registered its Nodes"
         raise NotFound("no Node is a Talos control plane", subject=config.host, hint=hint)
 
-    is_replaced = live_mode(cilium) == "replaced" and not any(machine.has_kube_proxy for machine in control_planes)
+    has_kube_proxy = any(machine.has_kube_proxy for machine in control_planes)
+    is_replaced = bool(cilium) and live_mode(cilium) == "replaced" and not has_kube_proxy
     mode: Mode = "replaced" if is_replaced else "enabled"
     return FoundCluster(config.host, machines, get_str(cilium, "metadata", "namespace"), mode)
 
@@ -57,8 +61,7 @@ async def read_cluster(
 async def _find_cilium_config(client: KubeClient, *, host: str) -> JsonObject:
     namespaces = await find_cilium_namespaces(client)
     if not namespaces:
-        hint = "install it beside kube-proxy first; a migration does not replace another CNI, such as Flannel"
-        raise NotFound("Cilium does not run in this cluster", subject=host, hint=hint)
+        return EMPTY
     if len(namespaces) > 1:
         message = f"Cilium is installed in several namespaces: {format_list(namespaces)}"
         raise Refused(message, code=ErrorCode.USAGE, subject=host, hint="remove the one that is not in use")

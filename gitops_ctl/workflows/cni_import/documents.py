@@ -9,7 +9,7 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import ICHOR_API_VERSION, ICHOR_GROUP
+from gitops_ctl.api.names import ANNOTATION_HOLD, ICHOR_API_VERSION, ICHOR_GROUP
 from gitops_ctl.api.talos.labels import LABEL_LOCAL_WORKER
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
     DesiredValues,
@@ -89,17 +89,23 @@ def build_documents(cluster: ImportedCluster) -> dict[str, JsonObject]:
 
 
 def _build_cluster(cluster: ImportedCluster) -> JsonObject:
+    references = {f"{key}SecretRef": {"name": f"{cluster.name}-{key}"} for key in cluster.credentials}
+    return _build_object("TalosCluster", cluster.name, cluster.namespace, {**references, "cni": _build_cni(cluster)})
+
+
+def _build_cni(cluster: ImportedCluster) -> JsonObject:
+    if not cluster.found.cilium_namespace:
+        return {"preset": "custom"}
+
     values: dict[str, JsonValue] = {"sourceRef": {"name": VALUES_SOURCE}}
     if cluster.values_path:
         values["path"] = cluster.values_path
-    cni: JsonObject = {
+    return {
         "kubeProxy": cluster.found.mode,
         "handover": "git",
         "values": values,
         "consentCleanup": False,  # the trust policy accepts no merge of the forge
     }
-    references = {f"{key}SecretRef": {"name": f"{cluster.name}-{key}"} for key in cluster.credentials}
-    return _build_object("TalosCluster", cluster.name, cluster.namespace, {**references, "cni": cni})
 
 
 def _build_machine(cluster: ImportedCluster, machine: FoundMachine) -> JsonObject:
@@ -112,7 +118,10 @@ def _build_machine(cluster: ImportedCluster, machine: FoundMachine) -> JsonObjec
     if machine.route.endpoint:
         spec["endpoint"] = machine.route.endpoint
     # Clusters share the namespace and often their Node names. No cluster's name has a dot.
-    return _build_object("TalosMachine", f"{machine.node}.{cluster.name}", cluster.namespace, spec)
+    obj = _build_object("TalosMachine", f"{machine.node}.{cluster.name}", cluster.namespace, spec)
+    if machine.is_off:
+        return {**obj, "metadata": {**get_object(obj, "metadata"), "annotations": {ANNOTATION_HOLD: "true"}}}
+    return obj
 
 
 def _build_object(kind: str, name: str, namespace: str, spec: JsonObject) -> JsonObject:
@@ -160,6 +169,9 @@ def plan_new_files(
             files[name] = format_documents([document]).encode()
             continue
         file, existing = known.pop(_get_key(document))
+        if _is_held(existing) != _is_held(document):
+            change = "add" if _is_held(document) else "its machine answers, so remove"
+            warn(f'{file} is kept; {change} the annotation {ANNOTATION_HOLD}: "true"')
         if not covers(get_object(existing, "spec"), get_object(document, "spec")):
             warn(f"{file} is kept, although this import differs from it; --print shows how, for you to edit it")
     for file, obj in known.values():
@@ -191,6 +203,10 @@ def _get_cluster_name(obj: JsonObject) -> str:
     if get_str(obj, "kind") == "TalosCluster":
         return get_str(obj, "metadata", "name")
     return get_str(obj, "spec", "clusterRef", "name")
+
+
+def _is_held(obj: JsonObject) -> bool:
+    return get_str(obj, "metadata", "annotations", ANNOTATION_HOLD) == "true"
 
 
 def _get_key(obj: JsonObject) -> tuple[str, str]:

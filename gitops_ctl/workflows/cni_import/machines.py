@@ -16,15 +16,17 @@ from typing import Final, NamedTuple
 from gitops_ctl.clusters.talos.client import TalosClient
 from gitops_ctl.clusters.talos.errors import TalosconfigInvalid, WrongMachine
 from gitops_ctl.clusters.talos.machine_config import parse_kube_proxy_settings
+from gitops_ctl.clusters.talos.nodes import runs_other_system
 from gitops_ctl.clusters.talos.talosconfig import TalosConfig
 from gitops_ctl.clusters.talos.tunnel import split_address
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.errors import BlockedError, GitopsError
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 
 _PARALLEL: Final = 32
+_CONTROL_PLANE_LABEL: Final = "node-role.kubernetes.io/control-plane"
 
 
 class MachineRoute(NamedTuple):
@@ -39,7 +41,7 @@ class MachineRoute(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class FoundMachine:
-    """What the machine on a route reports about itself."""
+    """What the machine on a route reports about itself. One that `is_off` has only what its Node says."""
 
     route: MachineRoute
     node: str
@@ -47,6 +49,7 @@ class FoundMachine:
     version: str
     boot_id: str
     has_kube_proxy: bool
+    is_off: bool = False
 
 
 class MachineFinder:
@@ -79,18 +82,43 @@ class MachineFinder:
         raise BlockedError(f"no control plane answers: {causes}", code=code, subject=subject, hint=hint)
 
     async def find_machines(self, nodes: Sequence[JsonObject]) -> list[FoundMachine]:
-        """Return the machine of every Node, control planes first. A Node without one is an error."""
+        """Return the machine of every Talos Node, control planes first.
+
+        A worker that is off is returned with `is_off`, and a Node that runs another system is left out. Both are named
+        in a warning. Any other Node without a machine is an error.
+        """
         await asyncio.gather(*(self._ask(MachineRoute(address)) for address in self._listed))
-        found = await asyncio.gather(*map(self._find_machine, nodes))
-        if missing := [node for node, machine in zip(nodes, found, strict=True) if machine is None]:
+        if others := [get_str(node, "metadata", "name") for node in nodes if runs_other_system(node)]:
+            self._warn(f"left out, because they do not run Talos: {format_list(others)}; no operation changes them")
+
+        talos_nodes = [node for node in nodes if not runs_other_system(node)]
+        answers = await asyncio.gather(*map(self._find_machine, talos_nodes))
+        found = [answer or self._find_stopped_worker(node) for node, answer in zip(talos_nodes, answers, strict=True)]
+        if missing := [node for node, machine in zip(talos_nodes, found, strict=True) if machine is None]:
             raise BlockedError(
                 f"no Talos machine answers for these Nodes: {format_list(list(map(self._describe_failure, missing)))}",
                 code=ErrorCode.MACHINE_UNREACHABLE,
                 subject=f"context {self._talosconfig.context}",
-                hint="a migration needs every machine: start it, or delete a Node that is gone; "
+                hint="each control plane and each ready worker must answer: start it, or delete a Node that is gone; "
                 "with --kubeconfig, check that it is of the same cluster",
             )
         return sorted(filter(None, found), key=lambda machine: (machine.role, machine.node))
+
+    def _find_stopped_worker(self, node: JsonObject) -> FoundMachine | None:
+        """Return the machine of a worker that is not ready and does not answer, as far as its Node describes it."""
+        route = next(self._list_node_routes(node), None)
+        is_control_plane = _CONTROL_PLANE_LABEL in get_object(node, "metadata", "labels")
+        is_down = get_str(get_ready_condition(node), "status") in ("False", "Unknown")
+        if route is None or is_control_plane or not is_down:
+            return None
+        if not isinstance(self._answers[route], GitopsError):
+            return None  # another machine has its address
+
+        # Nobody knows yet whether it answers directly, so it gets an endpoint if another machine needs one.
+        reached = (answer.route for answer in self._answers.values() if isinstance(answer, FoundMachine))
+        route = route._replace(endpoint=next((other.endpoint for other in reached if other.endpoint), ""))
+        self._warn(f"on hold, because it does not answer: {self._describe_failure(node)}")
+        return FoundMachine(route, get_str(node, "metadata", "name"), "worker", "", "", True, is_off=True)
 
     async def _find_machine(self, node: JsonObject) -> FoundMachine | None:
         own = list(self._list_node_routes(node))

@@ -1,4 +1,4 @@
-"""Wait until an imported cluster is ready for a migration."""
+"""Wait until an imported cluster is ready for maintenance and a migration."""
 
 from typing import Final
 
@@ -14,7 +14,7 @@ _POLL_S: Final = 0.5
 
 
 async def wait_until_observed(client: KubeClient, cluster: ImportedCluster, *, timeout_s: float) -> None:
-    """Return once the manager has the cluster and its values, and the worker has read Cilium and every machine."""
+    """Return once the manager has the cluster and its values, and the worker has read Cilium and each running machine."""
     deadline_s = client.clock.boot_s() + timeout_s
     while missing := await _describe_missing(client, cluster):
         if client.clock.boot_s() >= deadline_s:
@@ -44,8 +44,9 @@ async def _describe_missing(client: KubeClient, cluster: ImportedCluster) -> str
         for obj in (await client.list_all(TALOS_MACHINE.path(cluster.namespace))).items
         if get_str(obj, "spec", "clusterRef", "name") == cluster.name and get_object(obj, "status", "observed")
     }
-    if unread := [machine.node for machine in cluster.found.machines if machine.node not in observed]:
+    running = [machine.node for machine in cluster.found.machines if not machine.is_off]
+    if unread := [node for node in running if node not in observed]:
         return f"the worker has not read {format_list(unread)}"
-    if get_str(status, "observedMode", default="unknown") == "unknown":
+    if cluster.found.cilium_namespace and get_str(status, "observedMode", default="unknown") == "unknown":
         return "the worker has not read Cilium's configuration"
     return ""

@@ -33,8 +33,8 @@ def find_checkouts(directory: Path, *, verified: Path | None) -> tuple[UserRepos
     if deployed := find_deployed_checkout(repository.checkout):
         return find_user_repository(deployed), repository.checkout
     if not repository.head or repository.branch == BRANCH:
-        message = "this is not a checkout of the branch that deploys Cilium"
-        hint = "run the command there, or name it with -C"
+        message = "this is not a checkout of your own branch, with at least one commit"
+        hint = "run the command in the one that deploys Cilium, or without Cilium in any repository, or name it with -C"
         raise Refused(message, code=ErrorCode.USAGE, subject=str(repository.checkout), hint=hint)
 
     verified = (verified or get_default_checkout(repository.checkout)).resolve()

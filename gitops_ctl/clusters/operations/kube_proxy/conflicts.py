@@ -98,8 +98,18 @@ def _has_unsupported_dsr(settings: Settings) -> bool:
 _HOST_SOCKETS_ONLY: Final = ("socketLB.hostNamespaceOnly", True)
 HOST_DNS: Final = ("hostDNS", "hostRouting")
 """The conflicts whose sign is `forwardKubeDNSToHost` in the machine configuration."""
+OTHER_SYSTEMS: Final = "otherSystems"
+"""The conflict whose sign is a Node that runs no Talos."""
 
 CONFLICTS: Final = (
+    ReplacementConflict(
+        name=OTHER_SYSTEMS,
+        effect="a Node without Talos has no KubePrism, so its agent cannot reach the API server on localhost",
+        source="https://docs.siderolabs.com/kubernetes-guides/advanced-guides/kubeprism",
+        is_possible=lambda _settings: True,
+        signs=Signs(),
+        advice="remove that Node, or give k8sServiceHost an address that it reaches",
+    ),
     ReplacementConflict(
         name="istio",
         effect="socket load balancing in Pods bypasses Istio's routing and mTLS",

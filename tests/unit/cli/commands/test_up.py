@@ -10,7 +10,7 @@ from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.server.state import SystemDirectory, SystemState
-from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster, record_checkout_cluster
 
 
 def put(directory: Path, *files: str) -> None:
@@ -125,3 +125,10 @@ def test_a_checkout_with_only_network_controllers_needs_no_device_worker(onboard
     with onboarded.lock():
         onboarded.write_state(replace(build_state(""), controllers="campus"))
         assert bool(build_worker_hint(ClusterTarget(None, None, ""), has_devices=has_devices)) is has_devices
+
+
+def test_the_checkout_of_an_imported_talos_cluster_needs_no_device_worker(onboarded):
+    record_checkout_cluster(Path(), replace(read_checkout_cluster(Path()), is_pinned=True))
+    with onboarded.lock():
+        onboarded.write_state(build_state(""))
+        assert not build_worker_hint(ClusterTarget(None, None, ""), has_devices=False)

@@ -1,7 +1,10 @@
 """The documents of a first and of a later import."""
 
+from dataclasses import replace
+
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_HOLD
 from gitops_ctl.clusters.operations.kube_proxy.values.model import ValuesRefused
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.workflows.cni_import.cluster import FoundCluster
@@ -26,6 +29,22 @@ def test_a_later_import_adds_new_nodes_and_only_names_other_differences():
     warnings = []
     assert list(plan_new_files(cluster, declared.items(), warn=warnings.append)) == ["clusters/north/machines/new.yaml"]
     assert [text.split()[0].rpartition("/")[2] for text in warnings] == ["moved.yaml", "gone.yaml"]
+
+
+def test_a_cluster_without_cilium_is_declared_for_maintenance_only():
+    cluster = build_documents(build_cluster(cp="192.0.2.1"))["clusters/north/cluster.yaml"]
+    assert cluster["spec"]["cni"] == {"preset": "custom"}
+
+
+def test_a_machine_that_is_off_is_held_and_a_later_import_names_its_return():
+    running = build_cluster(worker="192.0.2.1")
+    off = [replace(machine, is_off=True) for machine in running.found.machines]
+    declared = build_documents(replace(running, found=replace(running.found, machines=off)))
+    assert declared["clusters/north/machines/worker.yaml"]["metadata"]["annotations"] == {ANNOTATION_HOLD: "true"}
+
+    warnings = []
+    assert plan_new_files(running, declared.items(), warn=warnings.append) == {}
+    assert [ANNOTATION_HOLD in text for text in warnings] == [True]
 
 
 def test_a_renamed_context_does_not_import_the_machines_twice():

@@ -50,7 +50,9 @@ def run_preflight_checks(
     if cluster.preset != "cilium":
         problems.append(
             ClusterProblem(
-                "PresetNotReadable", f"the CNI preset {cluster.preset} cannot be read, so its mode cannot be verified"
+                "PresetNotReadable",
+                f"the CNI preset {cluster.preset} cannot be read, so its mode cannot be verified; install Cilium beside "
+                "kube-proxy, and copy spec.cni from `gitops-ctl cni import --print`",
             )
         )
     problems += _check_machines(machines, observed, target=target)

@@ -11,9 +11,10 @@ from typing import Final
 import structlog
 
 from gitops_ctl.api.talos.observed import ConflictSign, SurveyObservation
-from gitops_ctl.clusters.operations.kube_proxy.conflicts import CONFLICTS, HOST_DNS, Signs, is_in_group
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import CONFLICTS, HOST_DNS, OTHER_SYSTEMS, Signs, is_in_group
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSnapshot
 from gitops_ctl.clusters.operations.worker.observe.rollout_status import MAX_NAMES
+from gitops_ctl.clusters.talos.nodes import runs_other_system
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
@@ -30,11 +31,13 @@ class ClusterSurvey:
     Attributes:
         undeclared: the control plane Nodes without a TalosMachine; None if that is unknown.
         deployments: as `namespace/name`.
+        other_system_node: a Node that does not run Talos; empty if none was found.
     """
 
     undeclared: Sequence[str] | None
     api_groups: Sequence[str]
     deployments: Sequence[str]
+    other_system_node: str = ""
 
 
 async def read_survey(client: KubeClient, *, declared: Collection[str], mirrors: Sequence[JsonObject]) -> ClusterSurvey:
@@ -51,7 +54,18 @@ async def read_survey(client: KubeClient, *, declared: Collection[str], mirrors:
         undeclared=sorted(control_planes.difference(declared)) if is_known else None,
         api_groups=sorted(get_str(group, "name") for group in get_objects(await client.get("/apis"), "groups")),
         deployments=await _list_names(client, "/apis/apps/v1/deployments") or (),
+        other_system_node=await _find_other_system_node(client, declared),
     )
+
+
+async def _find_other_system_node(client: KubeClient, declared: Collection[str]) -> str:
+    """Return the name of a Node that does not run Talos, or "". Only Nodes without a TalosMachine are read."""
+    names = await _list_names(client, "/api/v1/nodes") or ()
+    for name in sorted(set(names).difference(declared))[:MAX_NAMES]:
+        node = await client.find(f"/api/v1/nodes/{name}")
+        if node is not None and runs_other_system(node):
+            return name
+    return ""
 
 
 def observe_survey(
@@ -62,6 +76,9 @@ def observe_survey(
     forwarding = [item.spec.name for item in machines if item.configuration and item.configuration.forwards_dns]
     if forwarding:
         evidence |= dict.fromkeys(HOST_DNS, f"{forwarding[0]} has forwardKubeDNSToHost")
+
+    if survey.other_system_node:
+        evidence[OTHER_SYSTEMS] = f"the Node {survey.other_system_node} does not run Talos"
 
     return SurveyObservation(
         control_planes_known=survey.undeclared is not None,

@@ -123,3 +123,15 @@ async def test_the_worker_checks_again_before_it_deletes(harness: WorkerHarness,
     await harness.effects().execute(operation.state.requests[0])
     assert harness.receipt(request["id"])["reason"] == reason
     assert harness.there(f"{APPS}/daemonsets/kube-proxy")
+
+
+@pytest.mark.parametrize(("system", "signs"), [("Ubuntu 24.04 LTS", ["otherSystems"]), ("Talos (v1.14.0)", [])])
+async def test_a_node_without_talos_is_a_conflict_of_the_replacement(
+    harness: WorkerHarness, system: str, signs: list[str]
+) -> None:
+    node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "other"}}
+    harness.put("/api/v1/nodes/other", node)
+    await harness.on_target.patch_merge("/api/v1/nodes/other/status", {"status": {"nodeInfo": {"osImage": system}}})
+
+    survey = await read_survey(harness.on_target, declared=(), mirrors=())
+    assert [sign.name for sign in observe_survey(survey, nodes=(), machines=()).signs] == signs
