@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from gitops_ctl.devices.config.explain.device_diff import DOUBTFUL_NOTE
 from tests.support.devices.campus.network import SWITCHES
 
 _PORT = r"interfaces\.ethernets\[type=GigabitEthernet,id=([\d/]+)\]"
@@ -23,11 +24,14 @@ _KEYS = {
 
 
 def read_preview(text: str) -> dict[str, dict[Any, str]]:
-    """Return `+`, `-` or `~` for each switch and value, under the keys of `SwitchSettings.list_values`."""
+    """Return `+`, `-` or `~` for each switch and value, under the keys of `SwitchSettings.list_values`.
+
+    The sign is `?` for a value that is removed only if the switch has it.
+    """
     signs: dict[str, dict[Any, str]] = {name: {} for name in SWITCHES}
     for name, sign, path in _read_lines(text):
         if sign != "=":
-            signs[name][_find_key(path)] = sign
+            signs[name][_find_key(path)] = "?" if DOUBTFUL_NOTE in path else sign
     return signs
 
 

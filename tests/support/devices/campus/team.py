@@ -191,8 +191,10 @@ class CampusTeam:
         for name, signs in read_preview(preview.text).items():
             now = self._network.read(name)
             changed = _list_differences(before.settings[name], now)
-            require(Rule.PREVIEW_IS_EXACT, changed == signs.keys(), (name, changed, signs))
-            kept = [key for key in now.list_values() if signs.get(key) == "-"]
+            had = before.settings[name].list_values()
+            listed = {key for key, sign in signs.items() if sign != "?" or key in had}
+            require(Rule.PREVIEW_IS_EXACT, changed == listed, (name, changed, signs))
+            kept = [key for key in now.list_values() if signs.get(key) in ("-", "?")]
             require(Rule.PREVIEW_IS_EXACT, not kept, (name, kept))
 
     # Following the printed steps
