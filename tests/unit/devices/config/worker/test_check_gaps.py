@@ -11,6 +11,7 @@ from gitops_ctl.devices.config.worker.network import scope
 from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.devices.config.network import a_bgp_session, an_interface, list_gaps
+from tests.support.devices.config.undo import undo, write
 from tests.support.devices.config.worker import COMMIT, DEVICE, build_vlans, run_with_worker
 from tests.support.devices.nodes.harness import DEVICES
 from tests.unit.devices.config.worker.test_guards import SESSION
@@ -249,6 +250,35 @@ def test_what_the_settings_leave_unchecked_is_named_until_the_next_write(tmp_pat
         assert (await finish(rig), list(await read_gaps(rig))) == (APPLIED, gaps)
 
         await declare(rig, DEVICE, inline | build_vlans(10, 20))
+        assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {})
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_cli_blocks_are_named(tmp_path):
+    async def scenario(rig):
+        blocks = [{"name": "alias", "content": "alias exec users show users"}]
+        await rig.declare({}, cli=blocks, checks={"mode": "undo"}, grant={"allowUnconfirmedWrites": True})
+        assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {"CliBlocks": []})
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_an_undo_is_named(tmp_path):
+    async def scenario(rig):
+        await write(rig, build_vlans(10))
+        assert list_gaps(await undo(rig)) == {"Undo": []}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_change_of_a_host_port_asks_no_distant_switch(tmp_path):
+    async def scenario(rig):
+        switches = await cable(rig, (DEVICE, "a"), ("a", "far"))
+        rig.switch.operational["interfaces"] = [an_interface("GigabitEthernet1/0/5")]
+        port = {"type": "GigabitEthernet", "id": "1/0/5", "switchport": {"mode": "access", "access_vlan": 10}}
+        switches["far"].is_reachable = lambda: False
+        await declare(rig, DEVICE, {"interfaces": {"ethernets": [port]}})
         assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {})
 
     run_with_worker(tmp_path, scenario)
