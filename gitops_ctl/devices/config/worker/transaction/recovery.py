@@ -110,6 +110,8 @@ async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> 
                 if state.attempt.needs_sync:
                     await sync_before_verifying(state, session)
                     running = await state.read(session)
+                    if not await state.is_new(running):
+                        return _report_unverifiable(state)  # the next plan sends what the device has ignored
                 return await save_and_report(state, session, running)
         except GitopsError as error:
             if not await retries.wait(error):

@@ -53,7 +53,7 @@ def watch_ios(rig):
 @pytest.fixture
 def in_one_commit(monkeypatch):
     """Stands for a duplicate that the driver does not foresee."""
-    monkeypatch.setattr(EditedList, "has_moves", False)
+    monkeypatch.setattr(EditedList, "needs_bridge", False)
 
 
 @pytest.mark.parametrize("mode", [pytest.param(CONFIRMED_COMMIT, marks=pytest.mark.quick), WRITABLE_RUNNING])
@@ -183,6 +183,21 @@ def test_an_entry_that_repeats_an_unmanaged_one_is_not_in_sync(tmp_path):
         rig.switch.edit(build_xml(render_configuration(build_list("extended", {25: NO_SMB})), redact=False))
         status = await commit(rig, build_list("extended", {10: NO_SMB, 30: REST}))
         assert (status["phase"] != "InSync", sorted(read_ios(rig))) == (True, [25, 30])
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_recovery_does_not_report_an_ignored_entry_as_applied(tmp_path):
+    async def scenario(rig):
+        await commit(rig, build_list("extended", {30: REST}))
+        rig.switch.edit(build_xml(render_configuration(build_list("extended", {25: NO_SMB})), redact=False))
+        rig.switch.inject(Fault("drop-after", on="commit", skip=1))  # the reply to the confirm is lost
+        await rig.declare(build_list("extended", {10: NO_SMB, 30: REST}))
+
+        status = await rig.wait_for(lambda status: status["phase"] == "Failed", within_s=1500)
+        results = [(write["result"], write["reason"]) for write in status["history"] if write["generation"] == 2]
+        assert results == [("RolledBack", "VerificationFailed"), ("Blocked", "Interrupted")]
+        assert sorted(read_ios(rig)) == [25, 30]
 
     run_with_worker(tmp_path, scenario)
 

@@ -64,8 +64,14 @@ def has_moves(old: Sequence[ListEntry], new: Sequence[ListEntry]) -> bool:
     return any(numbers.get(entry.rule, set()) - {entry.number} for entry in set(new).difference(old))
 
 
+def has_blocked_entries(old: Sequence[ListEntry], new: Sequence[ListEntry], syntax: ListSyntax) -> bool:
+    """Return True if IOS refuses a new entry until an old one that covers it has left."""
+    leaving = set(old).difference(new)
+    return any(_is_blocked(entry, leaving, syntax) for entry in set(new).difference(old))
+
+
 def build_bridge(old: Sequence[ListEntry], new: Sequence[ListEntry], syntax: ListSyntax) -> Bridge:
-    """Return the bridge between two lists, which are sorted by number and have moves."""
+    """Return the bridge between two lists, which are sorted by number and have moves or blocked entries."""
     leaving = set(old).difference(new)
     rules = {entry.rule for entry in leaving if entry.action}
     numbers = {entry.number for entry in leaving}

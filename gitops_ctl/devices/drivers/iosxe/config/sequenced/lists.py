@@ -5,7 +5,12 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
-from gitops_ctl.devices.drivers.iosxe.config.sequenced.bridge import Bridge, build_bridge, has_moves
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.bridge import (
+    Bridge,
+    build_bridge,
+    has_blocked_entries,
+    has_moves,
+)
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import ListEntry
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.steps import ListStep, plan_steps
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.syntax import SYNTAXES, ListSyntax
@@ -48,7 +53,14 @@ class EditedList:
 
     @property
     def has_moves(self) -> bool:
-        return self.is_written and any(edit.observed for edit in self.edits) and has_moves(self.old, self.new)
+        return has_moves(self.old, self.new)
+
+    @property
+    def needs_bridge(self) -> bool:
+        """True if IOS would not take a new entry while it has the old ones."""
+        if not (self.is_written and any(edit.observed for edit in self.edits)):
+            return False
+        return self.has_moves or has_blocked_entries(self.old, self.new, self.syntax)
 
     @cached_property
     def bridge(self) -> Bridge:

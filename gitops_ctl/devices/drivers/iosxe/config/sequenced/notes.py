@@ -44,7 +44,7 @@ def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile
         return
 
     for found in list_edited_lists(plan_reverse(new, old, None)):
-        if found.has_moves:
+        if found.needs_bridge:
             yield from _describe_list(found)
 
 
@@ -63,7 +63,11 @@ def _drop_absent(node: ConfigNode) -> None:
 def _describe_list(found: EditedList) -> Iterator[str]:
     title = f"{found.syntax.title} {found.name}"
     bridge = found.bridge
-    note = f"{title} is renumbered in {len(found.first_steps) + len(found.last_steps)} steps, because IOS does not take an entry twice"
+    steps = len(found.first_steps) + len(found.last_steps)
+    if found.has_moves:
+        note = f"{title} is renumbered in {steps} steps, because IOS does not take an entry twice"
+    else:
+        note = f"{title} is changed in {steps} steps, because IOS refuses a host behind an entry that covers it"
     if count := len(bridge.temporary):
         note += f". Meanwhile it has {count} temporary {'entry' if count == 1 else 'entries'}"
     if unchanged := [str(entry.number) for entry in bridge.deferred if entry in found.old]:

@@ -27,7 +27,7 @@ class SequencedStages(EditStages):
     def __init__(self, edit: EditNode) -> None:
         super().__init__(edit)
         edited = list(list_edited_lists(edit))
-        self._lists = [found for found in edited if found.has_moves]
+        self._lists = [found for found in edited if found.needs_bridge]
         self._queue: list[EditStages] = self._split() if self._lists else [OrderedStages(edit)]
         # IOS also ignores an entry that repeats an unmanaged one, or one in another spelling.
         self._needs_sync = any(found.is_written for found in edited) or any(part.needs_sync for part in self._queue)

@@ -31,6 +31,7 @@ ANY = {"source": {"any": True}, "destination": {"any": True}}
 REPLIES = {"action": "permit", "protocol": "tcp", "established": True, **ANY}
 NO_SMB = {"action": "deny", "protocol": "tcp", **ANY, "destination": {"any": True, "port_type": "equal", "port": 445}}
 REST = {"action": "permit", "protocol": "ip", **ANY}
+OFFICE = {"action": "permit", "prefix": "192.0.2.0", "prefix_mask": "0.0.0.255"}
 NOBODY_ELSE = {"action": "deny", "any": True, "log": True}
 
 
@@ -146,8 +147,10 @@ def test_many_random_edits(kind):
         ),
         ("standard", {10: {"action": "deny", "host": "192.0.2.1"}}, {20: {"action": "deny", "host": "192.0.2.1"}}),
         ("standard", {2**31 - 1: permit_host(1)}, {10: permit_host(1)}),
+        ("standard", {10: OFFICE}, {20: permit_host(1)}),
+        ("standard", number(OFFICE, NOBODY_ELSE), {10: permit_host(1), 15: permit_host(2), 20: NOBODY_ELSE}),
     ],
-    ids=["swap", "no free numbers", "insert a host", "never empty", "highest number"],
+    ids=["swap", "no free numbers", "insert a host", "never empty", "highest number", "to a host", "to two hosts"],
 )
 def test_an_everyday_edit_has_safe_steps_and_one_note(kind, old, new):
     _, lists = renumber(kind, old, new)
