@@ -7,8 +7,8 @@
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 
 A guest does not hold the lock, and never waits for a write. A ping gives its place up to one. A check opens a fourth
-session instead, so two neighbors that are written together can still ask each other. Guests take turns. An *urgent* one checks a change that is live. It goes
-first, and a slow guest that is not urgent gives its place up to it.
+session instead, so two neighbors that are written together can still ask each other. Guests take turns. An *urgent*
+one checks a change that is live. It goes first, and a slow guest that is not urgent gives its place up to it.
 """
 
 import asyncio
