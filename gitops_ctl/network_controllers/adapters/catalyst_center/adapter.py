@@ -77,7 +77,7 @@ class CatalystCenterAdapter(ConfigAdapter):
 
     least_release = "2.3.7.9"
     kinds = (*sites.KINDS, *pools.KINDS, *(handler.kind for handler in HANDLERS.values()))
-    private_keys = frozenset({CONTENT, "value", "default_value", "isis_domain_password"})
+    private_keys = frozenset({CONTENT, "value", "default_value", "isis_domain_password", "passphrase"})
     module_arguments = managed_sites.ARGUMENTS
     defaults: ClassVar[JsonObject] = {
         "sites": sites.DEFAULTS,

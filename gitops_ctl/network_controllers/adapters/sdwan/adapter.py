@@ -54,7 +54,17 @@ class SdwanAdapter(ConfigAdapter):
     least_release = "20.15"
     kinds = (*profiles.KINDS, *groups.KINDS, *tags.KINDS, *classic.KINDS)
     # Only the profile tells which variables are secret, and it may be in another document.
-    private_keys = frozenset({"cli_config", "cli_configuration", "device_variables", "policy_variables"})
+    private_keys = frozenset(
+        {
+            "authentication_key",
+            "cli_config",
+            "cli_configuration",
+            "community_name",
+            "device_variables",
+            "ike_preshared_key",
+            "policy_variables",
+        }
+    )
     # Values of netascode/terraform-sdwan-nac-sdwan 1.4.0 that resolved files spell out. The rules have all the others.
     defaults: ClassVar[JsonObject] = {
         "sites": {"routers": {"configuration_group_deploy": True}},
