@@ -17,10 +17,16 @@ from gitops_ctl.network_controllers.adapters.model import Key, Observed
 from gitops_ctl.network_controllers.adapters.registry import AdapterRegistry
 from gitops_ctl.network_controllers.explain.declared import DeclaredConfig, parse_declared
 from gitops_ctl.network_controllers.explain.entry_changes import ADDED, CHANGED, EntryChange, EntryComparer
-from gitops_ctl.network_controllers.explain.removals import DELETED, STAYS, UNKNOWN, predict_removal
+from gitops_ctl.network_controllers.explain.removals import (
+    DELETED,
+    STAYS,
+    UNKNOWN,
+    list_unnamed_deletes,
+    predict_removal,
+)
 from gitops_ctl.network_controllers.explain.values import ValueFormatter, format_text
 from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
-from gitops_ctl.network_controllers.worker.plan.journal import decode_journal
+from gitops_ctl.network_controllers.worker.plan.journal import Journal, decode_journal
 
 _COUNTED: Final = {ADDED: "to add", CHANGED: "to change", DELETED: "to delete", STAYS: "left as they are"}
 _NOT_SETTINGS: Final = frozenset({"source", "secretRefs", "modelSource", "controllerRef"})
@@ -56,16 +62,19 @@ def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -
         except Refused as error:
             yield ObjectPlan(f"Network controller config {name.name}", risks=(f"Not planned: {error.message}.",))
             continue
+        doubts: tuple[str, ...] = ()
         try:
             earlier = parse_revision(name, old, change.read_before, adapters)
         except Refused as error:
             # The commit may be the one that repairs it. Every entry then counts as new.
             earlier = None
+            doubts = (f"What left the data is not known, and may be deleted: before this commit, {error.message}.",)
             if declared is None:
                 yield ObjectPlan(f"Network controller config {name.name}", risks=(f"Not planned: {error.message}.",))
                 continue
         observed = cast("Mapping[Key, Observed] | None", change.observed.get(name))
-        yield plan_config(ConfigRevisions(name.name, earlier, declared, live, observed))
+        plan = plan_config(ConfigRevisions(name.name, earlier, declared, live, observed))
+        yield replace(plan, risks=(*plan.risks, *doubts))
 
 
 def _list_changed_configs(change: DeclaredChange) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:
@@ -140,10 +149,21 @@ def _is_state(config: DeclaredConfig, key: Key) -> bool:
     return not kind.changes and kind.section in config.descriptor.apply_sections
 
 
-def _list_removals(revisions: ConfigRevisions) -> Iterator[EntryChange]:
+def _list_removals(revisions: ConfigRevisions) -> list[EntryChange]:
+    journal = decode_journal(get_str(revisions.live, "status", "journal")) if revisions.live else None
+    removals = list(_list_named_removals(revisions, journal))
+    if revisions.new is None or journal is None:
+        return removals
+
+    # The drift in the status may be cut or outdated.
+    unnamed = list_unnamed_deletes(revisions.new, journal, (change.key for change in removals))
+    note = "it left the data earlier, and the status does not have its name"
+    return [*removals, *(EntryChange(DELETED, key, note=note) for key in unnamed)]
+
+
+def _list_named_removals(revisions: ConfigRevisions, journal: Journal | None) -> Iterator[EntryChange]:
     old = revisions.old
     new = revisions.new
-    journal = decode_journal(get_str(revisions.live, "status", "journal")) if revisions.live else None
     for key in reversed(list(old.entries)) if old else ():
         assert old is not None
         if new is not None and key in new.entries:

@@ -1,10 +1,11 @@
 """Tells whether the controller loses an entry that leaves the data. It mirrors the worker's rules for deletes."""
 
+from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
 from gitops_ctl.network_controllers.adapters.model import Key
 from gitops_ctl.network_controllers.explain.declared import DeclaredConfig
-from gitops_ctl.network_controllers.worker.plan.journal import Journal, build_entry_id
+from gitops_ctl.network_controllers.worker.plan.journal import Journal, build_entry_id, get_entry_kind
 
 DELETED: Final = "-"
 STAYS: Final = "="
@@ -27,8 +28,6 @@ def predict_removal(key: Key, old: DeclaredConfig, new: DeclaredConfig | None, j
         return _keep(cause)
 
     if journal is None:
-        if not old.applies:
-            return _keep("a config that was not enforced owns nothing")
         return Removal(UNKNOWN, "deleted if this config owns it, which only the cluster can tell")
     owned = journal.owned.get(build_entry_id(key))
     owns_declared = (new or old).spec.ownership_policy == "Declared"
@@ -37,6 +36,21 @@ def predict_removal(key: Key, old: DeclaredConfig, new: DeclaredConfig | None, j
     if owned is not None and owned.is_managed:
         return _keep("this config did not create it; with ownershipPolicy: Declared, it is deleted")
     return _keep("this config does not own it; delete it there")
+
+
+def list_unnamed_deletes(config: DeclaredConfig, journal: Journal, named: Iterable[Key]) -> Iterator[Key]:
+    """Yield a key without a name for each owned object that is deleted, and is not among the `named` ones.
+
+    The journal has only a hash of each name.
+    """
+    known = set(map(build_entry_id, (*named, *config.entries, *config.intent.excluded)))
+    owns_declared = config.spec.ownership_policy == "Declared"
+    for entry_id in sorted(journal.owned.keys() - known):
+        key = Key(get_entry_kind(entry_id), "?")
+        if key.kind not in config.kinds or not journal.owned[entry_id].is_owned(owns_declared=owns_declared):
+            continue
+        if not (_find_policy_cause(key, config, config) or _find_obstacle(key, config, is_removed=False)):
+            yield key
 
 
 def _keep(cause: str) -> Removal:

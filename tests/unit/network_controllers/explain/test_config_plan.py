@@ -2,7 +2,9 @@
 
 import copy
 import json
+import re
 from datetime import UTC, datetime
+from importlib.resources import files
 
 import pytest
 
@@ -249,3 +251,63 @@ def test_vxlan_lists_the_deployments_of_a_changed_network_and_writes_no_fabric_s
     assert list_signs(result) == ["~ global east", "~ network east/web", "~ network_deployment east/web/leaf-1"]
     assert "not written" in result.effects[0]
     assert "    vlan_name: web -> www" in result.effects
+
+
+def test_a_delete_is_listed_although_neither_the_earlier_revision_nor_the_drift_names_it():
+    broken = pools({**STAFF, "ip_pool_cidr": "ten"}, prunePolicy="Delete")
+    reported = pools(STAFF, prunePolicy="Delete", mode="report")
+
+    for old in (broken, reported):
+        assert list_signs(plan(old, pools(STAFF, prunePolicy="Delete"), OWNS_GUESTS))[-1] == "- ip_pool ?"
+        assert "- ip_pool ?" not in list_signs(plan(old, pools(STAFF), OWNS_GUESTS))
+        assert "- ip_pool ?" not in list_signs(plan(old, pools(STAFF, GUESTS, prunePolicy="Delete"), OWNS_GUESTS))
+
+
+def test_repairing_a_config_without_the_cluster_warns_of_what_it_may_delete():
+    broken = pools({**STAFF, "ip_pool_cidr": "ten"}, prunePolicy="Delete")
+
+    assert any("deleted" in risk for risk in plan(broken, pools(STAFF, prunePolicy="Delete")).risks)
+
+
+def test_a_config_that_is_enforced_again_may_still_own_what_it_created():
+    result = plan(pools(STAFF, GUESTS, prunePolicy="Delete", mode="report"), pools(STAFF, prunePolicy="Delete"))
+
+    assert list_signs(result)[-1] == "? ip_pool guests"
+
+
+def build_tunnel(key):
+    tunnel = {
+        "name": "hub",
+        "interface_name": "ipsec1",
+        "tunnel_destination_ipv4_address": "192.0.2.1",
+        "ike_preshared_key": key,
+    }
+    profile = {"name": "wan", "wan_vpn": {"name": "vpn0", "ipsec_interfaces": [tunnel]}}
+    return build_config("sdwan", {"feature_profiles": {"transport_profiles": [profile]}})
+
+
+def test_a_key_that_the_controller_reads_back_is_hidden_too():
+    result = plan(build_tunnel("first-key"), build_tunnel("second-key"))
+
+    assert "    ike_preshared_key: [redacted] -> [redacted]" in result.effects
+
+
+@pytest.mark.parametrize(
+    ("controller_type", "directory"),
+    [("catalyst-center", "catalyst_center"), ("sdwan", "sdwan/classic"), ("sdwan", "sdwan/profiles")],
+)
+def test_every_text_that_is_named_like_a_secret_is_write_only_or_private(controller_type, directory):
+    def walk(attributes):
+        for attribute in attributes:
+            yield from walk(attribute["attributes"]) if "attributes" in attribute else [attribute]
+
+    file = files("gitops_ctl.network_controllers.adapters") / directory / "resources.json"
+    shown = {
+        attribute["name"]
+        for resource in json.loads(file.read_text())["resources"].values()
+        for attribute in walk(resource["attributes"])
+        if re.search("(password|passphrase|secret|token|psk|_key|community_name)$", attribute.get("name", ""))
+        if attribute.get("type", "String") == "String"
+        if {"secret", "write_only"}.isdisjoint(attribute.get("flags", ()))
+    }
+    assert shown - ADAPTERS.find(controller_type).factory().private_keys == set()
