@@ -38,6 +38,7 @@ _DRIFT_POLICY: Final = "/spec/driftPolicy"
 _DEVICE_REF: Final = "/spec/deviceRef"
 # An EEM applet runs commands too, `reload` among them.
 _COMMANDS: Final = ("/spec/cli", "/spec/source/inline/eem")
+_REMOVALS: Final = "/spec/removals"
 _SECRET_REFS: Final = "/spec/secretRefs"  # noqa: S105  a JSON pointer
 _LIST_INDEX: Final = re.compile(r"/[0-9]+(?=/|$)")
 
@@ -56,12 +57,21 @@ def find_config_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFie
         verbs["enforce"] = (_DRIFT_POLICY,)
     if commands := tuple(field for field in _COMMANDS if adds_items(old, new, field, identify=canonical_json)):
         verbs["cli"] = commands
+    # A removal takes what Git does not own, so it needs the verb that declaring the applet would need.
+    if not _list_applet_removals(new) <= _list_applet_removals(old):
+        verbs["cli"] = (*commands, _REMOVALS)
     if adds_items(old, new, _SECRET_REFS, identify=identify_secret_ref):
         verbs["secret"] = (_SECRET_REFS,)
     for verb, pointer in _CONSENTS:
         if get_value(new, pointer) is not None and not is_same_json(get_value(old, pointer), get_value(new, pointer)):
             verbs[verb] = (*verbs.get(verb, ()), pointer)
     return verbs
+
+
+def _list_applet_removals(obj: JsonObject | None) -> set[bytes]:
+    """Return a comparison key for each item of `spec.removals` that has `eem`."""
+    items = (item for item in _list_items(get_value(obj, _REMOVALS)) if isinstance(item, Mapping))
+    return {canonical_json(item) for item in items if get_value(item, "/inline/eem") is not None}
 
 
 def adds_items(

@@ -16,6 +16,8 @@ CONSENT = "/metadata/annotations/config.cisco.vk~1allow-mass-removal"
 DIGEST = "sha256:" + "a" * 64
 BLOCK = {"name": "banner", "content": "banner motd ^hello^"}
 SECRET = {"pointer": "/aaa/usernames/0/secret", "name": "users", "key": "operator"}
+APPLET_REMOVAL = {"inline": {"eem": {"applets": [{"name": "a"}]}}}
+VLAN_REMOVAL = {"inline": {"vlan": {"vlans": [{"id": 20}]}}}
 ROLES = {"author": ["ann", "bob"], "approver": ["bob"], "admin": ["adm"]}
 KIND = "IOSXEConfig.config.cisco.vk"
 RULES = (*DEFAULT_RULES, {"kinds": [KIND], "verbs": ["enforce", "mass-removal"], "roles": ["approver"]})
@@ -52,6 +54,12 @@ CASES = {
     "a changed CLI block": (config(cli=[BLOCK]), config(cli=[{**BLOCK, "content": "reload"}]), {"cli"}),
     "a malformed CLI block": (config(), config(cli="reload"), {"cli"}),
     "an EEM applet": (None, config(source={"inline": {"eem": {"applets": [{"name": "a"}]}}}), {"edit", "cli"}),
+    "the removal of an EEM applet": (config(), config(removals=[APPLET_REMOVAL]), {"cli"}),
+    "another removal beside it": (
+        config(removals=[APPLET_REMOVAL]),
+        config(removals=[APPLET_REMOVAL, VLAN_REMOVAL]),
+        {"edit"},
+    ),
     "a removed CLI block": (config(cli=[BLOCK]), config(), {"edit"}),
     "a new Secret": (config(), config(secretRefs=[SECRET]), {"secret"}),
     "another key": (config(secretRefs=[SECRET]), config(secretRefs=[{**SECRET, "key": "admin"}]), {"secret"}),
