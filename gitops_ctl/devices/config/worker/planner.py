@@ -304,10 +304,12 @@ class ConfigPlanner:
         return ownership
 
     async def hash_spec(self) -> str:
-        """Return the digest of the spec's inline data and CLI blocks. The values of Secrets are not part of it."""
+        """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""
         if (spec_hash := self._memo.spec_hash.find(self._spec_digest)) is None:
             blocks = [block.to_dict() for block in self._store.spec.cli]
-            spec_hash = await self._run(lambda: digest([self._store.inline, blocks]))
+            # A spec without removals keeps the digest that earlier releases stored.
+            removals = [self._removals] if self._removals else []
+            spec_hash = await self._run(lambda: digest([self._store.inline, blocks, *removals]))
             self._memo.spec_hash.keep(self._spec_digest, spec_hash)
         return spec_hash
 

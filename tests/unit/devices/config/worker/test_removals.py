@@ -117,3 +117,16 @@ def test_an_undo_brings_the_removed_values_back_and_owns_none(tmp_path):
         assert decode_ownership(status.get("ownership", "")).removals == ()
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_change_of_nothing_but_the_removals_can_be_undone(tmp_path):
+    async def scenario(rig):
+        set_vlans(rig, IMPORTED)
+        await write(rig, EDITED)
+        await write(rig, EDITED, removals=removing(IMPORTED))
+        assert rig.read_vlans() == {10: "users"}
+
+        status = await undo(rig)
+        assert (status["undo"]["result"], rig.read_vlans()) == ("Undone", {10: "users", 20: "old"})
+
+    run_with_worker(tmp_path, scenario)
