@@ -444,6 +444,8 @@ class ChassisReplacement:
             declared, live = (view_as(IOSXEConfig, obj) for obj in (config.obj, self._live.configs.get(config.id.name)))
             count = max(item.spec.device_ref.replacement or 0 for item in (declared, live))
             change.set_field(config, ("spec", "deviceRef", "replacement"), count + 1)
+            # They describe the old chassis, and the new object has no record that they were carried out.
+            change.set_field(config, ("spec", "removals"), None)
             for name in (ANNOTATION_TAKES_OVER, *CONSENT_ANNOTATIONS):
                 if name in get_object(config.obj, "metadata", "annotations"):
                     change.annotate(config, name, None)

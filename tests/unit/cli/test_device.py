@@ -75,6 +75,20 @@ def test_a_replacement_is_one_commit_with_all_that_the_first_write_needs(network
     assert read_state(network) == state
 
 
+def test_a_replacement_does_not_repeat_the_removals_of_the_old_chassis(network, values):
+    file = f"{CONFIGS}/access-2.yaml"
+    removals = "  removals:\n    - inline:\n        vlan:\n          vlans:\n            - id: 777\n"
+    network.checkout.edit(file, "\nspec:\n", f"\nspec:\n{removals}")
+    network.run("commit", "--yes")
+    assert "removals" in network.read(file)["spec"]
+
+    network.replace_chassis("access-2", "NEW2")
+    network.run(*REPLACE)
+    config = network.read(file)
+    consent = config["metadata"]["annotations"][names.ANNOTATION_ALLOW_MANAGEMENT_CHANGE]
+    assert ("removals" in config["spec"], consent) == (False, digest_spec(IOSXEConfigSpec, config))
+
+
 def test_a_missing_value_is_named_and_the_hint_stores_it(network, tmp_path):
     network.replace_chassis("access-2", "NEW2")
     done = refuse(network, *REPLACE)
