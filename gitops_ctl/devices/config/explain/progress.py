@@ -107,6 +107,9 @@ def assess_progress(
     is_decided = is_present(live.grant)
     if is_decided and (origin in commits or (keeps_spec and origin not in later)):
         finding = _assess_secret(live) or _assess_current_spec(live)
+    elif _is_lost_in_earlier_write(live):
+        message = f"the device has not answered since an earlier write, so inspect it: {live.last_ready.message}"
+        finding = _quote_ready(CommitStage.BLOCKED, live.last_ready)._replace(message=message)
     elif (recorded := _find_record(live, commits)) is not None:
         return replace(_build_progress(live, recorded), is_replaced=True)
     elif origin in later:
@@ -118,6 +121,13 @@ def assess_progress(
     else:
         return replace(_build_progress(live, _NOT_REACHED), is_reached=is_present(live.last_grant) and not is_decided)
     return _build_progress(live, finding)
+
+
+def _is_lost_in_earlier_write(live: LiveConfig) -> bool:
+    """Return True if an earlier spec's write failed with an unknown state, which keeps the current spec from a grant."""
+    is_unresolved = bool(live.status.attempt) and live.last_outcome.result == "Failed"
+    is_unreachable = live.last_ready.reason == TransactionReason.UNREACHABLE
+    return is_unresolved and is_unreachable and not is_present(live.grant)
 
 
 def assess_secret_progress(config: JsonObject) -> ConfigProgress:

@@ -91,7 +91,7 @@ def list_reachable(settings: dict[str, SwitchSettings]) -> set[str]:
             if tagging and tagging == _find_tagging(settings[far], far_port):
                 in_vlan.add(far)
                 waiting.append(far)
-    return {name for name in in_vlan if _admits_station(name, settings[name])}
+    return {name for name in in_vlan if admits_station(name, settings[name])}
 
 
 def _find_tagging(switch: SwitchSettings, name: str) -> str:
@@ -104,7 +104,7 @@ def _find_tagging(switch: SwitchSettings, name: str) -> str:
     return "untagged" if port.access_vlan == MANAGEMENT_VLAN else ""
 
 
-def _admits_station(name: str, switch: SwitchSettings) -> bool:
+def admits_station(name: str, switch: SwitchSettings) -> bool:
     if switch.is_management_shut or switch.address != ADDRESSES[name]:
         return False
     for _, (action, network, wildcard) in sorted(switch.rules.items()):
@@ -248,8 +248,9 @@ class CampusNetwork:
         """Return what IOS holds, which the datastore may not show yet."""
         datastores = self.switches[name]._datastores
         datastores.run_timer()
-        if name not in self._read or self._read[name][0] is not datastores.running:
-            self._read[name] = (datastores.running, read_datastore(datastores.show_ios()))
+        held = (datastores.running, datastores.ignored)
+        if name not in self._read or self._read[name][0] != held:
+            self._read[name] = (held, read_datastore(datastores.show_ios()))
         return self._read[name][1]
 
     def read_running(self) -> dict[str, SwitchSettings]:

@@ -14,13 +14,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from tests.support.devices.campus.edits import EVERYDAY_EDITS, FIRST_EDITS, RISKY_EDITS, DataEditor, Edit, read_declared
-from tests.support.devices.campus.network import ADDRESSES, SWITCHES, SwitchSettings, list_reachable
+from tests.support.devices.campus.network import ADDRESSES, SWITCHES, SwitchSettings, admits_station, list_reachable
 from tests.support.devices.campus.preview import list_staying, read_preview
 from tests.support.devices.campus.system import CampusSystem, CommandResult
 from tests.support.devices.campus.troubles import HAND_MADE_VLANS, Troubles
 
 _SETTLE_S = 1200.0
 """Longer than the interval between two comparisons, and than any wait before a retry."""
+_ROLLBACK_WARNING = "rollback may lose an entry"
 _MOST_ATTEMPTS = 5
 _STILL_ON_ITS_WAY = 3
 
@@ -125,7 +126,7 @@ class CampusTeam:
                 self._judge_green(before, followed, is_healthy=True)
             if is_healthy and len(previews) == 1:
                 self._judge_single_commit(before, previews[0], followed)
-            self._repair(before, followed)
+            self._repair(before, followed, previews)
         self._recover()
 
     def _draw_edits(self) -> list[Edit]:
@@ -199,9 +200,12 @@ class CampusTeam:
 
     # Following the printed steps
 
-    def _repair(self, before: _Before, followed: CommandResult) -> None:
+    def _repair(self, before: _Before, followed: CommandResult, previews: Sequence[CommandResult]) -> None:
         """End the troubles, and follow the printed steps until the verdict is green."""
+        had_outage = bool(self._troubles.were_away)
         self._troubles.end_all()
+        if had_outage and any(_ROLLBACK_WARNING in preview.text for preview in previews):
+            self._reload_locked_out()
         if followed.code == 0 and self._list_cut_off():
             self.counts["cut off while away, and named"] += 1
             self._revert_all(before)
@@ -213,6 +217,15 @@ class CampusTeam:
             if followed.code == 0:
                 self._judge_green(before, followed, is_healthy=False)
         require(Rule.STEP_WORKS, followed.code == 0, followed.text)
+
+    def _reload_locked_out(self) -> None:
+        """Do what the manual says if a rollback has lost the ACL entry that admits the station, as the preview warned."""
+        for name, switch in self._network.switches.items():
+            if not switch.has_pending_commit() and not admits_station(name, self._network.read(name)):
+                self._system.note(f"somebody reloads {name}")
+                self.counts["locked out, as the preview warned"] += 1
+                switch.set_power(is_on=False)
+                switch.set_power(is_on=True)
 
     def _take_next_step(self, before: _Before, followed: CommandResult, *, is_first: bool) -> CommandResult:
         """Revert a harmful change, and retry any other. Sometimes a harmful one is retried first."""

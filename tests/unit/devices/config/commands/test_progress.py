@@ -36,6 +36,14 @@ LOST = write("RolledBack", reason="ManagementPathLost")
 REPORT = {"grant": "ReadOnly ReportOnly", "policy": "report"}
 CASES = {
     "not applied by the Sync": (build(origin=EARLIER, outcome=an_outcome("Applied")), CommitStage.WAITING, ""),
+    "lost in an earlier write": (
+        {
+            **build(origin=EARLIER, ready="DeviceUnreachable", attempt="{}", outcome=an_outcome("Failed")),
+            "metadata": {"name": "access-1", "namespace": "campus", "generation": 2},
+        },
+        CommitStage.BLOCKED,
+        "DeviceUnreachable",
+    ),
     "outcome of an older spec": (
         build("Waiting CanaryPending", outcome=an_outcome("Applied", 0)),
         CommitStage.WAITING,

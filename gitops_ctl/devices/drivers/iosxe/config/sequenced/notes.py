@@ -72,7 +72,7 @@ def _describe_list(found: EditedList) -> Iterator[str]:
         note += f". Meanwhile it has {count} temporary {'entry' if count == 1 else 'entries'}"
     if unchanged := [str(entry.number) for entry in bridge.deferred if entry in found.old]:
         note += f". These unchanged entries are removed and added again: {format_list(unchanged)}"
-    yield note
+    yield f"{note}. If the connection fails before the change is confirmed, the device's rollback may lose an entry"
 
     for kind, effect in _GAP_EFFECTS.items():
         if gaps := [gap for gap in bridge.gaps if (gap.action, gap.is_beside) == kind]:
