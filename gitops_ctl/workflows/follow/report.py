@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.core.conditions import Condition, format_list, pluralize
-from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.git.forge.messages import format_code, format_plain
 from gitops_ctl.git.forge.model import StatusState
@@ -18,6 +17,7 @@ _WORST_FIRST: Final = tuple(CommitStage)
 _MAX_GROUPS: Final = 12
 _MAX_DETAILED: Final = 3
 _MAX_UNFOLDED: Final = 10
+_MAX_NOTED: Final = 50
 _MAX_TEXT: Final = 500
 _MAX_COMMENT: Final = 60_000
 """GitHub accepts 65,536 characters."""
@@ -57,7 +57,7 @@ def build_condition(commit: str, steps: Sequence[FollowStep]) -> Condition:
 
 
 def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
-    lacking = [step for step in steps if not _has_commit(step)]
+    lacking = [step for step in steps if not step.has_commit]
     result = decide_result(lacking, is_stale=False)
     if result is FollowResult.LANDED:
         count = len({(step.namespace, step.name) for step in steps if step.is_device})
@@ -84,14 +84,9 @@ def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
     return DeliveryReason.DELIVERING, f"accepted; {cause}"
 
 
-def _has_commit(step: FollowStep) -> bool:
-    is_equal = step.stage is CommitStage.COMPARED and step.reason == ConfigReason.IN_SYNC
-    return is_equal or step.stage in (CommitStage.APPLIED, CommitStage.UNCHANGED)
-
-
 def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryReason) -> str:
     """Group the devices by result, worst first. Long lists are folded, and cut if the comment would be too long."""
-    shown = sorted((step for step in steps if step.is_target or not _has_commit(step)), key=_get_order)
+    shown = sorted((step for step in steps if step.is_target or not step.has_commit), key=_get_order)
     groups: dict[str, list[FollowStep]] = {}
     for step in shown:
         groups.setdefault(_format_result(step), []).append(step)
@@ -119,21 +114,49 @@ def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryRe
 def _format_group(result: str, steps: Sequence[FollowStep], *, room: int) -> Iterator[str]:
     yield f"**{format_code(result)}**: {len(steps)}\n"
 
-    # A device that has the commit may still have a note, such as what its network check left out.
-    if _has_commit(steps[0]):
-        detailed = [step for step in steps if step.message and step.stage is CommitStage.APPLIED][:_MAX_UNFOLDED]
-    else:
-        detailed = [] if steps[0].stage is CommitStage.WRITING else list(steps[:_MAX_DETAILED])
+    if steps[0].has_commit:
+        noted = [step for step in steps if step.message and step.stage is CommitStage.APPLIED]
+        yield from _format_notes(noted, room=room // 2)
+        plain = [step for step in steps if not step.message or step.stage is not CommitStage.APPLIED]
+        yield from _format_names(plain, "more" if noted else "devices", room=room // 2 if noted else room)
+        return
+
+    detailed = [] if steps[0].stage is CommitStage.WRITING else steps[:_MAX_DETAILED]
     for step in detailed:
         message = f": {format_code(step.message, limit=_MAX_TEXT)}" if step.message else ""
         yield f"- {format_code(_get_name(step))}{message}"
-        for number, advice in enumerate(filter(None, (step.next_step, *step.other_steps))):
-            yield f"  - {'Or' if number else 'Next'}: {_format_advice(advice)}"
+        yield from _format_next_steps((step.next_step, *step.other_steps))
+    yield from _format_names(steps[len(detailed) :], "more" if detailed else "devices", room=room)
 
-    names = [format_code(_get_name(step)) for step in steps if step not in detailed]
+
+def _format_notes(steps: Sequence[FollowStep], *, room: int) -> Iterator[str]:
+    """Yield each distinct note of the written devices, such as what the network check left out. The rarest is first."""
+    groups: dict[tuple[str, ...], list[str]] = {}
+    for step in steps:
+        groups.setdefault((step.message, step.next_step, *step.other_steps), []).append(format_code(_get_name(step)))
+
+    left = len(steps)
+    for (message, *advice), names in sorted(groups.items(), key=lambda group: len(group[1])):
+        lines = [f"- {format_list(names, limit=_MAX_NOTED)}: {format_code(message, limit=_MAX_TEXT)}"]
+        lines += _format_next_steps(advice)
+        room -= sum(len(line) + 1 for line in lines)
+        if room < 0:
+            yield f"- Not listed here: the notes of {pluralize(left, 'more device')}."
+            return
+        yield from lines
+        left -= len(names)
+
+
+def _format_next_steps(advice: Sequence[str]) -> Iterator[str]:
+    for number, text in enumerate(filter(None, advice)):
+        yield f"  - {'Or' if number else 'Next'}: {_format_advice(text)}"
+
+
+def _format_names(steps: Sequence[FollowStep], noun: str, *, room: int) -> Iterator[str]:
+    names = [format_code(_get_name(step)) for step in steps]
     if len(names) > _MAX_UNFOLDED:
         fitting = room // (max(map(len, names)) + len(", "))
-        summary = f"{len(names)} {'more' if detailed else 'devices'}"
+        summary = f"{len(names)} {noun}"
         yield f"\n<details><summary>{summary}</summary>\n\n{format_list(names, limit=fitting)}\n\n</details>"
     elif names:
         yield f"- {', '.join(names)}"

@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.progress import ConfigProgress
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.job import add_next_steps
+from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import UPGRADE_KIND
 from gitops_ctl.jobs.state import CommitStage, Progress
 from gitops_ctl.sync.job import assess_applied
@@ -89,6 +90,12 @@ class FollowStep:
     @property
     def is_device(self) -> bool:
         return self.kind in DRIVER_BY_CONFIG_KIND or self.kind == UPGRADE_KIND
+
+    @property
+    def has_commit(self) -> bool:
+        """True if the target is as the commit says, whether or not it was written."""
+        is_equal = self.stage is CommitStage.COMPARED and self.reason == ConfigReason.IN_SYNC
+        return is_equal or self.stage in (CommitStage.APPLIED, CommitStage.UNCHANGED)
 
     @property
     def stage_name(self) -> str:

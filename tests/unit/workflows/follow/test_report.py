@@ -76,3 +76,18 @@ def test_the_comment_names_what_the_check_of_a_written_device_left_out():
     steps = [build_step("sw1", "Applied"), build_step("sw2", "Applied", "", "not checked: access-7")]
     comment = build_delivery(COMMIT, steps).comment
     assert ("`sw2`: `not checked: access-7`" in comment, comment.count("sw1"), comment.count("sw2")) == (True, 1, 1)
+
+
+def test_every_note_is_shown_once_with_the_rarest_first():
+    steps = [build_step(f"sw{n:02}", "Applied", "", "not checked: core-1") for n in range(30)]
+    steps.append(build_step("zulu", "Applied", "", "lost after the write: core-2"))
+    comment = build_delivery(COMMIT, steps).comment
+    assert comment.index("`zulu`: `lost after the write: core-2`") < comment.index("not checked: core-1")
+    assert (comment.count("not checked"), all(f"`{step.name}`" in comment for step in steps)) == (1, True)
+
+
+def test_notes_that_do_not_fit_are_counted():
+    steps = [build_step(f"sw{n}", "Applied", "", f"not checked: {n} {'a' * 400}") for n in range(200)]
+    comment = build_delivery(COMMIT, steps).comment
+    assert len(comment) < 65_000
+    assert f"the notes of {200 - comment.count('not checked')} more devices" in comment
