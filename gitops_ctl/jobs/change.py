@@ -46,6 +46,15 @@ class DeclaredChange:
 
 
 @dataclass(frozen=True, slots=True)
+class ChangedInput:
+    """A document that objects may read, before and after a commit. An absent one is empty."""
+
+    name: ObjectId
+    old: JsonObject
+    new: JsonObject
+
+
+@dataclass(frozen=True, slots=True)
 class ObjectPlan:
     """What a commit will do to one object. No line has a secret.
 

@@ -10,10 +10,9 @@ from typing import Final
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_objects, get_str
 from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan, plan_documents
+from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, ObjectPlan, plan_documents
 from gitops_ctl.jobs.notices import NotifiedProblem
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube.resources import Resource
@@ -49,9 +48,13 @@ class KindDescription(ABC):
         """Return False for a document or object that the job leaves alone. It is a plain object."""
         return True
 
-    def reads(self, _obj: JsonObject, _name: ObjectId, _document: JsonObject, /) -> bool:
+    def reads(self, _obj: JsonObject, _changed: ChangedInput, _live: LiveObjects, /) -> bool:
         """Return True if a document of one of the kind's `inputs` is an input of this object."""
         return False
+
+    def assess_input(self, _obj: JsonObject, changed: ChangedInput, _live: LiveObjects, /) -> Progress:
+        """Return whether the good status of an object is about the new version of an input, as `APPLIED`."""
+        return describe_unproven(changed, "its status does not show which version was read")
 
     # What is wrong now?
 
@@ -88,6 +91,18 @@ def is_observed(obj: JsonObject) -> bool:
     """Return True unless the status says that it describes an earlier spec."""
     generation = get_int(obj, "metadata", "generation")
     return get_int(obj, "status", "observedGeneration", default=generation) == generation
+
+
+def describe_unread(changed: ChangedInput) -> Progress:
+    """Return the progress of an object whose status is about another version of its input."""
+    message = f"its status is still that of an earlier {changed.name.kind} {changed.name.name}"
+    return Progress(CommitStage.WAITING, message=message)
+
+
+def describe_unproven(changed: ChangedInput, cause: str) -> Progress:
+    """Return the progress of an object whose status cannot show that it has read its changed input."""
+    message = f"what came of the change of {changed.name.kind} {changed.name.name} is not known: {cause}"
+    return Progress(CommitStage.NOT_ASSESSED, message=message)
 
 
 def build_row(resource: Resource, obj: JsonObject, ready: JsonObject | None = None) -> JsonObject:

@@ -68,12 +68,14 @@ KINDS: Final = (
         RegisteredKind(resource, "devices.config", "ConfigDescription", has_history=True, has_diff=True)
         for resource in resources.DEVICE_CONFIGS.values()
     ),
-    RegisteredKind(resources.NETWORK_CONTROLLER, "network_controllers", "ControllerDescription"),
+    RegisteredKind(
+        resources.NETWORK_CONTROLLER, "network_controllers", "ControllerDescription", inputs=(resources.SECRET,)
+    ),
     RegisteredKind(
         resources.NETWORK_CONTROLLER_CONFIG,
         "network_controllers",
         "ControllerConfigDescription",
-        inputs=(resources.CONFIG_MAP,),
+        inputs=(resources.CONFIG_MAP, resources.SECRET),
         related=(resources.NETWORK_CONTROLLER,),
         plans_live=True,
     ),

@@ -6,20 +6,21 @@ from typing import Final
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.write_holds import HOLD_REASONS, WRITES_PAUSED, get_owning_sync
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import (
     EMPTY,
     JsonObject,
     get_bool,
+    get_objects,
     get_str,
 )
 from gitops_ctl.core.next_step import build_checkout_step, build_cluster_step
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan, list_changed_fields
+from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, ObjectPlan, list_changed_fields
 from gitops_ctl.jobs.description import (
     NOT_OBSERVED,
     KindDescription,
     build_explain_step,
     build_finding,
+    describe_unread,
     is_observed,
 )
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
@@ -54,6 +55,9 @@ class ControllerDescription(KindDescription):
         # A commit that pauses the worker has arrived once the worker has stopped.
         is_paused = is_observed(obj) and get_str(obj, "status", "phase") == "Paused"
         return Progress(CommitStage.APPLIED) if is_paused else super().assess_delivery(obj, live)
+
+    def reads(self, obj: JsonObject, changed: ChangedInput, _live: LiveObjects) -> bool:
+        return _is_named(obj, changed, get_str(obj, "spec", "credentialSecretRef", "name"))
 
     def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
         return summarize_controller(obj)
@@ -97,8 +101,23 @@ class ControllerConfigDescription(ControllerDescription):
             return Progress(stage)
         return Progress(stage, finding.reason, finding.message, finding.steps)
 
-    def reads(self, obj: JsonObject, name: ObjectId, _document: JsonObject) -> bool:
-        return (get_key(obj)[0], get_str(obj, "spec", "source", "configMapRef", "name")) == (name.namespace, name.name)
+    def reads(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> bool:
+        if changed.name.kind == resources.CONFIG_MAP.gvk.kind:
+            return _is_named(obj, changed, get_str(obj, "spec", "source", "configMapRef", "name"))
+
+        controller = self._find_controller(obj, live)
+        aliases = {get_str(ref, "source") for ref in get_objects(obj, "spec", "secretRefs")}
+        sources = get_objects(controller, "spec", "intentSecretSources")
+        names = [get_str(source, "name") for source in sources if get_str(source, "alias") in aliases]
+        return _is_named(obj, changed, get_str(controller, "spec", "credentialSecretRef", "name"), *names)
+
+    def assess_input(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> Progress:
+        if changed.name.kind != resources.CONFIG_MAP.gvk.kind or not changed.new:
+            return super().assess_input(obj, changed, live)
+        from gitops_ctl.network_controllers.document_digest import has_compared  # noqa: PLC0415 - it loads the parser
+
+        text = get_str(changed.new, "data", get_str(obj, "spec", "source", "configMapRef", "key"))
+        return Progress(CommitStage.APPLIED) if has_compared(obj, text) else describe_unread(changed)
 
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         return summarize_controller_config(obj, self._find_controller(obj, live) or None)
@@ -138,6 +157,10 @@ class ControllerConfigDescription(ControllerDescription):
     def _find_controller(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         name = get_str(obj, "spec", "controllerRef", "name")
         return live.get_object(resources.NETWORK_CONTROLLER, get_key(obj)[0], name)
+
+
+def _is_named(obj: JsonObject, changed: ChangedInput, *names: str) -> bool:
+    return changed.name.namespace == get_key(obj)[0] and changed.name.name in names
 
 
 def _is_only_reported(row: JsonObject) -> bool:

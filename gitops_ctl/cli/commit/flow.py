@@ -379,7 +379,7 @@ def _build_previewed(
     require_no_rewrite(checkout, draft.parent, view.sources)
 
     preview = build_preview(checkout.store, changed, view, namespace, updates)
-    plans = list_job_plans(checkout, draft, changed, target, has_cluster=not view.error)
+    plans = list_job_plans(checkout, draft, changed, target, view)
     return _PreviewedDraft(draft, updates, changed, view, preview, plans)
 
 

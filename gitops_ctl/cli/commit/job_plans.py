@@ -1,31 +1,39 @@
 """Ask the jobs what a commit does besides configuring switches."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
+from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.registry import KINDS
 from gitops_ctl.jobs.state import LiveObjects
-from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG, SYNC
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.declared import load_declared_change
 from gitops_ctl.workflows.changes.draft import CommitDraft
 from gitops_ctl.workflows.status.objects import fetch_live_objects
 
 
-def plan_jobs(checkout: Checkout, draft: CommitDraft, target: ClusterTarget, *, has_cluster: bool) -> list[ObjectPlan]:
+def plan_jobs(
+    checkout: Checkout, draft: CommitDraft, changed: ChangedSpecs, target: ClusterTarget, view: ClusterView
+) -> list[ObjectPlan]:
     """Return what a draft does besides configuring switches. A plan says itself what it cannot know without a cluster."""
     commits = (draft.parent, draft.commit)
     unread = LiveObjects(SystemClock().wall())
     change = load_declared_change(checkout.store, checkout.documents, commits, target.namespace, unread)
 
     kinds = [kind for kind in KINDS if kind.plans_live and change.list_names(kind.resource.gvk.group_kind)]
-    if kinds and has_cluster:
+    if kinds and not view.error:
         named = {
             name.namespace or target.namespace for kind in kinds for name, _, _ in change.list_changed(kind.resource)
         }
@@ -35,7 +43,29 @@ def plan_jobs(checkout: Checkout, draft: CommitDraft, target: ClusterTarget, *, 
             echo(f"warning: the plan lacks the live state: {error.message}", err=True)
         else:
             change = _read_controllers(replace(change, live=live), target)
-    return list(list_plans(change))
+    return [*list_plans(change), *_plan_rendered(change, changed, view)]
+
+
+def _plan_rendered(change: DeclaredChange, changed: ChangedSpecs, view: ClusterView) -> Iterator[ObjectPlan]:
+    """Yield a plan for each Sync that may render a changed file. Without a cluster, the Syncs in Git stand in.
+
+    A render can read any file. A commit for switches is taken to concern only the Syncs in whose path it is.
+    """
+    has_devices = bool(changed.before or changed.after)
+    syncs = view.rendering
+    if view.error:
+        declared = (obj for name, obj in change.read_after(SYNC).items() if name.group_kind == SYNC.gvk.group_kind)
+        syncs = [obj for obj in declared if get_object(obj, "spec", "render")]
+
+    for sync in syncs:
+        path = normalize_directory(get_str(sync, "spec", "path"))
+        inside = [file.path for file in changed.files if not path or file.path.startswith(f"{path}/")]
+        if files := inside or ([] if has_devices else [file.path for file in changed.files]):
+            name = get_str(sync, "metadata", "name")
+            risk = f"Not assessed: what the change of {format_list(files)} does to the objects that it renders."
+            yield ObjectPlan(
+                f"Sync {name}", (f"To compare them with the cluster, run `gitops-ctl diff {name}`.",), (risk,)
+            )
 
 
 def _read_controllers(change: DeclaredChange, target: ClusterTarget) -> DeclaredChange:

@@ -10,6 +10,7 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.documents import load_changed_documents
 from gitops_ctl.workflows.changes.draft import CommitDraft
 from gitops_ctl.workflows.changes.preview import ChangePreview
@@ -19,15 +20,16 @@ if TYPE_CHECKING:
 
 
 def list_job_plans(
-    checkout: Checkout, draft: CommitDraft, changed: ChangedSpecs, target: ClusterTarget, *, has_cluster: bool
+    checkout: Checkout, draft: CommitDraft, changed: ChangedSpecs, target: ClusterTarget, view: ClusterView
 ) -> list["ObjectPlan"]:
     """Return the plans of all that a draft changes besides device configurations."""
     old, new = load_changed_documents(checkout.store, changed.files, checkout.documents)
-    if all(name.kind in DRIVER_BY_CONFIG_KIND for name in (*old, *new)):
+    may_render = view.rendering or (view.error and not (changed.before or changed.after))
+    if not may_render and all(name.kind in DRIVER_BY_CONFIG_KIND for name in (*old, *new)):
         return []
     from gitops_ctl.cli.commit.job_plans import plan_jobs  # noqa: PLC0415 - most commits only configure switches
 
-    return plan_jobs(checkout, draft, target, has_cluster=has_cluster)
+    return plan_jobs(checkout, draft, changed, target, view)
 
 
 def print_review(

@@ -4,9 +4,10 @@ from collections.abc import Iterable, Iterator
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import IN_PROGRESS
+from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster, parse_config_patch
+from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.operations.summary import get_mode, is_unfinished, select_operations, summarize_operation
 from gitops_ctl.core.conditions import format_list, get_ready_condition
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import (
     JsonObject,
     get_bool,
@@ -14,13 +15,15 @@ from gitops_ctl.core.json_value import (
     get_objects,
     get_str,
 )
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan, plan_documents
+from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, ObjectPlan, plan_documents
 from gitops_ctl.jobs.description import (
     NOT_OBSERVED,
     KindDescription,
     build_row,
+    describe_unproven,
+    describe_unread,
 )
-from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube import resources
 
 
@@ -38,8 +41,33 @@ class ClusterDescription(KindDescription):
         for resource in (self.resource, resources.TALOS_MACHINE, resources.TALOS_CONFIG_PATCH):
             yield from plan_documents(change, resource.gvk.group_kind)
 
-    def reads(self, obj: JsonObject, name: ObjectId, document: JsonObject) -> bool:
-        return (name.namespace, _get_cluster_name(document)) == get_key(obj)
+    def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
+        progress = super().assess_delivery(obj, live)
+        ready = get_ready_condition(obj)
+        if progress.stage is CommitStage.APPLIED and get_str(ready, "reason") == "SwitchRunning":
+            # The cluster is Ready during a migration, and all other operations wait for that.
+            return Progress(CommitStage.WAITING, get_str(ready, "reason"), get_str(ready, "message"))
+        return progress
+
+    def reads(self, obj: JsonObject, changed: ChangedInput, _live: LiveObjects) -> bool:
+        return any(
+            (changed.name.namespace, _get_cluster_name(item)) == get_key(obj) for item in (changed.old, changed.new)
+        )
+
+    def assess_input(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> Progress:
+        if get_target_cluster(changed.new) != get_key(obj)[1]:
+            return Progress(CommitStage.APPLIED)  # only a patch that is rolled out starts an operation
+
+        records = get_objects(obj, "status", "maintenance")
+        uid = next((get_str(item, "operationUID") for item in records if item.get("kind") == ConfigRollout.kind), "")
+        if not uid:
+            return describe_unread(changed)
+        for operation in live.get_objects(resources.TALOS_OPERATION).values():
+            if get_str(operation, "metadata", "uid") == uid:
+                rollout = ConfigRollout.from_json(get_object(operation, "spec", ConfigRollout.field))
+                has_patch = parse_config_patch(changed.new) in rollout.patches
+                return Progress(CommitStage.APPLIED) if has_patch else describe_unread(changed)
+        return describe_unproven(changed, "the TalosOperation of the last rollout is deleted, or cannot be read")
 
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         row = build_row(self.resource, obj)

@@ -7,18 +7,19 @@ from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
 from gitops_ctl.core.conditions import get_condition, get_ready_condition
 from gitops_ctl.core.duration import format_duration
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import build_cluster_step
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
+from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     NOT_OBSERVED,
     KindDescription,
     build_consent_step,
     build_finding,
     build_row,
+    describe_unproven,
+    describe_unread,
 )
-from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube import resources
 
 
@@ -32,8 +33,22 @@ class TopologyDescription(KindDescription):
 
             yield from plan_sources(change)
 
-    def reads(self, obj: JsonObject, name: ObjectId, _document: JsonObject) -> bool:
+    def reads(self, obj: JsonObject, changed: ChangedInput, _live: LiveObjects) -> bool:
+        name = changed.name
         return get_key(get_object(obj, "spec", "configMap", "configMapRef")) == (name.namespace, name.name)
+
+    def assess_input(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> Progress:
+        if not changed.new:
+            return super().assess_input(obj, changed, live)
+        from gitops_ctl.clusters.scheduling.sources.snapshot import decode  # noqa: PLC0415 - it loads the parser
+
+        key = get_str(obj, "spec", "configMap", "key")
+        old, new = (decode(get_str(document, "data", key)).snapshot for document in (changed.old, changed.new))
+        if new is None or new.revision != get_str(obj, "status", "lastSuccessfulRevision"):
+            return describe_unread(changed)
+        if old is not None and old.revision == new.revision and old.nodes != new.nodes:
+            return describe_unproven(changed, "the snapshot has kept its `revision`; change that with each edit")
+        return Progress(CommitStage.APPLIED)
 
     def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
         return source_summary(obj)

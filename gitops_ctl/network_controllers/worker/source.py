@@ -20,8 +20,9 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.network_controllers.adapters.api import ControllerError
 from gitops_ctl.network_controllers.adapters.base import ConfigAdapter
-from gitops_ctl.network_controllers.adapters.intent import parse_intent, parse_source_text, replace_leaf
+from gitops_ctl.network_controllers.adapters.intent import parse_intent, parse_source_text
 from gitops_ctl.network_controllers.adapters.model import Entry, Intent, Key
+from gitops_ctl.network_controllers.document_digest import digest_sections
 from gitops_ctl.network_controllers.worker.client import translate_adapter_errors
 from gitops_ctl.network_controllers.worker.gate import ConfigRefused
 from gitops_ctl.network_controllers.worker.plan.diff import find_write_only
@@ -60,15 +61,12 @@ def build_desired_state(
             f"a config can apply at most {MAX_APPLIED_ENTRIES} entries; split the document by spec.scope",
         )
     assert isinstance(document, Mapping)
-    redacted: JsonValue = {name: get_object(document, stripe)[name] for name in spec.managed_sections}
-    for pointer, alias in aliases.items():
-        redacted = replace_leaf(redacted, parse_pointer(pointer), {"$secretRef": alias})
     salt = config.metadata.annotations.get(ANNOTATION_FIRST_UID) or config.metadata.uid
     hashes = {alias: _hash_secret(value, salt=salt) for alias, value in secrets.items()}
     unsupported: dict[str, list[str]] = {}
     for pointer in intent.unsupported:
         unsupported.setdefault(parse_pointer(pointer)[0], []).append(pointer)
-    document_digest = digest(redacted)
+    document_digest = digest_sections(get_object(document, stripe), spec.managed_sections, aliases)
     return DesiredState(
         hashed_values={
             entry.key: cast("JsonObject", hashed)

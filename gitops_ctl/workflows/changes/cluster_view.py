@@ -12,7 +12,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet
 from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.kube.resources import DEVICE, SECRET, SYNC
@@ -39,6 +39,7 @@ class ClusterView:
         error: why nothing is known; empty if the cluster was read.
         owners: by configuration, the key of its Sync.
         syncs: those Syncs, as far as the user may read them.
+        rendering: the Syncs of `sources` that render, as far as the user may list them.
     """
 
     sources: tuple[JsonObject, ...] = ()
@@ -50,6 +51,7 @@ class ClusterView:
     error: str = ""
     owners: dict[NamespacedName, NamespacedName] = field(default_factory=dict)
     syncs: dict[NamespacedName, JsonObject] = field(default_factory=dict)
+    rendering: list[JsonObject] = field(default_factory=list)
 
 
 async def fetch_cluster_view(
@@ -82,6 +84,7 @@ async def fetch_cluster_view(
     }
     view.holds.update(await fetch_holds(client, owners))
     await _read_syncs(client, view, warn)
+    await _read_rendering(client, view, warn)
     for secret in (secret for secret in secrets if secret.namespace):
         with suppress(Forbidden):  # an author need not have this right
             stored = await client.find(SECRET.path(validate_namespace(secret.namespace), validate_name(secret.name)))
@@ -100,6 +103,17 @@ async def _read_syncs(client: "KubeClient", view: ClusterView, warn: Callable[[s
             view.syncs[sync] = await client.find(SYNC.path(*sync)) or EMPTY
         except Forbidden as error:
             warn(f"Not known: whether a maintenance window is closed ({error.message}).")
+
+
+async def _read_rendering(client: "KubeClient", view: ClusterView, warn: Callable[[str], None]) -> None:
+    for source in map(NamespacedName.from_object, view.sources):
+        try:
+            syncs = (await client.list_all(SYNC.path(source.namespace))).items
+        except Forbidden as error:
+            warn(f"Not known: whether a Sync renders the changed files ({error.message}).")
+        else:
+            own = (sync for sync in syncs if get_str(sync, "spec", "sourceRef", "name") == source.name)
+            view.rendering.extend(sync for sync in own if get_object(sync, "spec", "render"))
 
 
 async def _read_devices(

@@ -9,7 +9,7 @@ request would repeat a failed write. Its blocked stage ("doubtful") counts once 
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -50,7 +50,9 @@ from gitops_ctl.workflows.follow.scope import (
     assess_configs,
     build_scope,
     find_base,
+    find_only_steered,
     list_live_ids,
+    update_inputs,
 )
 from gitops_ctl.workflows.follow.steps import (
     FollowedCommit,
@@ -123,6 +125,7 @@ class CommitFollower:
         self._shown: dict[tuple[str, str, str], tuple[CommitStage, str]] = {}
         self._seen: dict[tuple[str, str, str], tuple[tuple[CommitStage, str], float]] = {}
         self._owners: set[NamespacedName] = set()
+        self._steered: set[NamespacedName] = set()
         self._fetched: set[str] = set()
         self._tokens: dict[str, str] = {}
 
@@ -275,6 +278,8 @@ class CommitFollower:
         syncs = [view_as(Sync, obj) for obj in (await self._client.list_all(SYNC.path(key.namespace))).items]
         scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit)
         scope = add_objects(scope, self._store, changed, syncs, documents)
+        if any(name.kind == TALOS_CLUSTER.gvk.kind for name in scope.objects.declared):
+            self._steered |= find_only_steered(self._store, changed.files, documents)
         if self._request.base:
             restored = await self._find_restored(scope, syncs, changed)
             readers = dict.fromkeys((*scope.syncs, *restored.values()))
@@ -323,18 +328,20 @@ class CommitFollower:
         steps = [assess(sync, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
         is_applied = has_applied(syncs, steps, self._commit)
         steps += assess_configs(scope, configs, is_applied=is_applied, later=later).values()
+        if later:
+            scope = update_inputs(scope, self._store, (self._commit.id, tip), syncs, self._request.checkout.documents)
         steps += await self._read_objects(scope.objects, syncs, is_applied=is_applied)
         return [*(mark_window_waits(steps) if self._opens_too_late(syncs) else steps), *scope.unread]
 
     async def _read_objects(
         self, changed: ChangedObjects, syncs: Sequence[Sync], *, is_applied: bool
     ) -> list[FollowStep]:
-        named = {name.namespace for name in (*changed.declared, *(name for name, _ in changed.inputs))}
+        named = {name.namespace for name in (*changed.declared, *(item.name for item in changed.inputs))}
         namespaces = (named | set(map(get_target_namespace, syncs if changed.rendering else ()))) - {""}
         kinds = changed.list_kinds() if is_applied else []
         live = await fetch_live_objects(self._client, *sorted(namespaces), kinds=kinds)
         steps = assess_objects(changed, live, self._owners, is_applied=is_applied)
-        return [step for step in steps if not _is_migrating(step, live)]
+        return [step for step in steps if not _is_migrating(step, live, self._steered)]
 
     def _opens_too_late(self, syncs: Sequence[Sync]) -> bool:
         """Return True if some Syncs are outside their maintenance windows, and none of those opens by the timeout."""
@@ -424,9 +431,10 @@ class ProgressEstimator:
         return f"{line}; about {format_estimate(len(waves) * median(self._durations_s))} left."
 
 
-def _is_migrating(step: FollowStep, live: LiveObjects) -> bool:
-    """Return True for a cluster whose migration is to start or runs. `migrations` follows that, without a time limit."""
-    if step.kind != TALOS_CLUSTER.gvk.kind or step.is_indirect:
+def _is_migrating(step: FollowStep, live: LiveObjects, steered: Collection[NamespacedName]) -> bool:
+    """Return True for a `steered` cluster whose migration is to start or runs. `migrations` follows that instead."""
+    is_steered = any(NamespacedName(namespace, step.name) in steered for namespace in (step.namespace, ""))
+    if step.kind != TALOS_CLUSTER.gvk.kind or step.is_indirect or not is_steered:
         return False
     if not (cluster := live.get_object(TALOS_CLUSTER, step.namespace, step.name)):
         return False

@@ -38,6 +38,7 @@ from gitops_ctl.workflows.follow.scope import (
     build_scope,
     find_base,
     list_live_ids,
+    update_inputs,
 )
 from gitops_ctl.workflows.follow.steps import FollowedCommit, FollowStep, assess_sync, describe_device, has_applied
 
@@ -157,6 +158,7 @@ def load_history(store: ObjectStore, view: SourceView, commit: str, *, cache: Do
     key = NamespacedName(view.source.metadata.namespace, view.source.metadata.name)
     scope = build_scope(store, key, view.syncs, changed, base=base, commit=commit)
     scope = add_objects(scope, store, changed, view.syncs, cache, has_devices=view.has_devices)
+    scope = update_inputs(scope, store, (commit, view.tip), view.syncs, cache)
 
     specs = list_replaced(changed, load_changes(commit, view.tip)) if scope.configs else ()
     replaced = frozenset(key for spec in specs for key in list_live_ids(spec, view.syncs))

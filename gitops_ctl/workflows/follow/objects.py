@@ -3,19 +3,21 @@
 Device configurations and rollouts record earlier commits, so `scope` and `rollout_steps` follow them device by device.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId, is_terminating
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.change import ChangedInput
 from gitops_ctl.jobs.registry import RegisteredKind
-from gitops_ctl.jobs.state import CommitStage, LiveObjects, get_key
+from gitops_ctl.jobs.state import CommitStage, LiveObjects, Progress, get_key
 from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL, SYNC, TALOS_OPERATION
 from gitops_ctl.workflows.follow.steps import FollowReason, FollowStep, build_step, get_target_namespace, reads_file
 
@@ -36,14 +38,14 @@ class ChangedObjects:
     """
 
     declared: Mapping[ObjectId, bool] = field(default_factory=dict)
-    inputs: Sequence[tuple[ObjectId, JsonObject]] = ()
+    inputs: Sequence[ChangedInput] = ()
     rendering: frozenset[NamespacedName] = frozenset()
     unassessed: Sequence[FollowStep] = ()
     has_plain: bool = False
 
     def list_kinds(self) -> list[RegisteredKind]:
         """Return the kinds whose live objects `assess_objects` needs."""
-        readers = {kind for name, _ in self.inputs for kind in registry.list_readers(name.group_kind)}
+        readers = {kind for item in self.inputs for kind in registry.list_readers(item.name.group_kind)}
         named = {name.group_kind for name in self.declared}
         return [
             kind
@@ -66,7 +68,7 @@ def find_changed_objects(
 ) -> ChangedObjects:
     """Return what these Syncs make of the changed documents. Without `has_devices`, nobody else follows a device."""
     declared: dict[ObjectId, bool] = {}
-    inputs = []
+    inputs: dict[ObjectId, ChangedInput] = {}
     unassessed = []
     has_plain = bool(old.keys() - new.keys())
     for sync, document in _list_read(syncs, [*old.values(), *new.values()]):
@@ -82,7 +84,9 @@ def find_changed_objects(
             continue
         if kind is None or not kind.description.is_managed(document.tree) or (is_remote and sync.spec.wait):
             has_plain = True
-            inputs += [] if is_remote else [(name, document.tree)]
+            if not is_remote:
+                known = inputs.get(name, ChangedInput(name, EMPTY, EMPTY))
+                inputs[name] = replace(known, new=document.tree) if is_kept else replace(known, old=document.tree)
             if is_kept and registry.is_undescribed(name.group_kind):
                 unassessed.append(_describe_unassessed(name, "no job describes this kind"))
         elif not is_remote:
@@ -91,7 +95,7 @@ def find_changed_objects(
             unassessed.append(_describe_unassessed(name, "it is in another cluster, and its Sync lacks spec.wait"))
 
     rendering = frozenset(_get_key(sync) for sync in syncs if is_present(sync.spec.render))
-    read = [(name, tree) for name, tree in inputs if any(registry.list_readers(name.group_kind))]
+    read = [item for name, item in inputs.items() if any(registry.list_readers(name.group_kind))]
     return ChangedObjects(declared, read, rendering, unassessed, has_plain or bool(rendering))
 
 
@@ -119,18 +123,43 @@ def assess_objects(
         objects = {ObjectId(*group_kind, *key): obj for key, obj in live.get_objects(kind.resource).items()}
         for name, obj in objects.items():
             owner = get_owning_sync(obj)
-            is_reader = owner in owners and any(kind.description.reads(obj, *item) for item in changed.inputs)
+            read = _list_inputs(kind, obj, changed.inputs, live) if owner in owners else []
             is_rendered = owner in changed.rendering and is_result(kind) and kind.description.is_managed(obj)
             is_changed = name in changed.declared and (changed.declared[name] or is_terminating(obj))
-            if is_reader or is_rendered or is_changed:
-                steps.append(
-                    assess_object(kind, obj, live, is_indirect=is_reader or (is_rendered and bool(kind.inputs)))
-                )
+            if read or is_rendered or is_changed:
+                step = assess_object(kind, obj, live, is_indirect=bool(read or (is_rendered and kind.inputs)))
+                # The status of a new spec covers an input that came with it.
+                edited = [item for item in read if item.old or not is_changed]
+                steps.append(_require_inputs(step, (kind.description.assess_input(obj, item, live) for item in edited)))
 
         for name, is_kept in changed.declared.items():
             if is_kept and name.group_kind == group_kind and name not in objects:
                 steps.append(_describe_missing(name, is_read=group_kind.kind in live.objects))
-    return [*steps, *changed.unassessed]
+    return [*steps, *_list_unreadable(changed.inputs, live), *changed.unassessed]
+
+
+def _list_inputs(
+    kind: RegisteredKind, obj: JsonObject, inputs: Sequence[ChangedInput], live: LiveObjects
+) -> list[ChangedInput]:
+    own = (item for item in inputs if kind in registry.list_readers(item.name.group_kind))
+    return [item for item in own if kind.description.reads(obj, item, live)]
+
+
+def _require_inputs(step: FollowStep, results: Iterable[Progress]) -> FollowStep:
+    """Return a good step only if its status is about the new version of each input. Otherwise say why it is not."""
+    lacking = (result for result in results if result.stage is not CommitStage.APPLIED)
+    worst = min(lacking, key=lambda result: result.stage.is_final, default=None) if step.has_commit else None
+    return replace(step, stage=worst.stage, reason=worst.reason, message=worst.message) if worst else step
+
+
+def _list_unreadable(inputs: Sequence[ChangedInput], live: LiveObjects) -> Iterator[FollowStep]:
+    """Yield a step for each input whose readers cannot be listed. Most ConfigMaps and Secrets have no reader."""
+    for name in (item.name for item in inputs if item.name.group in OUR_GROUPS):
+        readers = (kind.resource.gvk.kind for kind in registry.list_readers(name.group_kind))
+        if unread := next((reader for reader in readers if reader not in live.objects), ""):
+            yield _describe_unassessed(
+                name, f"its {unread} cannot be read, for lack of a permission or of its controller"
+            )
 
 
 def assess_object(kind: RegisteredKind, obj: JsonObject, live: LiveObjects, *, is_indirect: bool) -> FollowStep:

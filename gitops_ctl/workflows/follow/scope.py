@@ -1,17 +1,18 @@
 """Find the Syncs and device configurations that a commit affects, and judge them. `follow` and the manager share this."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from typing import Final
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.core.repository.history import list_commits_between, list_reachable
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import PathChange
+from gitops_ctl.core.repository.tree import PathChange, diff_trees
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import is_present
@@ -19,7 +20,9 @@ from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.kube.resources import TALOS_CLUSTER
 from gitops_ctl.workflows.changes.documents import load_changed_documents
+from gitops_ctl.workflows.changes.migrations import find_changed_migrations
 from gitops_ctl.workflows.follow.objects import ChangedObjects, find_changed_objects
 from gitops_ctl.workflows.follow.steps import (
     FollowReason,
@@ -29,6 +32,8 @@ from gitops_ctl.workflows.follow.steps import (
     reads_file,
 )
 from gitops_ctl.workflows.upgrade.labels import drop_upgrade_labels
+
+_MAINTENANCE_FIELDS: Final = ("machineConfig", "kubernetes")
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,6 +112,35 @@ def add_objects(
     declared = {name: is_kept for name, is_kept in objects.declared.items() if name[1:] not in passed}
     scope = replace(scope, objects=replace(objects, declared=declared))
     return scope if has_devices else replace(scope, configs={}, devices=frozenset(), unread=())
+
+
+def update_inputs(
+    scope: CommitScope, store: ObjectStore, commits: tuple[str, str], syncs: Sequence[Sync], cache: DocumentCache
+) -> CommitScope:
+    """Give each input the version that it has in the second, later commit. A status names only the newest one."""
+    if not scope.objects.inputs:
+        return scope
+    changes = diff_trees(store, *(store.links(commit).tree for commit in commits))
+    files = [file for file in changes if file.path in scope.files]
+    later = find_changed_objects(*load_changed_documents(store, files, cache), syncs).inputs
+    newest = {item.name: item.new for item in later}
+    inputs = [replace(item, new=newest.get(item.name, item.new)) for item in scope.objects.inputs]
+    return replace(scope, objects=replace(scope.objects, inputs=inputs))
+
+
+def find_only_steered(store: ObjectStore, files: Sequence[PathChange], cache: DocumentCache) -> set[NamespacedName]:
+    """Return the TalosClusters whose migration these files start or control, without a new request for maintenance."""
+    old, new = load_changed_documents(store, files, cache)
+    steered = set(find_changed_migrations(store, files))
+    for name, document in new.items():
+        before = old[name].tree if name in old else EMPTY
+        is_edited = (
+            get_object(document.tree, "spec", key) not in (EMPTY, get_object(before, "spec", key))
+            for key in _MAINTENANCE_FIELDS
+        )
+        if name.group_kind == TALOS_CLUSTER.gvk.group_kind and any(is_edited):
+            steered.discard(NamespacedName(name.namespace, name.name))
+    return steered
 
 
 def _is_only_labelled(store: ObjectStore, file: PathChange) -> bool:

@@ -1,9 +1,11 @@
 """For each kind: a commit that changes it, and the cluster after it has failed, waits, or kept an old result."""
 
+import json
 from copy import deepcopy
 from dataclasses import dataclass
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.jobs.description import NOT_OBSERVED
 from tests.support.api import talos
@@ -24,12 +26,16 @@ COMMIT = "COMMIT"
 
 @dataclass
 class Situation:
-    """`cause` is what every output must name. `documents` is empty for a kind that no commit changes."""
+    """`cause` is what every output must name. `documents` is empty for a kind that no commit changes.
+
+    `before` are the documents of the commit's parent.
+    """
 
     cause: str
     documents: list
     objects: list
     sync_status: dict | None = None
+    before: list | tuple = ()
 
 
 def condition(status, reason, kind="Ready", generation=2):
@@ -136,10 +142,12 @@ def of_proposal():
     return {"fail": failed, "wait": waiting, "stale": waiting, "good": build("", phase="Merged")}
 
 
-def of_controller_config(changed=None, **spec):
+def of_controller_config(changed=None, status=(), **spec):
     worker = live(a_controller(), condition("True", "Connected"), phase="Ready", worker={"readyReplicas": 1})
     states = {"fail": ("False", "ApplyFailed", "Failed"), "wait": ("False", "TaskRunning", "Waiting")}
-    return by_ready(a_controller_config(mode="apply", **spec), **states, others=[worker], changed=changed)
+    return by_ready(
+        a_controller_config(mode="apply", **spec), **states, others=[worker], changed=changed, **dict(status)
+    )
 
 
 def of_queue():
@@ -172,12 +180,28 @@ def of_plain_object():
     }
 
 
-def a_config_map(namespace, name):
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"namespace": namespace, "name": name}, "data": {}}
+def a_config_map(namespace, name, data):
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"namespace": namespace, "name": name}, "data": data}
+
+
+def an_intent(site="north"):
+    text = json.dumps({"demo": {"sites": {"name": site}, "wireless": {}}})
+    return a_config_map(NAMESPACE, "intent", {"data": text})
+
+
+def a_snapshot(revision="r1", rack="a"):
+    text = json.dumps({"revision": revision, "nodes": {"gpu-1": {"example.net/rack": rack}}})
+    return a_config_map(SNAPSHOT["namespace"], SNAPSHOT["name"], {"snapshot.yaml": text})
 
 
 def of_topology(changed=None):
-    return by_ready(in_config_map(), fail=("False", "SnapshotInvalid"), wait=("Unknown", "Reading"), changed=changed)
+    return by_ready(
+        in_config_map(),
+        fail=("False", "SnapshotInvalid"),
+        wait=("Unknown", "Reading"),
+        changed=changed,
+        lastSuccessfulRevision="r1",
+    )
 
 
 SNAPSHOT = in_config_map()["spec"]["configMap"]["configMapRef"]
@@ -197,7 +221,9 @@ SITUATIONS = {
     ),
     "NetworkControllerConfig": of_controller_config(),
     "the ConfigMap of a controller": of_controller_config(
-        a_config_map(NAMESPACE, "intent"), source={"configMapRef": {"name": "intent", "key": "data"}}
+        an_intent(),
+        {"lastAppliedHash": digest({"sites": {"name": "north"}, "wireless": {}})},
+        source={"configMapRef": {"name": "intent", "key": "data"}},
     ),
     "IOSXESoftwareRollout": of_rollout(),
     "ModelDeployment": by_ready(
@@ -206,6 +232,6 @@ SITUATIONS = {
         wait=("False", "Starting"),
     ),
     "TopologySource": of_topology(),
-    "the ConfigMap of a topology": of_topology(a_config_map(SNAPSHOT["namespace"], SNAPSHOT["name"])),
+    "the ConfigMap of a topology": of_topology(a_snapshot()),
     "ClusterQueue": of_queue(),
 }

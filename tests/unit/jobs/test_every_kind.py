@@ -7,6 +7,8 @@ import asyncio
 import json
 import subprocess
 from contextlib import asynccontextmanager
+from copy import deepcopy
+from dataclasses import replace
 from types import SimpleNamespace
 from unittest import mock
 
@@ -14,15 +16,18 @@ import pytest
 
 from gitops_ctl.api.gitops.kinds import GitSource, Sync
 from gitops_ctl.api.kinds import ALL_KINDS
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, GROUP
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_REQUESTED_AT, GROUP
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.api.summary import summarize
 from gitops_ctl.api.view import view_as
+from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import follow, status
+from gitops_ctl.cli.commit import flow
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import GroupKind, NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.state import get_key
@@ -41,9 +46,10 @@ from gitops_ctl.workflows.doctor.check import CheckedInstallation
 from gitops_ctl.workflows.follow import judge, report
 from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
 from gitops_ctl.workflows.status.objects import fetch_live_objects
+from tests.support.api import talos
 from tests.support.api.documents import a_source, a_sync
 from tests.support.devices.config.configs import MOMENT
-from tests.unit.jobs.situations import COMMIT, NAMESPACE, SITUATIONS, Situation, condition, live
+from tests.unit.jobs.situations import COMMIT, NAMESPACE, SITUATIONS, Situation, a_snapshot, an_intent, condition, live
 
 pytestmark = pytest.mark.ci
 
@@ -68,11 +74,8 @@ class Site:
         self.forbidden = ""
 
         git("init", "-q", "-b", "main")
-        git("commit", "-q", "--allow-empty", "-m", "Start")
-        (directory / "site.yaml").write_text("\n---\n".join(map(json.dumps, situation.documents)))
-        git("add", "site.yaml")
-        git("commit", "-q", "-m", "Change")
-        self.root, self.commit = git("rev-list", "--reverse", "HEAD").split()
+        self.root = self.commit_documents(situation.before)
+        self.commit = self.commit_documents(situation.documents)
 
         fine = condition("True", "Succeeded")
         tip = {"revision": self.commit}
@@ -83,6 +86,12 @@ class Site:
         self.sync["status"] |= situation.sync_status or {}
         others = json.loads(json.dumps(situation.objects).replace(COMMIT, self.commit))
         self.objects = [self.source, self.sync, *others]
+
+    def commit_documents(self, documents):
+        (self.directory / "site.yaml").write_text("\n---\n".join(map(json.dumps, documents)))
+        git("add", "site.yaml")
+        git("commit", "-q", "--allow-empty", "-m", "Change")
+        return git("rev-parse", "HEAD")
 
     def wall(self):
         return from_rfc3339(MOMENT)
@@ -163,7 +172,7 @@ class Site:
         rollouts = [obj for obj in self.objects if obj["kind"] == resources.ROLLOUT.gvk.kind]
         view = judge.SourceView(
             view_as(GitSource, self.source),
-            self.commit,
+            self.source["status"]["accepted"]["revision"],
             [view_as(Sync, self.sync)],
             {config.id: config for config in configs},
             {NamespacedName.from_object(obj): trim_rollout(obj) for obj in rollouts},
@@ -177,6 +186,15 @@ class Site:
             delivered.status == "True",
             delivered.message,
         )
+
+    def ask_review(self):
+        """Return what `review show` prints about the effects of the commit. `plan` and `commit` print the same."""
+        self.source["status"]["accepted"] = {"revision": self.root}
+        draft = SimpleNamespace(parent=self.root, commit=self.commit, rewritten=(), left_out=())
+        with open_checkout(self.directory) as checkout:
+            changed = load_changed_specs(checkout.store, self.root, self.commit, cache=checkout.documents)
+            flow.show_change(checkout, draft, changed, (), SimpleNamespace(namespace=NAMESPACE))
+        return self.capsys.readouterr().out
 
     async def list_plans(self):
         with open_checkout(self.directory) as checkout:
@@ -199,7 +217,13 @@ def open_site(tmp_path, monkeypatch, capsys):
         async def connect(*_arguments, **_options):
             yield site
 
-        for module, name in ((follow, "connect"), (status, "connect"), (status, "watch_database")):
+        for module, name in (
+            (follow, "connect"),
+            (status, "connect"),
+            (status, "watch_database"),
+            (flow, "connect"),
+            (connection, "connect"),
+        ):
             monkeypatch.setattr(module, name, connect)
         monkeypatch.setattr(status, "_warn_of_expiring_login", lambda _client: None)
         return site
@@ -214,7 +238,7 @@ def test_every_kind_has_a_description_and_its_situations():
     assert undescribed == RECORDS
 
     described = {item.gvk.kind for kind in registry.KINDS for item in (kind.resource, *kind.inputs)}
-    assert described - SITUATIONS.keys() == {"ConfigMap"}
+    assert described - SITUATIONS.keys() == {"ConfigMap", "Secret"}
     assert all(kind.description.resource == kind.resource for kind in registry.KINDS)
 
 
@@ -255,6 +279,11 @@ def test_no_changed_kind_is_no_difference(open_site, kind):
     # The plan of a device configuration is its diff.
     assert bool(plans) is (kind not in resources.DEVICE_CONFIGS)
     assert all(plan.effects or plan.risks for plan in plans)
+
+    if plans:
+        review = site.ask_review()
+        assert all(f"{plan.subject}:" in review for plan in plans)
+        assert "No devices differ" not in review
 
 
 @pytest.mark.quick
@@ -307,3 +336,95 @@ def test_the_badge_of_the_newest_commit_waits_for_a_network_controller(open_site
 def test_a_finished_migration_does_not_speak_for_a_cluster_that_has_changed_since(open_site):
     code, text = open_site(SITUATIONS["TalosCluster"]["fail"]).run("status")
     assert (code, "because of Served" in text, "explain TalosCluster/north" in text) == (1, False, True)
+
+
+def assess_twice(site):
+    """Return the exit code of `follow`, and whether the forge is green."""
+    forge, _ = asyncio.run(site.ask_manager())
+    return site.run("follow", site.commit, "--timeout", "30")[0], forge[0]
+
+
+@pytest.mark.parametrize(("phase", "code"), [("Paused", 1), ("SwitchingMachines", 3)])
+def test_an_upgrade_that_waits_for_a_migration_has_not_landed(open_site, phase, code):
+    old = talos.a_cluster(cni={"kubeProxy": "replaced"})
+    old["metadata"]["annotations"] = {ANNOTATION_CONFIRM_SWITCH: "replaced"}
+    new = {**old, "spec": {**old["spec"], "kubernetes": {"version": "1.34.1"}}}
+    state = {"lock": {"holder": "north-1", "kind": "cni"}, "cni": {"kubeProxy": "replaced"}}
+    cluster = live(new, condition("True", "SwitchRunning"), **state)
+    operation = live(talos.an_operation(), condition("True", "NodeNotReady", "Paused"), phase=phase)
+    assert assess_twice(open_site(Situation("", [new], [cluster, operation], before=[old]))) == (code, False)
+
+
+@pytest.mark.parametrize(("more", "steps"), [({}, 0), ({"kubernetes": {"version": "1.34.1"}}, 1)])
+def test_a_resumed_migration_stands_for_its_cluster_unless_the_commit_asks_for_more(open_site, more, steps):
+    old = talos.a_cluster(cni={"kubeProxy": "replaced"})
+    new = talos.a_cluster(cni={"kubeProxy": "replaced", "operation": {"resume": 1}}, **more)
+    cluster = live(new, condition("True", "SwitchRunning"), lock={"holder": "north-1", "kind": "cni"})
+    operation = live(talos.an_operation(), phase="SwitchingMachines")
+    site = open_site(Situation("", [new], [cluster, operation], before=[old]))
+    result = json.loads(site.run("follow", "--timeout", "30", "-o", "json")[1])
+    assert (len(result["migrations"]), [step["kind"] for step in result["objects"]].count("TalosCluster")) == (1, steps)
+
+
+def test_a_patch_has_not_landed_if_the_user_may_not_list_clusters(open_site):
+    site = open_site(SITUATIONS["TalosConfigPatch"]["good"])
+    site.forbidden = "/talosclusters"
+    code, text = site.run("follow", "-o", "json")
+    assert (code, json.loads(text)["objects"][-1]["stage"]) == (2, "NotAssessed")
+
+
+@pytest.mark.parametrize(
+    ("name", "state", "code"), [("login", "fail", 1), ("psk", "fail", 1), ("psk", "good", 2), ("other", "fail", 0)]
+)
+def test_a_changed_secret_of_a_controller_has_failed_or_is_not_assessed(open_site, name, state, code):
+    config, controller = deepcopy(SITUATIONS["NetworkControllerConfig"][state].objects)
+    controller["spec"]["intentSecretSources"] = [{"alias": "corp", "name": "psk", "key": "psk"}]
+    config["spec"]["secretRefs"] = [{"section": "wireless", "path": "/psk", "source": "corp"}]
+    old = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}}
+    site = open_site(Situation("", [{**old, "data": {"psk": "bmV3"}}], [config, controller], before=[old]))
+    assert assess_twice(site) == (code, code == 0)
+
+
+@pytest.mark.parametrize(
+    ("kind", "old", "new", "code"),
+    [
+        ("controller", an_intent(), [an_intent("south")], 3),
+        ("controller", an_intent("south"), [an_intent()], 0),
+        ("controller", an_intent(), [], 2),
+        ("topology", a_snapshot(), [a_snapshot("r2", "b")], 3),
+        ("topology", a_snapshot(), [a_snapshot("r1", "b")], 2),
+        ("topology", a_snapshot("r0", "b"), [a_snapshot()], 0),
+    ],
+)
+def test_a_good_status_counts_only_if_it_is_about_the_new_config_map(open_site, kind, old, new, code):
+    situation = replace(SITUATIONS[f"the ConfigMap of a {kind}"]["good"], documents=new, before=[old])
+    assert assess_twice(open_site(situation)) == (code, code == 0)
+
+
+def test_the_status_of_a_later_version_of_a_config_map_counts_for_an_earlier_commit(open_site):
+    site = open_site(replace(SITUATIONS["the ConfigMap of a controller"]["good"], documents=[an_intent("south")]))
+    tip = site.commit_documents([an_intent()])
+    site.source["status"]["accepted"]["revision"] = tip
+    assert assess_twice(site) == (0, True)
+
+
+@pytest.mark.parametrize(("rolled_out", "code"), [("cluster: {}\n", 0), ("machine: {}\n", 3), ("", 2)])
+def test_a_good_status_counts_only_if_its_rollout_had_the_new_patch(open_site, rolled_out, code):
+    record = {"kind": "config", "operationUID": "uid-1", "succeeded": True}
+    cluster = live(talos.a_cluster(), condition("True", "Observed"), maintenance=[record])
+    rollout = {"patches": [{"name": "cni", "patch": rolled_out}]}
+    operation = live(talos.an_operation(kind="config", machineConfig=rollout), phase="Succeeded")
+    operation["metadata"]["uid"] = "uid-1"
+    site = open_site(Situation("", [talos.a_patch(rollOut=True)], [cluster, operation] if rolled_out else [cluster]))
+    assert assess_twice(site) == (code, code == 0)
+
+
+@pytest.mark.parametrize("has_cluster", [True, False])
+def test_the_plan_says_that_rendered_objects_are_not_assessed(open_site, has_cluster):
+    sync = a_sync(name="main", sourceRef={"name": "main"}, path="", render={"helm": {"chart": "."}})
+    kept = [] if has_cluster else [sync]
+    site = open_site(Situation("", [*kept, {"replicas": 2}], [], before=kept))
+    site.sync["spec"] = sync["spec"]
+    site.objects = site.objects if has_cluster else []
+    review = site.ask_review()
+    assert ("Sync main:\n  ! Not assessed" in review, "No devices differ" in review) == (True, False)
