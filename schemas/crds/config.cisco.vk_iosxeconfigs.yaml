@@ -971,8 +971,8 @@ spec:
                       type: string
                     maxItems: 16
                     type: array
-                    description: 'After a failed write: the earlier commits, newest first, whose changes that write carried
-                      too.'
+                    description: 'After `commit` has failed: the earlier commits, newest first, that one of its devices still
+                      lacks.'
                   signer:
                     description: Person who signed that commit.
                     maxLength: 256

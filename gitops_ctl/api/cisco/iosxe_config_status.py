@@ -179,7 +179,7 @@ class Grant(Model):
     commit: CommitId | None = None
     """Commit that introduced this spec."""
     earlier_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
-    """After a failed write: the earlier commits, newest first, whose changes that write carried too."""
+    """After `commit` has failed: the earlier commits, newest first, that one of its devices still lacks."""
     signer: ShortText = ""
     """Person who signed that commit."""
     since: Timestamp | None = None

@@ -45,12 +45,12 @@ class _CheckedSpec(NamedTuple):
 
     marked: OwnedObject
     spec_digest: str
-    has_failed: bool
+    is_stopped: bool
     declaration: DeclaredConfig | None
 
-    def is_about(self, config: CachedConfig) -> bool:
+    def is_about(self, config: CachedConfig, *, is_stopped: bool) -> bool:
         is_same_spec = self.marked == config.marked and self.spec_digest == config.spec_digest
-        return is_same_spec and self.has_failed == config.state.has_failed
+        return is_same_spec and self.is_stopped == is_stopped
 
 
 class _SpecDigest(NamedTuple):
@@ -92,17 +92,18 @@ class ConfigAuthorizer:
             TransientError, BlockedError: a Sync cannot be read.
         """
         known = self._declarations  # an invalidation during the awaits below drops what is added here
+        stopped = _list_stopped(configs)
         stale = {
             ObjectId(CONFIG_GROUP, config.state.kind, *key): config
             for key, config in configs.items()
-            if key not in known or not known[key].is_about(config)
+            if key not in known or not known[key].is_about(config, is_stopped=key in stopped)
         }
         if stale:
             declared = await self._reader.read_all({identity: config.marked for identity, config in stale.items()})
             for identity, config in stale.items():
-                declaration = await self._compare(config, declared[identity])
-                state = config.state
-                known[state.key] = _CheckedSpec(config.marked, config.spec_digest, state.has_failed, declaration)
+                is_stopped = config.state.key in stopped
+                declaration = await self._compare(config, declared[identity], is_stopped=is_stopped)
+                known[config.state.key] = _CheckedSpec(config.marked, config.spec_digest, is_stopped, declaration)
 
         for key in self._spec_digests.keys() - configs.keys():
             del self._spec_digests[key]
@@ -133,7 +134,9 @@ class ConfigAuthorizer:
             known[NamespacedName(identity.namespace, identity.name), stale[identity]] = is_declared
         return frozenset(key for key, marked in devices.items() if known[key, marked])
 
-    async def _compare(self, config: CachedConfig, declared: GitDeclaration) -> DeclaredConfig | None:
+    async def _compare(
+        self, config: CachedConfig, declared: GitDeclaration, *, is_stopped: bool
+    ) -> DeclaredConfig | None:
         """Return what Git declares for a live configuration; None if Git has not been read yet.
 
         The result has a `problem` if the object is not declared, or if its live spec is not the declared one.
@@ -160,15 +163,15 @@ class ConfigAuthorizer:
             declaration,
             ignores_window=is_signed and get_str(document.tree, *_WINDOW_CONSENT) == declared_digest,
             predates_restore=await predates_restore(revision, declaration.commit),
-            earlier_commits=await self._list_earlier_commits(config, declaration, revision),
+            earlier_commits=await self._list_earlier_commits(config, declaration, revision) if is_stopped else (),
         )
 
     async def _list_earlier_commits(
         self, config: CachedConfig, declaration: DeclaredConfig, revision: AcceptedRevision
     ) -> tuple[str, ...]:
-        """Return the other commits whose changes a failed write carried. Any of them may be the cause."""
+        """Return the other commits that the device still lacks, and that its write therefore carries."""
         applied = config.state.applied_commit
-        if not (config.state.has_failed and applied and declaration.commit):
+        if not (applied and declaration.commit):
             return ()
         commits = await asyncio.to_thread(
             self._list_file_commits, revision, declaration.file, applied, declaration.commit
@@ -182,6 +185,13 @@ class ConfigAuthorizer:
             spec_digest = await asyncio.to_thread(digest_spec, CONFIG_SPECS[config.state.kind], document.tree)
             known = self._spec_digests[config.state.key] = _SpecDigest(document.digest, spec_digest)
         return known.spec_digest
+
+
+def _list_stopped(configs: Mapping[NamespacedName, CachedConfig]) -> set[NamespacedName]:
+    """Return the configurations that lack a commit which has failed on one of them."""
+    states = [config.state for config in configs.values()]
+    failed = {state.grant.commit for state in states if state.grant and state.has_failed}
+    return {state.key for state in states if state.grant and state.grant.commit in failed and not state.is_settled}
 
 
 def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> DeclaredConfig:

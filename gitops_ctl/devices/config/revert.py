@@ -157,5 +157,5 @@ def _describe(halt: Halt, grant: Grant | None) -> str:
     )
     if grant is not None and grant.earlier_commits:
         earlier = " ".join(commit[:12] for commit in grant.earlier_commits)
-        text += f"\nThe failed write also carried {earlier}, which this does not revert. The cause may be there."
+        text += f"\nAlso on their way, and not reverted here: {earlier}. The cause may be there."
     return text

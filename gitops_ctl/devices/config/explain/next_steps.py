@@ -135,7 +135,7 @@ class DeviceSteps:
         """
         earlier = (self._live.grant.earlier_commits or ()) if commit == self.commit else ()
         words = ("git", "revert", "-m", "1", "--no-commit", *(item[:12] for item in (commit, *earlier)))
-        text = "To take back the commits that the failed write carried:" if earlier else "To take the commit back:"
+        text = "To take back the commits that were on their way together:" if earlier else "To take the commit back:"
         return NextStep(text, words, then=("gitops-ctl", "commit"))
 
     def _build_diff_step(self) -> NextStep:

@@ -7,7 +7,6 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Halt,
 )
 from gitops_ctl.core.conditions import truncate
-from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, SLOT_REASONS, UNDO_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision
@@ -30,6 +29,11 @@ class GrantBuilder:
         self._slots = slots
         self._now = to_rfc3339(fleet.now)
 
+        # One device can fail for the change of another, so all devices of a commit get the longest list.
+        behind = [item for item in fleet.declarations.values() if item.earlier_commits]
+        behind.sort(key=lambda item: len(item.earlier_commits))
+        self._earlier_commits = {item.commit: item.earlier_commits for item in behind}
+
     def build(self, config: ConfigState, decision: GrantDecision) -> Grant:
         """Return the grant for the current generation. A mark that does not apply is left out, and not False."""
         declaration = self._fleet.declarations[config.key]
@@ -40,7 +44,6 @@ class GrantBuilder:
         # A success ends such a slot, so the next device need not wait for the grant `Completed`.
         is_single_use = decision.reason == GrantReason.ADMITTED and self._commits.is_large(commit)
 
-        halt = self._choose_halt(config, decision, commit)
         return Grant(
             generation=config.generation,
             state=decision.state,
@@ -48,7 +51,7 @@ class GrantBuilder:
             message=truncate(decision.message, limit=_MESSAGE_LIMIT),
             since=self._choose_since(config, decision),
             commit=commit,
-            earlier_commits=self._list_earlier_commits(config, commit, halt) or None,
+            earlier_commits=None if config.is_settled else self._earlier_commits.get(commit),
             signer=self._commits.find_signer(config),
             consents=declaration.consents,
             secrets=declaration.secrets,
@@ -58,17 +61,9 @@ class GrantBuilder:
             harmless_only=is_harmless_only or None,
             single_use=is_single_use or None,
             not_after=self._find_window_end(config, decision),
-            halt=halt,
+            halt=self._choose_halt(config, decision, commit),
             restore=decide_restore_state(config, declaration),
         )
-
-    def _list_earlier_commits(self, config: ConfigState, commit: str | None, halt: Halt | None) -> tuple[str, ...]:
-        """Return the commits to revert together with `commit`. A halted device has those of the device that failed."""
-        key = config.key
-        if halt is not None and halt.commit == commit and not config.has_failed and not config.is_settled:
-            key = NamespacedName(*halt.config.split("/", 1))
-        declaration = self._fleet.declarations.get(key)
-        return declaration.earlier_commits if declaration and declaration.commit == commit else ()
 
     def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:
         """Return when the state and the reason began. That times a slot, and a worker's silence."""
