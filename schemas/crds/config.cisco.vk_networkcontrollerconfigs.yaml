@@ -476,11 +476,11 @@ spec:
                 maxItems: 50
                 type: array
               uncomparedCount:
-                description: Number of entries whose passwords or day-N templates could not be compared, and have not been
-                  sent.
                 maximum: 2147483647
                 minimum: 0
                 type: integer
+                description: Number of entries whose passwords or day-N templates could not be compared, and have not been
+                  sent.
               uncompared:
                 description: The kind and name of the first 50 of them.
                 items:

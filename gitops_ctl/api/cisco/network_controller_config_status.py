@@ -179,7 +179,7 @@ class NetworkControllerConfigStatus(Model):
     """Number of differences, including those that `drift` leaves out."""
     drift: Annotated[tuple[ControllerDrift, ...], Field(max_length=MAX_DRIFT_ENTRIES)] = ()
     """The first 50 differences."""
-    uncompared_count: Count = 0
+    uncompared_count: Count | None = None
     """Number of entries whose passwords or day-N templates could not be compared, and have not been sent."""
     uncompared: EntryNames = ()
     """The kind and name of the first 50 of them."""
