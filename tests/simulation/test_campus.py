@@ -52,6 +52,7 @@ def test_one_revert_takes_back_every_commit_of_a_failed_write(tmp_path):
 
 @pytest.mark.soak
 @pytest.mark.slow
+@pytest.mark.timeout(3600)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + CAMPUSES))
 def test_a_thousand_commits_keep_every_rule(tmp_path, seed):
     counts = make_commits(tmp_path, seed, COMMITS_PER_CAMPUS)
