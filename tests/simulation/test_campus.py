@@ -46,7 +46,7 @@ def test_a_short_story_keeps_every_rule(tmp_path):
 
 def test_one_revert_takes_back_every_commit_of_a_failed_write(tmp_path):
     with open_team(tmp_path, 1) as team:
-        team.make_change([DataEditor.remove_management_vlan], [DataEditor.replace_ntp_server])
+        team.make_change([DataEditor.deny_station], [DataEditor.replace_ntp_server])
     assert (team.counts["stopped"], team.counts["reverts"]) == (1, 1)
 
 

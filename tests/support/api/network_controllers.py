@@ -24,7 +24,7 @@ def a_controller_config(name: str = "campus", *, namespace: str = "team-a", **sp
         "controllerRef": {"name": "campus"},
         "managedSections": ["sites", "wireless"],
         "source": {"inline": {"demo": {"sites": {}, "wireless": {}}}},
-        "modelSource": MODEL,
+        "modelSource": dict(MODEL),
     }
     return {
         "apiVersion": "config.cisco.vk/v1alpha1",
@@ -90,6 +90,9 @@ def a_full_controller_config() -> dict[str, Any]:
         mode="apply",
         prunePolicy="Delete",
         deletionPolicy="Delete",
+        ownershipPolicy="Declared",
+        writeOnlyPolicy="Send",
+        moduleArguments={"managed_sites": ["Global/North"]},
         taskTimeout="1h",
     )
     task = {"id": "7", "section": "sites", "operation": "Add", "phase": "Running", "message": "waiting"}
@@ -109,6 +112,10 @@ def a_full_controller_config() -> dict[str, Any]:
         sectionStatus=[{"name": "sites", "state": "Drifted", "resourceCount": 1, "message": "1 to add"}],
         tasks=[{**task, "submittedAt": MOMENT}],
         journal="packed",
+        uncomparedCount=1,
+        uncompared=["credential operator"],
+        retained=["area South"],
+        sealedRefusals="sealed",
         driftCount=1,
         drift=[{**drift, "detected": MOMENT}],
         conditions=[a_condition()],

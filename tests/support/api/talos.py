@@ -213,6 +213,7 @@ def _observed() -> dict[str, Any]:
             "missing": [{"group": "apps", "kind": "DaemonSet", "namespace": "kube-system", "name": "kube-proxy"}],
             "rendered": True,
             "lagging": ["kube-proxy-ab12c"],
+            "unavailable": 1,
         },
         "machines": [_seen_machine()],
         "service": {
@@ -247,4 +248,6 @@ def _seen_machine() -> dict[str, Any]:
         "cordoned": True,
         "kubePrism": {"healthy": True, "port": 7445},
         "gates": [{"name": "api", "passed": True, "message": "answered"}],
+        "drain": {"message": "default/db waits for its budget", "deadline": "2026-01-01T00:05:00Z"},
+        "proxyPod": {"name": "kube-proxy-ab12c", "updated": True, "ready": True},
     }

@@ -266,4 +266,5 @@ def test_the_comment_is_bounded_and_counts_what_it_leaves_out(bench):
     assert (len(report.device_changes[1].lines), report.device_changes[1].line_count) == (MAX_GROUP_LINES, 70)
     comment = format_comment(report)
     assert len(comment) < MAX_COMMENT_LENGTH
-    assert comment.count("<details>") == comment.count("</details>") == len(report.device_changes) - 1
+    # The changed objects and the rules of the trust policy are folded too.
+    assert comment.count("<details>") == comment.count("</details>") == len(report.device_changes) - 1 + 2
