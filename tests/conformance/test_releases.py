@@ -129,7 +129,7 @@ def device(request):
 
 
 def list_errors(device, profile):
-    diagnostics = validate_configuration(device.configuration, **asdict(profile))
+    diagnostics = validate_configuration(device.configuration, release=profile.release, platform=profile.platform)
     return [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
 
 
