@@ -4,7 +4,6 @@ import os
 import re
 from contextlib import closing
 from copy import deepcopy
-from dataclasses import asdict
 from functools import cache
 from pathlib import Path
 
@@ -141,7 +140,8 @@ def render_xml(device, profile):
         is_management = profile.platform == "C9000" and port["id"] == MANAGEMENT_PORT
         if is_management or f"/interfaces/ethernets/{position}/ipv4/address" in named:
             port["switchport"] = {"enable": False}
-    return build_xml(render_configuration(configuration, **asdict(profile)), redact=False)
+    rendered = render_configuration(configuration, release=profile.release, platform=profile.platform)
+    return build_xml(rendered, redact=False)
 
 
 def test_a_project_is_valid_or_its_key_is_refused(profile, validator, device):

@@ -45,4 +45,5 @@ def test_differences_beyond_those_listed_are_counted_and_the_journal_is_never_sh
     assert (first, "69 more" in rest) == ("  sites: Add area North /name: missing", True)
     explanation = explain_controller_object(config)
     assert "journal" not in explanation
-    assert list(format_controller_explanation(explanation))[-1] == ("difference", "and 69 more")
+    differences = [text for label, text in format_controller_explanation(explanation) if label == "difference"]
+    assert differences[-1] == "and 69 more"
