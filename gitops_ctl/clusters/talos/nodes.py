@@ -1,6 +1,10 @@
-"""What a Kubernetes Node says about its operating system."""
+"""What a Kubernetes Node says about its role and its operating system."""
+
+from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_str
+
+CONTROL_PLANE_LABEL: Final = "node-role.kubernetes.io/control-plane"
 
 
 def runs_other_system(node: JsonObject) -> bool:

@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.clusters.talos.client import TalosClient
 from gitops_ctl.clusters.talos.errors import TalosconfigInvalid, WrongMachine
 from gitops_ctl.clusters.talos.machine_config import parse_kube_proxy_settings
-from gitops_ctl.clusters.talos.nodes import runs_other_system
+from gitops_ctl.clusters.talos.nodes import CONTROL_PLANE_LABEL, runs_other_system
 from gitops_ctl.clusters.talos.talosconfig import TalosConfig
 from gitops_ctl.clusters.talos.tunnel import split_address
 from gitops_ctl.core.clock import Clock
@@ -26,7 +26,6 @@ from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 
 _PARALLEL: Final = 32
-_CONTROL_PLANE_LABEL: Final = "node-role.kubernetes.io/control-plane"
 
 
 class MachineRoute(NamedTuple):
@@ -107,7 +106,7 @@ class MachineFinder:
     def _find_stopped_worker(self, node: JsonObject) -> FoundMachine | None:
         """Return the machine of a worker that is not ready and does not answer, as far as its Node describes it."""
         route = next(self._list_node_routes(node), None)
-        is_control_plane = _CONTROL_PLANE_LABEL in get_object(node, "metadata", "labels")
+        is_control_plane = CONTROL_PLANE_LABEL in get_object(node, "metadata", "labels")
         is_down = get_str(get_ready_condition(node), "status") in ("False", "Unknown")
         if route is None or is_control_plane or not is_down:
             return None

@@ -12,6 +12,7 @@ from gitops_ctl.api.names import GROUP
 from gitops_ctl.api.talos.helm import HelmJobObservation
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import HelmSpec
 from gitops_ctl.clusters.operations.model import Mode
+from gitops_ctl.clusters.talos.nodes import CONTROL_PLANE_LABEL
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, get_condition, truncate
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
@@ -25,9 +26,8 @@ ANNOTATION_VALUES: Final = f"{GROUP}/helm-values"
 DEADLINE_S: Final = 600
 MODE_CHANGED_EXIT: Final = 42
 
-_CONTROL_PLANE: Final = "node-role.kubernetes.io/control-plane"
 _TOLERATED: Final = (
-    _CONTROL_PLANE,
+    CONTROL_PLANE_LABEL,
     # A node has these taints for as long as Cilium is missing or broken.
     "node.kubernetes.io/not-ready",
     "node.kubernetes.io/network-unavailable",
@@ -117,7 +117,7 @@ def _build_pod(run: HelmRun) -> JsonObject:
         "hostNetwork": True,
         "dnsPolicy": "Default",
         "enableServiceLinks": False,
-        "nodeSelector": {_CONTROL_PLANE: ""},
+        "nodeSelector": {CONTROL_PLANE_LABEL: ""},
         "tolerations": [{"key": key, "operator": "Exists"} for key in _TOLERATED],
         "securityContext": {
             "runAsNonRoot": True,

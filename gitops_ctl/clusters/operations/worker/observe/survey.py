@@ -6,7 +6,6 @@ Each has two sources, so that a worker which may not list Nodes or Deployments s
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Final
 
 import structlog
 
@@ -14,12 +13,10 @@ from gitops_ctl.api.talos.observed import ConflictSign, SurveyObservation
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import CONFLICTS, HOST_DNS, OTHER_SYSTEMS, Signs, is_in_group
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSnapshot
 from gitops_ctl.clusters.operations.worker.observe.rollout_status import MAX_NAMES
-from gitops_ctl.clusters.talos.nodes import runs_other_system
+from gitops_ctl.clusters.talos.nodes import CONTROL_PLANE_LABEL, runs_other_system
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
-
-_CONTROL_PLANE: Final = "node-role.kubernetes.io/control-plane"
 
 log = structlog.get_logger(__name__)
 
@@ -46,7 +43,7 @@ async def read_survey(client: KubeClient, *, declared: Collection[str], mirrors:
     Raises:
         GitopsError: a read failed.
     """
-    labeled = await _list_names(client, "/api/v1/nodes", label_selector=_CONTROL_PLANE)
+    labeled = await _list_names(client, "/api/v1/nodes", label_selector=CONTROL_PLANE_LABEL)
     api_servers = [pod for pod in mirrors if get_str(pod, "metadata", "name").startswith("kube-apiserver-")]
     control_planes = {get_str(pod, "spec", "nodeName") for pod in api_servers}.union(labeled or ()) - {""}
     is_known = labeled is not None or bool(control_planes)
