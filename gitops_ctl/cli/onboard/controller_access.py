@@ -20,6 +20,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.onboarding.model import AccessOptions
+from gitops_ctl.documents.nac.controllers.resolve import build_alias
 from gitops_ctl.network_controllers.direct import fetch_certificate, find_certificate_fault
 
 
@@ -99,7 +100,7 @@ def ask_login(options: AccessOptions, *, domain: str, stored: Mapping[str, bytes
 
 def ask_values(aliases: Sequence[str], *, confirmed: bool) -> dict[str, bytes]:
     """Return the value of each alias: from the variable that `!env` names in the data, else from a prompt."""
-    variables = {re.sub(r"[_.]", "-", name.lower()): value for name, value in os.environ.items() if value}
+    variables = {build_alias(name): value for name, value in os.environ.items() if value}
     missing = {alias: alias.upper().replace("-", "_") for alias in aliases if alias not in variables}
     if missing and (confirmed or not sys.stdin.isatty()):
         message = f"the data needs the secret {format_list(list(missing.values()))}; nothing was written"

@@ -31,7 +31,7 @@ def predict_removal(key: Key, old: DeclaredConfig, new: DeclaredConfig | None, j
         return Removal(UNKNOWN, "deleted if this config owns it, which only the cluster can tell")
     owned = journal.owned.get(build_entry_id(key))
     owns_declared = (new or old).spec.ownership_policy == "Declared"
-    if owned is not None and (owned.is_created or (owned.is_managed and owns_declared)):
+    if owned is not None and owned.is_owned(owns_declared=owns_declared):
         return Removal(DELETED)
     if owned is not None and owned.is_managed:
         return _keep("this config did not create it; with ownershipPolicy: Declared, it is deleted")

@@ -212,14 +212,19 @@ def _extract(node: Node, path: list[str | int], secrets: list[SecretReference], 
     return value
 
 
+def build_alias(name: str) -> str:
+    """Return the alias of the secret that `!env` names: `WLAN_PSK` becomes `wlan-psk`."""
+    return re.sub(r"[_.]", "-", name.lower())
+
+
 def _assign_aliases(secrets: list[SecretReference], problems: list[Diagnostic]) -> Iterator[SecretReference]:
-    """Yield each secret reference with its key converted to an alias: `WLAN_PSK` becomes `wlan-psk`.
+    """Yield each secret reference with its key converted to an alias.
 
     An invalid alias, or one that two different keys share, is also reported in `problems`.
     """
     owners: dict[str, SecretReference] = {}
     for secret in secrets:
-        alias = re.sub(r"[_.]", "-", secret.key.lower())
+        alias = build_alias(secret.key)
         owner = owners.setdefault(alias, secret)
         if not _ALIAS.fullmatch(alias):
             hint = "start the name with a letter, end it with a letter or digit, and keep it to 63 characters"
