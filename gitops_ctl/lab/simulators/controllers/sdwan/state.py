@@ -161,15 +161,6 @@ class ManagerState:
         parcels = (parcel for profile in self.profiles.values() for parcel in profile.parcels.values())
         return next((parcel for parcel in parcels if parcel.payload["name"] == name), None)
 
-    def add_policy_object_profile(self) -> Profile:
-        """Add the profile that newer releases come with (https://github.com/CiscoDevNet/sastre/issues/59)."""
-        profile = Profile("policy-object", "Default_Policy_Object_Profile")
-        data = {"entries": [{"app": {"optionType": "global", "value": "ms-office-365"}}]}
-        parcel = Parcel("app-list", {"name": "office365_apps", "data": data}, created_by="system")
-        profile.parcels[parcel.id] = parcel
-        self.profiles[profile.id] = profile
-        return profile
-
     def list_routers(self, group: Group) -> list[Router]:
         return [router for router in self.routers.values() if group.get_membership(router).group_id == group.id]
 
