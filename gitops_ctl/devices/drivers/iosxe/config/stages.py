@@ -138,8 +138,8 @@ class OrderedStages(EditStages):
         parts = _list_parts_with_rules(edit)
         self._stage = 0
         self._stages: dict[EditNode, int] = {}
-        self._cleared: dict[EditNode, int] = {}
-        """Entries that are removed in an earlier stage than the one that writes them."""
+        self._cleared: set[EditNode] = set()
+        """Entries that are removed in the first stage, and written in a later one."""
         self._postponements = 0
         self.rewritten_addresses: set[ConfigNode] = set()
         """The observed addresses that are removed and set again."""
@@ -148,7 +148,7 @@ class OrderedStages(EditStages):
                 self._edit = self._remove_and_rewrite(self._edit, (*interface, *path))
         for part in parts:
             if _NEEDS_REMOVAL.match(part.label) and part.edit.observed:
-                self._cleared[part.edit] = 0
+                self._cleared.add(part.edit)
                 self._stages[part.edit] = 1
             elif part.label == _RECEIVER_PROTOCOL and part.edit.observed:
                 self._edit = self._remove_and_rewrite(self._edit, tuple(node.node_id for node in part.trail[:-1]))
@@ -205,7 +205,7 @@ class OrderedStages(EditStages):
             new = self._remove_and_rewrite(old, path[1:])
         elif old.operation == "merge" and (result := old.build_result()).children:
             new = EditNode("replace", result, observed)
-            self._cleared[new] = 0
+            self._cleared.add(new)
             self._stages[new] = 1
             if path[0] == ("address",):
                 self.rewritten_addresses.add(observed)
@@ -237,7 +237,7 @@ class OrderedStages(EditStages):
         selected = []
         for child in edit.children:
             stage = max(inherited, self._stages.get(child, 0))
-            if self._cleared.get(child) == self._stage:
+            if self._stage == 0 and child in self._cleared:
                 selected.append(EditNode("remove", None, child.observed))
             elif not _is_divisible(child):
                 selected += [child] if stage == self._stage else []
