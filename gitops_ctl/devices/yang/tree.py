@@ -128,6 +128,13 @@ def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
     )
 
 
+def find_descendant(node: ConfigNode | None, path: Iterable[NodeId]) -> ConfigNode | None:
+    """Return the node at a path below `node`, or None."""
+    for node_id in path:
+        node = node.children.get(node_id) if node else None
+    return node
+
+
 def has_unmapped(node: ConfigNode) -> bool:
     """Return True if a node of a device has anything below it that no table names."""
     return bool(node.unmapped) or any(map(has_unmapped, node.children.values()))

@@ -11,7 +11,7 @@ from gitops_ctl.devices.yang.partial.missing_lines import MissingLine, list_miss
 from gitops_ctl.devices.yang.partial.modes import CommandModes, LineGroup
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.schema import YangNode
-from gitops_ctl.devices.yang.tree import ConfigNode, format_path
+from gitops_ctl.devices.yang.tree import ConfigNode, find_descendant, format_path
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,10 +160,7 @@ def _compare(trail: Trail, desired: ConfigNode) -> Iterator[MissingLine]:
 
 def _follow(trail: Trail, root: ConfigNode) -> ConfigNode | None:
     """Return the node that another tree has at the place of a trail."""
-    node: ConfigNode | None = root
-    for step in trail:
-        node = node.children.get(step.node_id) if node else None
-    return node
+    return find_descendant(root, (step.node_id for step in trail))
 
 
 def _is_contained(desired: ConfigNode, observed: ConfigNode | None) -> bool:

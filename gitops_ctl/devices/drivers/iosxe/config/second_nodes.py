@@ -17,7 +17,7 @@ from gitops_ctl.devices.yang.encoding.tree import MOVED
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.schema import YangNode
-from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
+from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id, find_descendant
 
 _Values: TypeAlias = dict[str, str]
 """The texts of the leaves of a node, by their paths below it. The empty path is the node itself."""
@@ -252,7 +252,7 @@ def detach_element(element: etree._Element) -> None:
 def remember_second_nodes(tree: ConfigNode, elements: Sequence[SecondElement]) -> None:
     """Note in a parsed tree which second nodes the device holds."""
     for element in elements:
-        if parent := _find(tree, element.place):
+        if parent := find_descendant(tree, element.place):
             parent.stored += (element.node,)
 
 
@@ -267,12 +267,12 @@ def remember_dependent(
     ancestors = list(element.iterancestors())
     native = next(ancestor for ancestor in ancestors if ancestor.tag == tree.schema.tag)
     schema, place = _locate(parent, native, tree.schema)
-    if schema is None or (node := _find(tree, place)) is None:
+    if schema is None or (node := find_descendant(tree, place)) is None:
         return
 
     steps = (*reversed(ancestors[: ancestors.index(parent)]), element)
     pair = _Pair("", "/".join(etree.QName(step).localname for step in steps), "", keys=tuple(keys))
-    node.stored += tuple(_build_node(element, pair, path) for path in needs if _find(node, path))
+    node.stored += tuple(_build_node(element, pair, path) for path in needs if find_descendant(node, path))
 
 
 def remove_second_nodes(edit: EditNode) -> EditNode:
@@ -296,7 +296,7 @@ def _is_removed(edit: EditNode, path: NodePath) -> bool:
         if any(node.node_id == path[0] for node in child.displaced):
             return True
         if child.node.node_id == path[0]:
-            return _find(replace(edit, children=[child]).build_result(), path) is None
+            return find_descendant(replace(edit, children=[child]).build_result(), path) is None
     return False
 
 
@@ -309,9 +309,3 @@ def _add_removal(edit: EditNode, node: _SecondNode) -> None:
         edit = container
     if all(child.node.node_id != node.node_id for child in edit.children):
         edit.children.insert(0, EditNode("remove", None, node))
-
-
-def _find(node: ConfigNode | None, path: NodePath) -> ConfigNode | None:
-    for node_id in path:
-        node = node.children.get(node_id) if node else None
-    return node
