@@ -196,8 +196,9 @@ class DataEditor:
             _is_met(data, key, self._target.data.find(key), before=self._declared) for key in accepted
         ):
             return self._explain_failure(keys[0])
-        if device and (partial := self._describe_partial_groups(device) - self._describe_partial_groups(self._device)):
-            return min(partial)
+        partial = self._describe_partial_groups(device) if device else set()
+        if partial and (added := partial - self._describe_partial_groups(self._device)):
+            return min(added)
 
         self._accepted = accepted
         self._edit.files = files

@@ -208,8 +208,8 @@ class ManagedNeighbors:
 
         is_doubtful = (lambda _entry: True) if writes else self._build_doubt(before)
         certain = self._compare(before, answer.state, own, is_doubtful)
-        every = self._compare(before, answer.state, own, None)
-        if not certain and not split:
+        if is_doubtful is not None and not certain and not split:
+            every = self._compare(before, answer.state, own, None)
             self._gaps.add("ChangedNearby", [f"on {name}, {text}" for text in every])
         return [*certain, *split]
 
