@@ -428,3 +428,28 @@ def test_another_manager_that_starts_later_stops_the_writes_until_it_is_gone() -
         assert controller.policy is not None
 
     with_device_harness(scenario)
+
+
+def test_a_node_of_an_earlier_release_is_excluded_from_failover_counts_without_a_new_projection():
+    excluded = ("node.kubernetes.io/exclude-disruption", "node.kubernetes.io/exclude-from-external-load-balancers")
+
+    async def scenario(harness):
+        await harness.policy()
+        await harness.device()
+        await harness.start()
+        await harness.ready()
+        (created,) = (call for call in harness.writes if call.path == NODES)
+        assert all(key.encode() in created.body for key in excluded)
+
+        await harness.stop()
+        projection = (await harness.seen())["status"]["topologyProjection"]
+        await harness.admin.patch_merge(f"{NODES}/access-1", {"metadata": {"labels": dict.fromkeys(excluded)}})
+        await harness.start()
+        await harness.clock.sleep(5)
+
+        labels = (await harness.get(f"{NODES}/access-1"))["metadata"]["labels"]
+        assert [labels[key] for key in excluded] == ["true", "true"]
+        assert (await harness.seen())["status"]["topologyProjection"] == projection
+        assert await harness.is_ready()
+
+    with_device_harness(scenario)

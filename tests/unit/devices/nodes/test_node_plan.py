@@ -9,6 +9,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.projection import LabelProjection
 from gitops_ctl.devices.nodes.lifecycle.plan.node import (
+    EXCLUSION_LABELS,
     BoundWorker,
     DesiredNode,
     build_node,
@@ -72,7 +73,7 @@ def test_another_projection_replaces_labels_keys_and_hash_and_leaves_foreign_lab
     obj = made()
     obj["metadata"]["labels"]["example.net/rack"] = "7"
     after = patched(obj, plan_node_patch(device(), obj, desired(projection=OTHER)))
-    assert after["metadata"]["labels"] == {**OTHER.labels, "example.net/rack": "7"}
+    assert after["metadata"]["labels"] == {**EXCLUSION_LABELS, **OTHER.labels, "example.net/rack": "7"}
     assert is_projected(after, OTHER)
     assert not is_projected(after, PROJECTION)
 

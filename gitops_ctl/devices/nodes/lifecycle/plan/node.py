@@ -6,6 +6,7 @@ Node is adopted only if the device names its exact UID.
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_fields import get_time
@@ -27,6 +28,15 @@ from gitops_ctl.devices.nodes.lifecycle.plan.taints import (
 )
 from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
 from gitops_ctl.kube.merge_patch import build_merge_patch
+
+EXCLUSION_LABELS: Final = {
+    "node.kubernetes.io/exclude-disruption": "true",
+    "node.kubernetes.io/exclude-from-external-load-balancers": "true",
+}
+"""Keep a device out of the share of failed Nodes at which Kubernetes stops failover, and out of load balancers.
+
+They are no part of the projection, whose hash is in approved plans and changes only with an approval.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,7 +153,7 @@ def build_node(
         "kind": "Node",
         "metadata": {
             "name": get_node_name(device),
-            "labels": dict(projection.labels),
+            "labels": {**EXCLUSION_LABELS, **projection.labels},
             "annotations": {
                 **build_binding(device, app=app, network=network),
                 **_projection_annotations(projection, taints),
@@ -215,6 +225,7 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
             labels.pop(key, None)
         labels |= desired.projection.labels
         annotations |= _projection_annotations(desired.projection, taints)
+    labels = {**EXCLUSION_LABELS, **labels}
     guards = (*((GUARD,) if desired.guard else ()), *((MAINTENANCE,) if desired.maintenance else ()))
     before = {"labels": _labels(node), "annotations": _annotations(node)}
     metadata = build_merge_patch(before, {"labels": labels, "annotations": annotations})
