@@ -9,15 +9,17 @@ from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
+from urllib.parse import urlsplit
 
 import click
 from click.core import ParameterSource
 
 from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.cli.output import echo_before_questions, echo_once
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
-from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster
+from gitops_ctl.workflows.checkout.cluster import ClusterChoice, choose_cluster
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -25,6 +27,7 @@ if TYPE_CHECKING:
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 T = TypeVar("T")
+_LOOPBACK_HOSTS = ("127.0.0.1", "::1", "localhost")
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,28 +66,22 @@ def _choose_namespace(context: click.Context, _option: click.Parameter, value: s
     if context.get_parameter_source("namespace") is ParameterSource.DEFAULT:
         # click handles the options on the command line before those with a default.
         given = {name: value for name, value in context.params.items() if isinstance(value, (str, Path))}
-        if not given.keys() & {"kubeconfig", "context"} and (recorded := _find_checkout_cluster()):
+        is_named = given.keys() & {"kubeconfig", "context"}
+        if not is_named and (recorded := find_cluster(ClusterTarget(None, None, "")).recorded):
             value = recorded.namespace
     return validate_namespace(value)
 
 
-def _find_checkout_cluster() -> CheckoutCluster | None:
-    """Return the cluster that `onboard` recorded in the command's checkout, or None.
-
-    It is also None if KUBECONFIG is set, unless the checkout pins its cluster or is that of a rehearsal.
-    """
+def find_cluster(target: ClusterTarget) -> ClusterChoice:
+    """Return the cluster of the running command: that of its options, of its checkout, or of KUBECONFIG."""
     context = click.get_current_context(silent=True)
     directory = context.params.get("directory") if context else None
-    recorded = read_checkout_cluster(directory if isinstance(directory, Path) else Path())
-    # A variable that is left over in the shell must not point a rehearsal at the real cluster.
-    if recorded and (recorded.is_rehearsal or recorded.is_pinned):
-        return recorded
-    return None if os.environ.get("KUBECONFIG") else recorded
+    return choose_cluster(directory if isinstance(directory, Path) else Path(), target.kubeconfig, target.context)
 
 
 def is_cluster_named(target: ClusterTarget) -> bool:
     """Return True if an option, KUBECONFIG or the checkout selects the cluster, rather than the default kubeconfig."""
-    return bool(target.kubeconfig or target.context or os.environ.get("KUBECONFIG") or _find_checkout_cluster())
+    return bool(target.kubeconfig or target.context or os.environ.get("KUBECONFIG") or find_cluster(target).recorded)
 
 
 def kubeconfig_options(function: _FunctionT) -> _FunctionT:
@@ -94,7 +91,7 @@ def kubeconfig_options(function: _FunctionT) -> _FunctionT:
         click.option(
             "--kubeconfig",
             type=click.Path(exists=True, dir_okay=False, path_type=Path),
-            help="Kubeconfig file. Default: KUBECONFIG, the cluster that `onboard` used here, or ~/.kube/config.",
+            help="Kubeconfig file. Default: the cluster that `onboard` used here, KUBECONFIG, or ~/.kube/config.",
         ),
     ):
         function = option(function)
@@ -109,17 +106,16 @@ async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool =
     """
     from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
 
-    kubeconfig = target.kubeconfig
-    context = target.context
-    if not (kubeconfig or context) and (recorded := _find_checkout_cluster()):
-        kubeconfig = recorded.require_kubeconfig()
-        context = recorded.context or None
-    return await load_cluster(kubeconfig, context=context, allow_exec=True, with_credentials=with_credentials)
+    choice = find_cluster(target)
+    if choice.warning:
+        echo_once(f"warning: {choice.warning}")
+    kubeconfig = choice.require_kubeconfig()
+    return await load_cluster(kubeconfig, context=choice.context, allow_exec=True, with_credentials=with_credentials)
 
 
 @asynccontextmanager
 async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["KubeClient"]:
-    """Yield a client with the user's credentials.
+    """Yield a client with the user's credentials. The cluster is named before the first question or write.
 
     Raises:
         BlockedError: CLUSTER_UNREACHABLE, the API server does not respond.
@@ -128,10 +124,17 @@ async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["Kub
 
     config = await load_cluster_config(target) if isinstance(target, ClusterTarget) else target
     async with KubeClient(config, component="cli", clock=SystemClock()) as client:
+        name = f"cluster: {config.host}" + (f" (context {config.context})" if config.context else "")
+        echo_before_questions(name)
+        client.observe_writes(functools.partial(echo_once, name))
         try:
             yield client
         except Unavailable as error:
-            hint = "check that the cluster is running (`gitops-ctl up` starts a local one), or use another kubeconfig"
+            hint = "check your network path to the server, or ask its administrator whether it runs"
+            if urlsplit(config.host).hostname in _LOOPBACK_HOSTS:
+                hint = (
+                    "check that the cluster is running (`gitops-ctl up` starts a local one), or use another kubeconfig"
+                )
             if isinstance(error.__cause__, ssl.SSLCertVerificationError):
                 hint = (
                     "it answers with a certificate that this kubeconfig does not accept; check the address and the "

@@ -13,7 +13,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.state import SystemDirectory, default_directory, find_system
-from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
+from gitops_ctl.workflows.checkout.cluster import choose_cluster
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 
@@ -72,9 +72,9 @@ def guess_system(checkout: Path, kubeconfig: Path | None) -> SystemDirectory:
 
     The guess holds only for a local system, which keeps its kubeconfig in its state directory.
     """
-    recorded = read_checkout_cluster(checkout)
+    recorded = choose_cluster(checkout, kubeconfig, None).recorded
     named = Path(variable) if (variable := os.environ.get("KUBECONFIG")) else None
-    file = kubeconfig or (recorded.kubeconfig if recorded and (recorded.is_rehearsal or not named) else named)
+    file = recorded.kubeconfig if recorded else kubeconfig or named
     return SystemDirectory(file.parent if file else default_directory())
 
 

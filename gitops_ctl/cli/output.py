@@ -22,6 +22,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject
 
+_PRINTED = "gitops_ctl.printed"
+_BEFORE_QUESTIONS = "gitops_ctl.before_questions"
+"""Keys in the `meta` of the running command's context."""
+
 API_VERSION = "cli.gitops-ctl.dev/v1"
 _GAP = "   "
 _ELLIPSIS = "…"
@@ -182,6 +186,21 @@ def echo(*lines: str, err: bool = False) -> None:
         click.echo(sanitize(line), err=err)  # noqa: TID251
 
 
+def echo_once(line: str) -> None:
+    """Print a line to stderr, unless the running command has printed it already."""
+    context = click.get_current_context(silent=True)
+    printed = context.meta.setdefault(_PRINTED, set()) if context else set()
+    if line not in printed:
+        printed.add(line)
+        echo(line, err=True)
+
+
+def echo_before_questions(line: str) -> None:
+    """Have `confirm` print a line once, should the running command ask something."""
+    if context := click.get_current_context(silent=True):
+        context.meta[_BEFORE_QUESTIONS] = line
+
+
 def confirm(question: str, *, hint: str, err: bool = False) -> None:
     """Ask the user, and abort unless they agree.
 
@@ -190,6 +209,9 @@ def confirm(question: str, *, hint: str, err: bool = False) -> None:
     """
     if not sys.stdin.isatty():
         raise Refused("cannot ask for confirmation: stdin is not a terminal", code=ErrorCode.USAGE, hint=hint)
+    context = click.get_current_context(silent=True)
+    if context and (line := context.meta.get(_BEFORE_QUESTIONS)):
+        echo_once(line)
     click.confirm(question, abort=True, err=err)
 
 

@@ -14,9 +14,10 @@ from typing import TYPE_CHECKING, Any, Final, Generic, Literal, Self, TypeVar
 
 import msgspec
 
+from gitops_ctl.api.names import MANAGER_ACCOUNT, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.core.clock import Clock, SystemClock
-from gitops_ctl.core.errors import Conflict, NotFound, Unavailable
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objects, get_str
+from gitops_ctl.core.errors import Conflict, Forbidden, NotFound, Unavailable
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_objects, get_str
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, classify_response
@@ -138,6 +139,10 @@ class KubeClient:
     def clock(self) -> Clock:
         return self._transport.clock
 
+    def observe_writes(self, callback: Callable[[], None]) -> None:
+        """Call `callback` before each request that changes something. Dry runs and reviews do not."""
+        self._transport.on_write = callback
+
     def draw(self) -> float:
         """Return a random number in [0, 1), for jitter."""
         return self._transport.random()
@@ -178,6 +183,18 @@ class KubeClient:
             raise
         except NotFound:
             return None
+
+    async def fetch_system_namespace(self) -> str:
+        """Return the manager's namespace, from the ClusterRoleBinding that every installation has.
+
+        It is the default namespace if nothing is installed, or if the user may not read the binding.
+        """
+        try:
+            binding = await self.find(f"/apis/{RBAC_GROUP}/v1/clusterrolebindings/{MANAGER_ACCOUNT}") or EMPTY
+        except (Forbidden, KindNotServed):
+            return SYSTEM_NAMESPACE
+        accounts = (item for item in get_objects(binding, "subjects") if get_str(item, "name") == MANAGER_ACCOUNT)
+        return next((get_str(item, "namespace") for item in accounts), "") or SYSTEM_NAMESPACE
 
     async def list_pages(
         self,

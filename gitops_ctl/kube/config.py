@@ -35,9 +35,11 @@ from gitops_ctl.core.tls import CLUSTER_FLAGS, build_client_context
 from gitops_ctl.kube.exec_credential import EXEC_LIMIT_S, run_exec_plugin
 from gitops_ctl.kube.kubeconfig import (
     DATA_FIELDS,
+    DEFAULT_KUBECONFIG,
     KubeContext,
     Section,
     kubeconfig_error,
+    list_kubeconfig_files,
     load_context_from_files,
     load_context_from_secret,
     resolve_proxy,
@@ -101,6 +103,7 @@ class ClusterConfig:
         ca_digest: SHA-256 of the trusted CA certificates; empty for the system trust store.
         client_certificate: the content of its PEM file, if there is one.
         is_login_renewed: a plugin, an auth provider or a token file supplies the login, so its expiry needs no person.
+        context: its name in a user's kubeconfig.
     """
 
     host: str
@@ -111,6 +114,7 @@ class ClusterConfig:
     ca_digest: str = ""
     client_certificate: bytes = field(default=b"", repr=False)
     is_login_renewed: bool = False
+    context: str = ""
 
 
 async def load_cluster(
@@ -131,8 +135,8 @@ async def load_cluster(
         BlockedError: there is no kubeconfig, or the exec plugin failed.
     """
     named = str(kubeconfig or os.environ.get("KUBECONFIG", ""))
-    names = named or "~/.kube/config"
-    paths = _find_existing_paths(names)
+    names = named or DEFAULT_KUBECONFIG
+    paths = list_kubeconfig_files(names)
     if not paths:
         if named or context or not os.environ.get("KUBERNETES_SERVICE_HOST"):
             hint = (
@@ -145,17 +149,10 @@ async def load_cluster(
     try:
         chosen = load_context_from_files(paths, context=context)
         chosen = chosen if with_credentials else replace(chosen, user={})
-        return await _load_user_config(chosen, allow_exec=allow_exec, clock=clock or SystemClock())
+        config = await _load_user_config(chosen, allow_exec=allow_exec, clock=clock or SystemClock())
+        return replace(config, context=chosen.name)
     except Exception as error:
         raise _translate_error(error, source=names) from error
-
-
-def _find_existing_paths(names: str) -> list[Path]:
-    """Return the files in a `KUBECONFIG` path list that exist, with `~` expanded.
-
-    It uses os.path because pathlib raises for a user without a home directory.
-    """
-    return [Path(name) for name in map(os.path.expanduser, names.split(os.pathsep)) if os.path.isfile(name)]
 
 
 async def _import_in_thread(name: str) -> Any:

@@ -4,7 +4,8 @@ The client library's merger is not used: given several files it takes the last `
 the first. Sections are typed `Any` because they are passed to the library's loader.
 """
 
-from collections.abc import Mapping, Sequence
+import os
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final
@@ -18,6 +19,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.proxy import bypasses_proxy, get_variable
 
+DEFAULT_KUBECONFIG: Final = "~/.kube/config"
 KUBECONFIG_LIMIT_BYTES: Final = 1024 * 1024
 DATA_FIELDS: Final = ("client-certificate", "client-key", "certificate-authority")
 """Fields that hold a file path, or the file's content when suffixed with `-data`."""
@@ -58,6 +60,22 @@ class KubeContext:
 
     cluster: Section = field(repr=False)
     user: Section = field(repr=False)
+    name: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterAddress:
+    """The URL of an API server, and the certificate authority that a kubeconfig embeds for it, if any."""
+
+    server: str
+    authority: str = field(default="", repr=False)
+
+    def is_same_cluster(self, other: "ClusterAddress") -> bool:
+        """Return True for the same URL, or for another host name of a server with the same authority and path."""
+        if self.server == other.server:
+            return True
+        has_same_path = self.server.split("/")[3:] == other.server.split("/")[3:]
+        return bool(self.authority) and self.authority == other.authority and has_same_path
 
 
 class _StringLoader(yaml.CSafeLoader):
@@ -66,6 +84,14 @@ class _StringLoader(yaml.CSafeLoader):
 
 for _tag in ("int", "float", "timestamp"):
     _StringLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", lambda _loader, node: node.value)
+
+
+def list_kubeconfig_files(names: str) -> list[Path]:
+    """Return the files in a `KUBECONFIG` path list that exist, with `~` expanded.
+
+    It uses os.path because pathlib raises for a user without a home directory.
+    """
+    return [Path(name) for name in map(os.path.expanduser, names.split(os.pathsep)) if os.path.isfile(name)]
 
 
 def load_context_from_files(paths: Sequence[Path], *, context: str | None) -> KubeContext:
@@ -89,6 +115,31 @@ def read_current_context(path: Path) -> str:
         return str(_parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader).get("current-context") or "")
     except Refused:
         return ""
+
+
+def read_cluster_addresses(paths: Iterable[Path]) -> dict[str, ClusterAddress]:
+    """Return the cluster of each context, by name. The current context comes first, under the name "" too.
+
+    It is empty if a file is unreadable or invalid. Loading that file for a connection reports why.
+    """
+    contexts: dict[str, Section] = {}
+    clusters: dict[str, Section] = {}
+    current = ""
+    try:
+        for path in paths:
+            config = _parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader)
+            contexts = {**_index_sections(config, entry_type="context"), **contexts}
+            clusters = {**_index_sections(config, entry_type="cluster"), **clusters}
+            current = current or get_str(config, "current-context")
+    except (Refused, OSError):
+        return {}
+
+    addresses = {}
+    for name, context in {"": contexts.get(current, {}), **contexts}.items():
+        cluster = clusters.get(get_str(context, "cluster"), {})
+        if server := get_str(cluster, "server").rstrip("/"):
+            addresses[name] = ClusterAddress(server, get_str(cluster, "certificate-authority-data"))
+    return addresses
 
 
 def load_context_from_secret(data: bytes) -> KubeContext:
@@ -187,7 +238,7 @@ def _select_context(configs: Sequence[Section], *, context: str | None) -> KubeC
         raise kubeconfig_error("the kubeconfig has no current-context")
     names = named("context", name)
     selected = KubeContext(
-        named("cluster", get_str(names, "cluster")), named("user", names["user"]) if "user" in names else {}
+        named("cluster", get_str(names, "cluster")), named("user", names["user"]) if "user" in names else {}, name
     )
     _require_supported(selected)
     return selected

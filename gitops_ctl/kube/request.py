@@ -157,6 +157,7 @@ class HttpTransport:
     ) -> None:
         """Create the transport. `require_leader` is called before each attempt of a write, and raises to veto it."""
         self._require_leader = require_leader
+        self.on_write: Callable[[], None] = lambda: None
         self.config = config
         self.clock = clock
         self.random = random_fn
@@ -264,6 +265,8 @@ class HttpTransport:
         async with nullcontext() if resource == "events" else self._slots:
             if request.method != "GET":
                 self._require_leader()  # check last: leadership may have been lost while waiting for a slot or a retry
+                if request.verb != "dry-run" and not resource.endswith("reviews"):
+                    self.on_write()
             self.calls[request.verb, resource] += 1
             with self._translate_errors(request):
                 async with self._open(self._requests, request, authorization) as response:

@@ -19,7 +19,7 @@ from click.core import ParameterSource
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, POLICY_PATH, PRODUCT_MANAGER
-from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
+from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config, run_async
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.setup.permissions import format_objects, list_account_resources, write_next_steps
@@ -34,7 +34,6 @@ from gitops_ctl.core.repository.remote.transport import ChildTransport, Credenti
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.server.state import SystemDirectory, default_directory
@@ -249,8 +248,7 @@ async def _bootstrap(settings: BootstrapOptions) -> None:
         # These two are written last, so validate them before anything is changed.
         parse_git_source(build_git_source(tenant))
         parse_sync(build_sync(tenant))
-        # Ignore the cluster that `onboard` recorded: this command is how a repository gets another one.
-        cluster = await load_cluster(settings.target.kubeconfig, settings.target.context, allow_exec=True)
+        cluster = await load_cluster_config(settings.target)
         echo(*root.format_lines(), f"cluster        {cluster.host}", f"  namespace    {tenant.namespace}")
         _warn_if_path_missing(root, path=tenant.path)
         echo("", "Earlier history is not verified: all later trust rests on this commit and this digest.")
@@ -261,6 +259,7 @@ async def _bootstrap(settings: BootstrapOptions) -> None:
 
 async def _set_up(client: KubeClient, settings: BootstrapOptions, *, tenant: Tenant, root: RootSummary) -> None:
     existing = await _fetch_existing(client, settings)
+    tenant = replace(tenant, system_namespace=await client.fetch_system_namespace())
     objects = tuple(build_desired_objects(tenant, existing, given=settings.given))
     is_synced = has_sync(existing, given=settings.given)
     tenant = merge_existing_settings(tenant, existing, given=settings.given)

@@ -106,7 +106,7 @@ def change_directory(context: click.Context, _parameter: click.Parameter, direct
 @click.option(
     "--kubeconfig",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Kubeconfig for --cluster. Default: KUBECONFIG or ~/.kube/config.",
+    help="Kubeconfig for --cluster. Default: the checkout's cluster, KUBECONFIG or ~/.kube/config.",
 )
 @click.option("--context", help="Kubeconfig context.")
 @check_options

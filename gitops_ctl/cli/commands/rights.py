@@ -8,7 +8,7 @@ import yaml
 
 from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import MANAGER_ACCOUNT, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_sync_name, suggest_existing_names
 from gitops_ctl.cli.output import echo
@@ -108,7 +108,7 @@ async def _build_rbac_objects(target: ClusterTarget, *, ref: ObjectRef, options:
         sync = await _fetch_local_sync(client, ref)
         subject = str(ref)
         account = ServiceAccountRef(sync.metadata.namespace, sync.spec.service_account_name)
-        options = replace(options, manager_namespace=await _find_manager_namespace(client))
+        options = replace(options, manager_namespace=await client.fetch_system_namespace())
         recorded = await _list_recorded_objects(client, sync, cluster=await fetch_cluster_uid(client, syncs=[sync]))
         served = await _find_served_resources(client, {item.group_kind for item in recorded}, subject=subject)
         by_kind = {resource.gvk.group_kind: resource for resource in served}
@@ -128,18 +128,6 @@ async def _build_rbac_objects(target: ClusterTarget, *, ref: ObjectRef, options:
         key = f"{account.namespace}/{sync.spec.decryption.secret_ref.name}"
         echo(f"{subject}: the account must also be allowed to get Secret {key}, which has the age keys", err=True)
     return [*desired, *revoked]
-
-
-async def _find_manager_namespace(client: KubeClient) -> str:
-    """Return the manager's namespace from its ClusterRoleBinding, or the default one if that cannot be read.
-
-    The chart can be installed into any namespace, but the binding has a fixed name.
-    """
-    try:
-        binding = await client.find(f"{_RBAC}/clusterrolebindings/{MANAGER_ACCOUNT}") or EMPTY
-    except Forbidden:
-        return SYSTEM_NAMESPACE
-    return next((get_str(item, "namespace") for item in get_objects(binding, "subjects")), "") or SYSTEM_NAMESPACE
 
 
 async def _add_missing_namespaces(

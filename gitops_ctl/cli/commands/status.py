@@ -1,6 +1,5 @@
 """`gitops-ctl status`: show readiness and revisions, and the reason for anything that is not ready."""
 
-import os
 import re
 import sys
 from collections.abc import Iterator, Sequence
@@ -12,7 +11,7 @@ import click
 
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, DRIVER_BY_CONFIG_KIND, RESOLVED_FILES_STALE
 from gitops_ctl.cli.config_status import format_enforcing, format_next_steps, locate_values
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, find_cluster, run_async
 from gitops_ctl.cli.database_watch import watch_database
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -111,9 +110,8 @@ def build_worker_hint(target: ClusterTarget, *, has_devices: bool = True) -> str
     The local system is the one that `onboard` recorded in the current checkout. Returns "" if `target` selects another
     cluster, or if the checkout has only Talos clusters, or only network controllers whose workers run.
     """
-    recorded = read_checkout_cluster(Path())
-    named = target.kubeconfig or os.environ.get("KUBECONFIG")
-    if recorded is None or target.context or (named and Path(named).absolute() != recorded.kubeconfig):
+    recorded = find_cluster(target).recorded
+    if recorded is None:
         return ""
     from gitops_ctl.server.state import SystemDirectory  # noqa: PLC0415 - slow to import
 

@@ -2,7 +2,6 @@
 
 import asyncio
 import ipaddress
-import os
 import secrets
 import ssl
 from dataclasses import replace
@@ -84,8 +83,7 @@ def ui(  # noqa: PLR0913 - one per option
     register_domains()
     directories = directories or (Path(),)
     if not (location or team):
-        kubeconfig = target.kubeconfig or (Path(named) if (named := os.environ.get("KUBECONFIG")) else None)
-        location = next(iter(list_locations(directories[0], kubeconfig)), "")
+        location = next(iter(list_locations(directories[0], target.kubeconfig)), "")
     compare = partial(_compare_sync, as_sync=as_sync)
     options = ViewOptions(compare, target.namespace, directories=directories, as_sync=as_sync, history=location)
     if team:

@@ -1,6 +1,5 @@
 """The steps of `onboard` that switches and network controllers share: the system, its GitSource and its Sync."""
 
-import os
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -18,7 +17,7 @@ from gitops_ctl.cli.tenant_options import GitAccess, TenantOptions, parse_tenant
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.workflows.bootstrap.install import Tenant
-from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.workflows.checkout.cluster import choose_cluster, read_checkout_cluster, record_checkout_cluster
 from gitops_ctl.workflows.checkout.repository import push_branch
 from gitops_ctl.workflows.onboarding.installation import LiveState
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
@@ -141,5 +140,5 @@ class SystemSetup:
             push_branch(self._repository, self.tenant.url)
 
     def warn_of_other_kubeconfig(self) -> None:
-        if (named := os.environ.get("KUBECONFIG")) and Path(named).absolute() != self.system.kubeconfig:
+        if choose_cluster(self._repository.checkout, None, None).recorded is None:
             echo("warning: KUBECONFIG names another cluster; unset it for the commands in this directory", err=True)

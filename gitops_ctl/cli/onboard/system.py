@@ -29,7 +29,7 @@ from gitops_ctl.workflows.bootstrap.install import (
     fetch_installed_image,
 )
 from gitops_ctl.workflows.bootstrap.update import fetch_existing
-from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, read_checkout_cluster
 from gitops_ctl.workflows.checkout.scope import is_within
 from gitops_ctl.workflows.onboarding.installation import LiveState
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
@@ -131,7 +131,11 @@ class TargetSystem:
 def choose_system(checkout: Path, *, kubeconfig: Path | None, context: str | None) -> TargetSystem:
     """Return the cluster of the options, else the one of an earlier run in this checkout, else the local system."""
     local = SystemDirectory(default_directory())
-    recorded = read_checkout_cluster(checkout) if kubeconfig is None and (checkout / ".git").exists() else None
+    recorded = None
+    if (checkout / ".git").exists():
+        recorded = (
+            choose_cluster(checkout, kubeconfig, context).recorded if kubeconfig else read_checkout_cluster(checkout)
+        )
     file = recorded.kubeconfig if recorded else (kubeconfig or local.admin_kubeconfig).absolute()
     if file == local.admin_kubeconfig:
         return TargetSystem(file, "", local)

@@ -45,9 +45,14 @@ from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
 from gitops_ctl.documents.kubectl_output import load_objects
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.kubeconfig import load_context_from_files, read_current_context
+from gitops_ctl.kube.kubeconfig import (
+    DEFAULT_KUBECONFIG,
+    list_kubeconfig_files,
+    load_context_from_files,
+    read_current_context,
+)
 from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
-from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster, require_no_rehearsal
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, require_no_rehearsal
 from gitops_ctl.workflows.checkout.repository import find_user_repository
 
 _SYNC: Final = "topology"
@@ -115,17 +120,17 @@ def preview_import(request: SetupRequest, choices: ImportChoices, nodes: Path | 
 
 def _pin_cluster(target: ClusterTarget, directory: Path) -> CheckoutCluster:
     """Return the file and the name of the chosen context, so that switching contexts later redirects nothing."""
-    named = str(target.kubeconfig or os.environ.get("KUBECONFIG", ""))
-    if not (named or target.context) and (recorded := read_checkout_cluster(directory)):
-        return recorded
+    choice = choose_cluster(directory, target.kubeconfig, target.context)
+    if choice.recorded and choice.kubeconfig:
+        return choice.recorded
 
-    names = map(os.path.expanduser, (named or "~/.kube/config").split(os.pathsep))
-    files = [Path(name).absolute() for name in names if os.path.isfile(name)]
+    named = str(choice.kubeconfig or os.environ.get("KUBECONFIG") or DEFAULT_KUBECONFIG)
+    files = [file.absolute() for file in list_kubeconfig_files(named)]
     if not files:
         hint = "pass --kubeconfig or set KUBECONFIG; to work without a cluster, pass --nodes FILE"
-        raise Refused(f"no kubeconfig at {named or '~/.kube/config'}", code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint)
+        raise Refused(f"no kubeconfig at {named}", code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint)
 
-    context = target.context or next(filter(None, map(read_current_context, files)), "")
+    context = choice.context or next(filter(None, map(read_current_context, files)), "")
     merged = load_context_from_files(files, context=context)
     for file in files:
         with suppress(Refused):  # the context is in another file

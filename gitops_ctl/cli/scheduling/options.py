@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import click
 
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.patterns import LABEL, MESSAGES
 from gitops_ctl.cli.output import echo
 from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK
@@ -247,7 +246,7 @@ async def read_manager_options(client: "KubeClient", overrides: SchedulingOverri
     They are read from the arguments of the manager's Deployment. If it is missing or unreadable, print a note and use
     the defaults.
     """
-    path = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/{MANAGER}"
+    path = f"/apis/apps/v1/namespaces/{await client.fetch_system_namespace()}/deployments/{MANAGER}"
     try:
         deployment = await client.get(path)
         containers = get_objects(deployment, "spec", "template", "spec", "containers")

@@ -71,7 +71,8 @@ async def plan_manager(
             "a manager in the cluster cannot read a directory of this machine", code=ErrorCode.USAGE, hint=hint
         )
     if is_deployed and image not in ("", installed):
-        command = f"kubectl -n {SYSTEM_NAMESPACE} set image deployment/gitops-ctl-manager manager={image}"
+        namespace = await client.fetch_system_namespace()
+        command = f"kubectl -n {namespace} set image deployment/gitops-ctl-manager manager={image}"
         hint = f"omit --image; to correct the image, use `helm upgrade` or else `{command}`"
         raise Refused("gitops-ctl is already installed in this cluster", code=ErrorCode.USAGE, hint=hint)
 

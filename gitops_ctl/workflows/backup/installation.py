@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import ADMISSION, MANAGER_LEASE, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import ADMISSION, MANAGER_LEASE
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
@@ -13,7 +13,6 @@ from gitops_ctl.kube.resources import CONFIG_MAP, LEASE, Resource
 WORKER_ROLES: Final = {"CiscoDevice": "gitops-ctl-device-workers", "NetworkController": "gitops-ctl-controller-workers"}
 """By kind, the Role that the chart puts into each namespace whose objects get workers."""
 
-_BINDING: Final = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/gitops-ctl-status-writers"
 _ACCOUNT_LISTS: Final = ("syncAccounts", "tenantAccounts", "inheritedAccounts")
 
 
@@ -44,7 +43,7 @@ def get_sync_accounts(admission: JsonObject) -> frozenset[str]:
 
 async def fetch_installation(client: KubeClient) -> Installation:
     """Read the manager's namespace, its Lease and the ConfigMap of the admission policies."""
-    namespace = get_str(await client.find(_BINDING) or EMPTY, "spec", "paramRef", "namespace") or SYSTEM_NAMESPACE
+    namespace = await client.fetch_system_namespace()
     lease = await client.find(LEASE.path(namespace, MANAGER_LEASE))
     return Installation(namespace, lease or EMPTY, await client.find(CONFIG_MAP.path(namespace, ADMISSION)) or EMPTY)
 

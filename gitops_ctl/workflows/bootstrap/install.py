@@ -22,6 +22,7 @@ from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
 from gitops_ctl.sync.drift.diff import FieldDifference, format_differences
 from gitops_ctl.sync.explain.model import list_differences
@@ -33,9 +34,6 @@ TENANT_MANAGER = "gitops-ctl-bootstrap"
 It differs from that of the installation, because both write the ConfigMap of the admission policies.
 """
 
-_ADMISSION_PATH = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/configmaps/{ADMISSION}"
-_ADMISSION_ID = ObjectId("", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION)
-_MANAGER_PATH = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/gitops-ctl-manager"
 _SYNC_ACCOUNTS = "syncAccounts"
 _RETRY = ConflictRetry.immediately(attempts=10)
 
@@ -48,6 +46,7 @@ class Tenant:
         root, policy_digest: the confirmed trust root, on which all later trust rests.
         credentials: data of the Git Secret; empty for a public repository.
         ca, known_hosts: contents of the ConfigMaps; empty if not needed.
+        system_namespace: that of the manager.
     """
 
     namespace: str
@@ -65,6 +64,7 @@ class Tenant:
     ca: str = ""
     known_hosts: str = ""
     interval: str = "60s"
+    system_namespace: str = SYSTEM_NAMESPACE
 
     @property
     def account(self) -> str:
@@ -99,17 +99,19 @@ def build_tenant_objects(tenant: Tenant) -> Iterator[JsonObject]:
         tenant.namespace,
         tenant.role,
         roleRef={"apiGroup": RBAC_GROUP, "kind": "Role", "name": tenant.role},
-        subjects=[{"kind": "ServiceAccount", "name": MANAGER_ACCOUNT, "namespace": SYSTEM_NAMESPACE}],
+        subjects=[{"kind": "ServiceAccount", "name": MANAGER_ACCOUNT, "namespace": tenant.system_namespace}],
     )
-    yield _build_admission_config([tenant.account])
+    yield _build_admission_config(tenant.system_namespace, [tenant.account])
     yield build_git_source(tenant)
     yield build_sync(tenant)
 
 
-def _build_admission_config(accounts: Iterable[str]) -> JsonObject:
-    return _build_object(
-        "v1", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION, data={_SYNC_ACCOUNTS: "\n".join(sorted(accounts))}
-    )
+def _build_admission_config(namespace: str, accounts: Iterable[str]) -> JsonObject:
+    return _build_object("v1", "ConfigMap", namespace, ADMISSION, data={_SYNC_ACCOUNTS: "\n".join(sorted(accounts))})
+
+
+def _is_admission_config(item: ObjectId) -> bool:
+    return item == ObjectId("", "ConfigMap", item.namespace, ADMISSION)
 
 
 def _build_tenant_role(tenant: Tenant) -> JsonObject:
@@ -220,15 +222,21 @@ def get_manager_image(obj: JsonObject) -> str:
     )
 
 
+async def fetch_manager_deployment(client: KubeClient) -> JsonObject:
+    """Return the manager's Deployment, in whichever namespace it is installed. It is empty if there is none."""
+    return await client.find(DEPLOYMENT.path(await client.fetch_system_namespace(), "gitops-ctl-manager")) or EMPTY
+
+
 async def fetch_installed_image(client: KubeClient) -> str:
     """Return the image of the installed manager, or "" if there is none."""
-    return get_manager_image(await client.find(_MANAGER_PATH) or EMPTY)
+    return get_manager_image(await fetch_manager_deployment(client))
 
 
 async def is_installed_by_helm(client: KubeClient) -> bool:
-    """Return True if the manager's Deployment belongs to a Helm release."""
-    deployment = await client.find(_MANAGER_PATH) or EMPTY
-    return bool(get_str(deployment, "metadata", "annotations", "meta.helm.sh/release-name"))
+    """Return True if the manager's Deployment comes from the chart: from a release, or rendered for a namespace."""
+    deployment = await fetch_manager_deployment(client)
+    is_elsewhere = get_str(deployment, "metadata", "namespace") not in ("", SYSTEM_NAMESPACE)
+    return is_elsewhere or bool(get_str(deployment, "metadata", "annotations", "meta.helm.sh/release-name"))
 
 
 async def plan_change(client: KubeClient, mapper: RestMapper, *, desired: JsonObject, manager: str) -> PlannedChange:
@@ -246,8 +254,8 @@ async def plan_change(client: KubeClient, mapper: RestMapper, *, desired: JsonOb
     before = await client.find(path)
     if before is None:
         return PlannedChange(desired)
-    if name == _ADMISSION_ID and manager == TENANT_MANAGER:
-        desired = _build_admission_config({*get_sync_accounts(before), *get_sync_accounts(desired)})
+    if _is_admission_config(name) and manager == TENANT_MANAGER:
+        desired = _build_admission_config(name.namespace, {*get_sync_accounts(before), *get_sync_accounts(desired)})
     if name.group == GROUP:
         after = await client.patch_merge(path, desired, manager=manager, dry_run=True)
     else:
@@ -264,8 +272,9 @@ async def apply_change(client: KubeClient, mapper: RestMapper, *, item: PlannedC
     Raises:
         GitopsError: the server rejects the object.
     """
-    if item.id == _ADMISSION_ID and manager == TENANT_MANAGER:
-        await _add_sync_accounts(client, {*get_sync_accounts(item.desired)} - {*get_sync_accounts(item.before)})
+    if _is_admission_config(item.id) and manager == TENANT_MANAGER:
+        added = {*get_sync_accounts(item.desired)} - {*get_sync_accounts(item.before)}
+        await _add_sync_accounts(client, item.id, added)
     elif item.id.group == GROUP and item.before is not None:
         resource = await mapper.get_resource(GroupVersionKind.from_object(item.desired))
         await client.patch_merge(resource.path(item.id.namespace, item.id.name), item.desired, manager=manager)
@@ -273,24 +282,25 @@ async def apply_change(client: KubeClient, mapper: RestMapper, *, item: PlannedC
         await force_apply(client, mapper, obj=item.desired, manager=manager)
 
 
-async def _add_sync_accounts(client: KubeClient, accounts: set[str]) -> None:
+async def _add_sync_accounts(client: KubeClient, config: ObjectId, accounts: set[str]) -> None:
     """Add Sync accounts to the admission ConfigMap, re-reading it because other tenants may have changed it."""
+    path = CONFIG_MAP.path(config.namespace, config.name)
 
     async def attempt() -> None:
-        live = await client.find(_ADMISSION_PATH)
-        desired = _build_admission_config({*get_sync_accounts(live), *accounts})
+        live = await client.find(path)
+        desired = _build_admission_config(config.namespace, {*get_sync_accounts(live), *accounts})
         if live is None:
-            await client.create(_ADMISSION_PATH.rpartition("/")[0], desired, manager=TENANT_MANAGER)
+            await client.create(CONFIG_MAP.path(config.namespace), desired, manager=TENANT_MANAGER)
         else:
             version = get_str(live, "metadata", "resourceVersion")
             patch: JsonObject = {"metadata": {"resourceVersion": version}, "data": desired["data"]}
-            await client.patch_merge(_ADMISSION_PATH, patch, manager=TENANT_MANAGER)
+            await client.patch_merge(path, patch, manager=TENANT_MANAGER)
 
     try:
         await retry_on_conflict(client, attempt, _RETRY)
     except Conflict as error:
         raise TransientError(
-            "the update kept conflicting with other writers", subject=str(_ADMISSION_ID), hint="run the command again"
+            "the update kept conflicting with other writers", subject=str(config), hint="run the command again"
         ) from error
 
 

@@ -40,4 +40,5 @@ def index_resources(sets: Sequence[tuple[DocumentSet, str]]) -> Resources:
 
 def build_permissions(tenant: Tenant, resources: Resources) -> list[JsonObject]:
     """Return the roles and bindings that let a tenant's Sync account apply `resources`, and the manager watch them."""
-    return build_rbac(ServiceAccountRef(tenant.namespace, tenant.service_account), resources, RbacOptions())
+    account = ServiceAccountRef(tenant.namespace, tenant.service_account)
+    return build_rbac(account, resources, RbacOptions(manager_namespace=tenant.system_namespace))

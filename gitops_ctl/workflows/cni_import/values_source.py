@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from gitops_ctl.api.gitops.git_source import GitSource
-from gitops_ctl.api.names import API_VERSION, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
@@ -52,7 +52,9 @@ async def fetch_stored_access(client: KubeClient, namespace: str, *, branch: str
     if address is None:
         return None
     async with ForgeHttpClient(clock=client.clock) as http:
-        token = await read_stored_token(client, source, http=http, system_namespace=SYSTEM_NAMESPACE)
+        token = await read_stored_token(
+            client, source, http=http, system_namespace=await client.fetch_system_namespace()
+        )
     return ForgeAccess(address, token, await read_ca_bundle(client, source=source), is_stored=True)
 
 
@@ -113,7 +115,8 @@ async def apply_values_source(client: KubeClient, tenant: Tenant, *, branch: str
     if access is not None:
         source = view_as(GitSource, obj)
         proposer = await prepare_proposer_key(client, source)
-        update = SourceUpdate(source, access, tenant.url, proposer, access.ca is not None, SYSTEM_NAMESPACE)
+        system_namespace = await client.fetch_system_namespace()
+        update = SourceUpdate(source, access, tenant.url, proposer, access.ca is not None, system_namespace)
         await update.store_credentials(client)
         added = {name: value for name, value in update.build_spec().items() if value is not None}
         obj = {**obj, "spec": {**spec, **added}}

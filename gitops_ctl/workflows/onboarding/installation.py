@@ -87,7 +87,9 @@ async def apply_tenant(
         tree = checkout.store.links(head).tree
         resources = {**list_resources(checkout.store, tree, path=tenant.path, target_namespace=""), **resources}
 
-    tenant = replace(tenant, root=root, policy_digest=policy_digest)
+    tenant = replace(
+        tenant, root=root, policy_digest=policy_digest, system_namespace=await client.fetch_system_namespace()
+    )
     objects = list(build_desired_objects(tenant, existing, given=frozenset() if existing.sync else {"path"}))
     rbac = [*build_permissions(tenant, resources), *needs.rights]
     grant = await plan_grant(client, rbac, declared=resources.keys(), created=tenant.namespace)

@@ -12,7 +12,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_str
 from gitops_ctl.devices.model.device import Device, Preflight, decode_device
-from gitops_ctl.devices.model.names import POLICY_KEY
+from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME, POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
 from gitops_ctl.devices.upgrades.evaluate.readiness import collect_preflights, list_changed_targets
 from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
@@ -23,7 +23,6 @@ from gitops_ctl.workflows.status.objects import list_visible_objects
 
 _POLL_S: Final = 1.0
 _RECENT: Final = timedelta(minutes=3)
-_POLICY: Final = CONFIG_MAP.path("gitops-ctl-system", "gitops-ctl-topology-policy")
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +85,7 @@ async def fetch_fleet(client: KubeClient, namespace: str) -> LiveFleet:
 async def fetch_policy(client: KubeClient) -> FleetPolicy | None:
     """Read the fleet policy if it has its usual name. Without it, the manager reports a conflict when it plans."""
     with suppress(Forbidden):
-        if found := await client.find(_POLICY):
+        if found := await client.find(CONFIG_MAP.path(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME)):
             return parse_policy(get_str(found, "data", POLICY_KEY))
     return None
 

@@ -6,7 +6,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
@@ -169,7 +168,7 @@ async def fetch_policy_limit(client: "KubeClient", devices: Collection[DeviceSta
     Raises:
         Forbidden, Refused: the user may not read the fleet policy, or it is invalid.
     """
-    policy = await client.find(CONFIG_MAP.path(SYSTEM_NAMESPACE, DEFAULT_POLICY_NAME))
+    policy = await client.find(CONFIG_MAP.path(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME))
     if policy is None or is_default_policy(policy):
         return 0
     return compute_policy_limit(parse_policy(get_str(policy, "data", POLICY_KEY)), devices)
