@@ -48,6 +48,12 @@ from gitops_ctl.kube.kubeconfig import (
 TOKEN_PERIOD_S: Final = 60.0
 """How often a token file is reloaded. The kubelet rotates a pod's token about hourly."""
 
+_GET_ACCESS: Final = (
+    "ask its administrator for a kubeconfig, which `sudo gitops-ctl server grant NAME --role operator` writes, and "
+    "name that in KUBECONFIG or --kubeconfig; if you set it up yourself, run this in the checkout of `onboard`, or "
+    "repeat the `export KUBECONFIG=` line of its start. Reviewing a pull request needs only the forge"
+)
+
 _CLIENT: Final = "kubernetes.aio.client"
 _KUBECONFIG: Final = "kubernetes.aio.config.kube_config"
 _POD_FILES: Final = Path("/var/run/secrets/kubernetes.io/serviceaccount")
@@ -139,11 +145,9 @@ async def load_cluster(
     paths = list_kubeconfig_files(names)
     if not paths:
         if named or context or not os.environ.get("KUBERNETES_SERVICE_HOST"):
-            hint = (
-                "run this in the directory where you ran `gitops-ctl onboard`, pass --kubeconfig or set KUBECONFIG; "
-                "`gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line"
+            raise _unreachable_error(
+                f"this command needs the server, but there is no kubeconfig at {names}", hint=_GET_ACCESS
             )
-            raise _unreachable_error(f"no kubeconfig at {names}", hint=hint)
         config = _load_in_cluster(clock or SystemClock())
         return config if with_credentials else replace(config, credentials=ClusterCredentials())
     try:

@@ -16,6 +16,7 @@ from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_c
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_change
+from gitops_ctl.cli.upgrade_rule import print_rule_offer, upgrade_rule_option
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.tls import build_client_context
@@ -48,6 +49,7 @@ class _ForgeOptions:
     ca_file: Path | None
     forge_key: Path | None
     allow_squash: bool
+    upgrade_rule: bool | None
     provider: str | None
     base_url: str
 
@@ -70,6 +72,7 @@ def forge() -> None:
 @click.option("--ca-file", type=_FILE, help="CA certificates of the forge, in PEM. Default: those of the system.")
 @click.option("--forge-key", type=_FILE, help="Public key of the forge's merges. Default: the one that it publishes.")
 @click.option("--allow-squash", is_flag=True, help="Also accept squash merges, which only their reviews authorize.")
+@upgrade_rule_option
 @click.option("--provider", type=click.Choice(("github", "gitlab", "gitea")), help="Default: the server is asked.")
 @click.option("--base-url", default="", help="The forge's start page, for a GitLab that is installed below a path.")
 @click.option("--timeout", type=click.FloatRange(1), default=60.0, show_default=True, help="Seconds to wait.")
@@ -138,6 +141,7 @@ def _build_request(options: _ForgeOptions) -> ConnectRequest:
         forge_key=options.forge_key.read_text(errors="replace") if options.forge_key else "",
         accounts=accounts,
         allow_squash=options.allow_squash,
+        upgrade_rule=options.upgrade_rule,
     )
 
 
@@ -181,6 +185,7 @@ def _confirm_plan(plan: ConnectPlan, *, is_confirmed: bool) -> None:
         _print_problems([problem for problem in plan.problems if problem is not blocking[0]])
         raise Refused(blocking[0].message, code=ErrorCode.USAGE, subject=blocking[0].setting, hint=blocking[0].fix)
 
+    print_rule_offer(plan.upgrade_steps)
     if plan.changes_policy:
         print_change(Path(plan.policy_path), before=plan.policy_before, after=plan.policy_after)
     if steps := list(plan.describe()):

@@ -26,6 +26,7 @@ from gitops_ctl.cli.review.approving import (
     sign_approval,
 )
 from gitops_ctl.cli.setup.signing_key import read_keys
+from gitops_ctl.cli.upgrade_rule import print_rule_offer, upgrade_rule_option
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -46,6 +47,7 @@ from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranc
 from gitops_ctl.workflows.changes.cluster_view import find_branches, get_accepted_commit
 from gitops_ctl.workflows.changes.draft import require_plain_head
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
+from gitops_ctl.workflows.upgrade.rule import offer_upgrade_rule
 
 _name = click.argument("name", default="")
 _yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
@@ -119,9 +121,18 @@ def review() -> None:
 @click.argument("colleague", default="")
 @click.option("--key", "keys", metavar="FILE", multiple=True, help="Public key of COLLEAGUE. Repeatable.")
 @click.option("--forge-account", "account", metavar="LOGIN", help="Account of COLLEAGUE, as LOGIN or LOGIN#ID.")
+@upgrade_rule_option
 @_yes
 @_pass_context
-def on(context: _ReviewContext, *, colleague: str, keys: Sequence[str], account: str | None, yes: bool) -> None:
+def on(
+    context: _ReviewContext,
+    *,
+    colleague: str,
+    keys: Sequence[str],
+    account: str | None,
+    upgrade_rule: bool | None,
+    yes: bool,
+) -> None:
     """Require that a second person approves each change from now on.
 
     An approver needs the same rights as the author, so COLLEAGUE is added to the trust policy with your roles.
@@ -143,6 +154,11 @@ def on(context: _ReviewContext, *, colleague: str, keys: Sequence[str], account:
         raise Refused(f"nobody could approve a change: {lockout}", code=ErrorCode.USAGE, hint=hint)
     was_on = context.branches.requires_review(path)
     message = f"Let {colleague} review changes" if was_on and colleague else "Turn review on"
+    if upgrade_rule or (upgrade_rule is None and not was_on):
+        offer = offer_upgrade_rule(text, policy_path=path)
+        print_rule_offer(offer.steps)
+        message = "Say who may upgrade switches" if text == before else message
+        text = offer.text
     if not _commit_policy(context, text, message=message, yes=yes) or was_on:
         return
 

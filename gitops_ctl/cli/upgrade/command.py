@@ -2,7 +2,7 @@
 
 import sys
 from contextlib import redirect_stdout
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Final
 
@@ -48,7 +48,9 @@ class _StepOptions:
 @click.option("--canary", multiple=True, metavar="DEVICE", help="Goes first. Default: one of each model series.")
 @click.option("--at", metavar="TIME", help="Send the image now, and reload from TIME on: 22:00 or '2030-01-31 22:00'.")
 @click.option("--until", metavar="TIME", help="Start no reload after TIME. Default: six hours after --at.")
-@click.option("--pause/--no-pause", default=None, help="Wait for --continue after the canaries. Default: without --at.")
+@click.option(
+    "--pause/--no-pause", default=None, help="Wait for --continue after the canaries. Default: without --at and review."
+)
 @click.option("--soak", metavar="DURATION", help="How long a switch must stay healthy. Default: 5m, a canary 10m.")
 @click.option("--at-once", type=click.IntRange(1, 100), help="Switches at a time, within the fleet policy. Default: 1.")
 @click.option(
@@ -101,7 +103,7 @@ def upgrade(  # noqa: PLR0913 - one parameter per option
         session = UpgradeSession(checkout, cluster, commits, timeout)
         try:
             with redirect_stdout(sys.stderr if output else sys.stdout):
-                _run_step(session, request, step, plan_only=bool(options.plan_only))
+                _run_step(session, request, step, options)
         except GitopsError as error:
             session.report.setdefault("result", "Refused")
             session.report["error"] = {"code": error.code.label, "message": error.message}
@@ -123,7 +125,9 @@ def _require_one_step(image: Path | None, options: UpgradeOptions, step: _StepOp
             raise click.UsageError(f"--{name.replace('_', '-')} needs IMAGE; a plan cannot be changed afterwards")
 
 
-def _run_step(session: UpgradeSession, request: UpgradeRequest | None, step: _StepOptions, *, plan_only: bool) -> None:
+def _run_step(
+    session: UpgradeSession, request: UpgradeRequest | None, step: _StepOptions, options: UpgradeOptions
+) -> None:
     name = step.name
     if request is None and not (step.approve or step.continues or step.cancel):
         fetch_or_warn(session.branches)
@@ -135,7 +139,10 @@ def _run_step(session: UpgradeSession, request: UpgradeRequest | None, step: _St
     with sign_with(session.checkout, step.key, session.policy):
         session.require_key()
         if request is not None:
-            start_upgrade(session, request, plan_only=plan_only, accepts_restarts=accepts_restarts)
+            # With review on, going on after the canaries takes a review of its own.
+            if options.pause is None and session.policy.requires_review:
+                request = replace(request, settings=replace(request.settings, pauses=False))
+            start_upgrade(session, request, plan_only=bool(options.plan_only), accepts_restarts=accepts_restarts)
         elif step.approve:
             approve_waiting(session, name, accepts_restarts=accepts_restarts)
         elif step.continues:

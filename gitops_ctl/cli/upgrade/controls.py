@@ -9,11 +9,15 @@ from gitops_ctl.cli.upgrade.session import UpgradeSession
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_str
+from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.spec_blocks import LiveRollout, build_cancel, build_resume
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing
-from gitops_ctl.workflows.follow.rollouts import fetch_summary, list_rollouts
+from gitops_ctl.devices.upgrades.plan.frozen import parse_frozen_rollout
+from gitops_ctl.devices.upgrades.proposals.canaries import describe_canaries
+from gitops_ctl.devices.upgrades.proposals.desired import waits_after_canaries
+from gitops_ctl.workflows.follow.rollouts import fetch_summary, list_rollouts, list_upgrades
 from gitops_ctl.workflows.upgrade.live import LiveFleet
 from gitops_ctl.workflows.upgrade.repository import UpgradeFiles
 
@@ -44,12 +48,18 @@ def continue_upgrade(session: UpgradeSession, name: str) -> None:
     name = choose_rollout(waiting, name, state="waits to be continued")
 
     live = fleet.rollouts[name]
-    write_upgrade(session.cluster.run(partial(fetch_summary, rollout=live)), with_next_step=False)
+    summary = session.cluster.run(partial(fetch_summary, rollout=live))
+    write_upgrade(summary, with_next_step=False)
+    results = _fetch_canary_results(session, live)
+    echo(*(f"  {line}" for line in results))
+    if session.uses_pull_requests and (url := get_str(summary, "pullRequest")):
+        echo(f"The pull request {url} does the same, so a colleague can just approve that one.")
+
     session.ask("Upgrade and reload the remaining switches?")
     declared = get_object(files.rollouts[name].obj, "spec")
     files.set_block(name, "control", build_resume(LiveRollout(live, ()), declared, reason=""))
     session.report["name"] = name
-    if session.commit(files.edits, f"{name}: continue"):
+    if session.commit(files.edits, f"{name}: continue", details="\n".join(results)):
         session.report["result"] = "Continued"
         echo("Next: `gitops-ctl follow`.")
 
@@ -98,6 +108,15 @@ def choose_rollout(candidates: Sequence[str], name: str, *, state: str) -> str:
         message = f"more than one upgrade {state}: {format_list(found)}"
         raise Refused(message, code=ErrorCode.USAGE, hint="choose one with --name")
     return found[0]
+
+
+def _fetch_canary_results(session: UpgradeSession, live: JsonObject) -> list[str]:
+    """Return how the canaries did, or nothing if the upgrade is paused for another reason."""
+    rollout = parse_frozen_rollout(live)
+    if rollout is None or not waits_after_canaries(rollout):
+        return []
+    upgrades = session.cluster.run(partial(list_upgrades, rollout=live))
+    return list(describe_canaries(rollout, list(map(decode_upgrade, upgrades))))
 
 
 def _show_proposals(session: UpgradeSession, name: str) -> bool:

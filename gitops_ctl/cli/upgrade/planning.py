@@ -20,27 +20,25 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list, group_by_cause
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_list
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.explain.progress import format_bytes
 from gitops_ctl.kube.resources import SYNC
 from gitops_ctl.trust.policy.editing import read_working_policy
 from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef
 from gitops_ctl.workflows.bootstrap.rollout_rights import add_rollout_rights, list_missing_rollout_rights
-from gitops_ctl.workflows.upgrade.document import (
-    UpgradeSettings,
-    add_upgrade_rule,
-    build_missing_rule,
-    build_plan,
-    choose_name,
-    format_rollout,
-    needs_forge_verb,
-)
+from gitops_ctl.workflows.upgrade.document import UpgradeSettings, build_plan, choose_name, format_rollout
 from gitops_ctl.workflows.upgrade.earlier import EarlierRollouts, judge_earlier
 from gitops_ctl.workflows.upgrade.image import SoftwareImage
 from gitops_ctl.workflows.upgrade.live import LiveFleet, fetch_policy
 from gitops_ctl.workflows.upgrade.plan_text import describe_downgrades
 from gitops_ctl.workflows.upgrade.repository import UpgradeFiles
+from gitops_ctl.workflows.upgrade.rule import (
+    add_upgrade_rule,
+    blocks_pull_request,
+    build_missing_rule,
+    describe_upgrade_rule,
+)
 from gitops_ctl.workflows.upgrade.targets import TargetChoice, choose_targets
 
 
@@ -166,7 +164,7 @@ def _commit_rollout(
     plan = build_plan(request.image, choice, request.settings)
     files.edits[path] = format_rollout(NamespacedName(session.namespace, name), plan)
 
-    steps = list(_describe_rule(session, rule))
+    steps = list(describe_upgrade_rule(session.policy, rule)) if rule else []
     if lacks_rights:
         steps.append("allow the controller to take upgrades from this repository")
     if labelled := files.add_labels(choice.devices):
@@ -184,7 +182,18 @@ def _commit_rollout(
     if rule and not _commit_rule(session, rule):
         echo("After that, for you: this command again.")
         return ""
-    return name if session.commit(files.edits, f"{name}: request the plan") else ""
+    if session.commit(files.edits, f"{name}: request the plan"):
+        return name
+    if session.uses_pull_requests:
+        _announce_second_pull_request(session)
+    return ""
+
+
+def _announce_second_pull_request(session: UpgradeSession) -> None:
+    echo("Once the switches pass their checks, the controller opens a second pull request, which approves the plan.")
+    if blocks_pull_request(session.policy):
+        fix = "run `gitops-ctl forge connect --upgrade-rule` first"
+        echo(f"warning: the trust policy does not let a review approve a plan; {fix}", err=True)
 
 
 def _fetch_sync(session: UpgradeSession, choice: TargetChoice) -> Sync:
@@ -205,17 +214,6 @@ def _plan_cleanup(files: UpgradeFiles, fleet: LiveFleet, earlier: EarlierRollout
     for name in earlier.ended:
         files.remove_document(files.rollouts[name])
         yield f"remove the file of the past upgrade {name}"
-
-
-def _describe_rule(session: UpgradeSession, rule: JsonObject | None) -> Iterator[str]:
-    if rule is None:
-        return
-    verbs, roles = (", ".join(map(str, get_list(rule, field))) for field in ("verbs", "roles"))
-    yield f"add a rule to {session.request.policy_path}: {roles} may {verbs} upgrades"
-    if "distinctFromAuthor" in rule:
-        yield "let the author of a plan approve it, because only one person has that role"
-    if needs_forge_verb(session.policy, rule):
-        yield "let a reviewed pull request approve a plan"
 
 
 def _commit_rule(session: UpgradeSession, rule: JsonObject) -> bool:

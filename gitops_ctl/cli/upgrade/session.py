@@ -111,7 +111,7 @@ class UpgradeSession:
             raise Refused("this checkout has commits that are not pushed", code=ErrorCode.USAGE, hint=hint)
         require_no_rewrite(self.checkout, tip, self._sources)
 
-    def commit(self, edits: Mapping[str, bytes | None], what: str) -> bool:
+    def commit(self, edits: Mapping[str, bytes | None], what: str, *, details: str = "") -> bool:
         """Sign a commit of only these files, and wait until the controller has it. Return False if it needs a review."""
         checkout = self.checkout
         parent = checkout.commit("HEAD")
@@ -123,7 +123,7 @@ class UpgradeSession:
         trust = TrustCheck.build(checkout, parent, policy_path=self.request.policy_path)
         trust.require_accepted_history(self.accepted)
         tree = write_tree(checkout.store, checkout.store.links(parent).tree, edits)
-        message = f"{SUBJECT} {what}\n\n{self.request.message}".strip()
+        message = "\n\n".join(filter(None, (f"{SUBJECT} {what}", self.request.message, details))).strip()
         if self.policy.requires_review:
             self._propose(trust, tree, message)
             return False

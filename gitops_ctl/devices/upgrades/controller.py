@@ -217,7 +217,7 @@ class RolloutController(ManagedController):
             client=self._client,
             declared=declared.read,
             read_file=read_file,
-            device=self._get_device,
+            device=self._fleet_source.read,
             stored=self.proposals.cache.get,
             is_synced=lambda: self.proposals.usable,
             preflight_s=self._options.intervals.preflight_s,

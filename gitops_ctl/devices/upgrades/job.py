@@ -34,6 +34,10 @@ _STAGES: Final = {
     RolloutStanding.PAUSED: CommitStage.PAUSED,
     RolloutStanding.HELD: CommitStage.PAUSED,
 }
+_PURPOSES: Final = {
+    RolloutStanding.AWAITING_APPROVAL: "rollout-approval",
+    RolloutStanding.CANARIES_PASSED: "rollout-resume",
+}
 
 
 class RolloutDescription(KindDescription):
@@ -91,10 +95,11 @@ def assess_rollout(obj: JsonObject) -> Progress:
 
 
 def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonObject:
-    """Return the row of a rollout, with `pullRequest` if an open one would approve its plan."""
+    """Return the row of a rollout, with `pullRequest` if an open one would approve its plan or continue it."""
     namespace, name = get_key(row)
-    wanted = (namespace, f"rollout-approval/{namespace}/{name}", "Open")
-    for proposal in proposals if get_str(row, "phase") == "AwaitingApproval" else ():
+    purpose = _PURPOSES.get(decide_standing(row))
+    wanted = (namespace, f"{purpose}/{namespace}/{name}", "Open")
+    for proposal in proposals if purpose else ():
         is_own = (
             get_key(proposal)[0],
             get_str(proposal, "spec", "reason"),

@@ -108,6 +108,13 @@ def add_kind(text: bytes, kind: str, *, rule_number: int) -> bytes:
     )
 
 
+def remove_rule_field(text: bytes, field: str, *, rule_number: int) -> bytes:
+    """Return the policy text without a field of a rule, counted from 1. Raises SpliceRefused."""
+    index, policy = _read_policy(text)
+    value = get_objects(policy, "rules")[rule_number - 1][field]
+    return splice(text, [YamlEdit(index, f"/rules/{rule_number - 1}/{field}", "remove", before=value)])
+
+
 def set_review(text: bytes, *, is_required: bool) -> bytes:
     """Return the policy with review on or off; raises SpliceRefused."""
     index, policy = _read_policy(text)

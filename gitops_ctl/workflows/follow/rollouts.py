@@ -61,13 +61,19 @@ def combine_results(result: FollowResult, summaries: Iterable[JsonObject], *othe
 
 async def fetch_summary(client: "KubeClient", rollout: JsonObject) -> JsonObject:
     """Return a rollout's entry of `status`, with its standing and the next step."""
-    path = UPGRADE.path(get_str(rollout, "metadata", "namespace"))
-    page = await client.list_all(path, label_selector=f"{ROLLOUT_UID_KEY}={get_str(rollout, 'metadata', 'uid')}")
-    summary = rollout_summary(rollout, {get_str(item, "metadata", "name"): item for item in page.items})
-    if get_str(summary, "phase") == "AwaitingApproval":
+    upgrades = await list_upgrades(client, rollout)
+    summary = rollout_summary(rollout, {get_str(item, "metadata", "name"): item for item in upgrades})
+    if decide_standing(summary) in (RolloutStanding.AWAITING_APPROVAL, RolloutStanding.CANARIES_PASSED):
         proposals = await list_visible_objects(client, PROPOSAL.path(get_str(summary, "namespace")))
         summary = add_pull_request(summary, proposals)
     return {**summary, "standing": decide_standing(summary).value, "nextStep": describe_next_step(summary)}
+
+
+async def list_upgrades(client: "KubeClient", rollout: JsonObject) -> list[JsonObject]:
+    """Return the upgrades of a rollout's devices."""
+    path = UPGRADE.path(get_str(rollout, "metadata", "namespace"))
+    page = await client.list_all(path, label_selector=f"{ROLLOUT_UID_KEY}={get_str(rollout, 'metadata', 'uid')}")
+    return list(page.items)
 
 
 async def list_rollouts(client: "KubeClient", namespace: str) -> list[JsonObject]:

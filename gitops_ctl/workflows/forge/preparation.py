@@ -36,6 +36,7 @@ from gitops_ctl.workflows.forge import policy as policy_edits
 from gitops_ctl.workflows.forge.access import ForgeAccess, find_connected_address, read_stored_token
 from gitops_ctl.workflows.forge.remote import RemoteUpdate
 from gitops_ctl.workflows.forge.source import PROPOSER, ProposerKey, SourceUpdate, prepare_proposer_key
+from gitops_ctl.workflows.upgrade.rule import UpgradeRuleOffer, offer_upgrade_rule
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,6 +46,7 @@ class ConnectRequest:
     Attributes:
         accounts: the person of the trust policy, by login. An empty name means the user.
         ask_token: is called if there is no token for this project yet.
+        upgrade_rule: whether to prepare the policy for upgrades. None means: along with the first key of a forge.
     """
 
     url: str
@@ -56,6 +58,7 @@ class ConnectRequest:
     forge_key: str
     accounts: Mapping[str, str]
     allow_squash: bool
+    upgrade_rule: bool | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,6 +69,7 @@ class ConnectPlan:
     policy_path: str
     policy_before: bytes
     policy_after: bytes
+    upgrade_steps: tuple[str, ...]
     needs_review: bool
     is_pushed: bool
     remote: RemoteUpdate
@@ -142,7 +146,8 @@ class ConnectPreparation:
         before = self._checkout.read_policy(self._head, self._policy_path)
         after = await self._add_accounts(before, reader)
         after = self._add_keys(after, settings.signing_key, proposer)
-        problems = find_problems(settings, load_policy(after, path=self._policy_path), check=CONTEXT)
+        offer = self._offer_upgrade_rule(after, is_changed=after != before)
+        problems = find_problems(settings, load_policy(offer.text, path=self._policy_path), check=CONTEXT)
 
         ca_file = self._request.ca_file
         remote = RemoteUpdate.plan(self._checkout, access.address, ca_file=ca_file)
@@ -151,7 +156,8 @@ class ConnectPreparation:
             branch=self._branch,
             policy_path=self._policy_path,
             policy_before=before,
-            policy_after=after,
+            policy_after=offer.text,
+            upgrade_steps=offer.steps,
             needs_review=self._policy.requires_review,
             is_pushed=tip == self._head,
             remote=remote,
@@ -258,6 +264,13 @@ class ConnectPreparation:
             paths = [f"{name}/**" for name in names if name and not name.startswith(".")]
             text = policy_edits.add_proposer(text, PROPOSER, key={"ssh": proposer.public}, paths=paths or ["*"])
         return text
+
+    def _offer_upgrade_rule(self, text: bytes, *, is_changed: bool) -> UpgradeRuleOffer:
+        # A later run, such as for a new token, must not propose again what the team has declined.
+        is_wanted = self._request.upgrade_rule
+        if is_wanted is None:
+            is_wanted = is_changed and not self._policy.has_forge
+        return offer_upgrade_rule(text, policy_path=self._policy_path) if is_wanted else UpgradeRuleOffer(text)
 
     def _check_move(self, access: ForgeAccess) -> Iterator[SettingProblem]:
         former = find_connected_address(self._source)

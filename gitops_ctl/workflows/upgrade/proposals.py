@@ -11,8 +11,8 @@ from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.model.names import DEVICE_KIND, ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.documents.edit.location import DocumentLocation, list_documents
 from gitops_ctl.trust.policy.parser import load_policy
-from gitops_ctl.workflows.upgrade.document import add_upgrade_rule, build_missing_rule
 from gitops_ctl.workflows.upgrade.labels import drop_upgrade_labels
+from gitops_ctl.workflows.upgrade.rule import add_upgrade_rule, build_missing_rule
 
 _SUBJECT: Final = re.compile(r"Upgrade (\S+): (?:(?:request|approve|end) the plan|continue|cancel|say who may upgrade)")
 _KINDS: Final = (ROLLOUT_KIND, UPGRADE_KIND)

@@ -52,10 +52,12 @@ async def test_a_mistyped_name_is_answered_with_those_that_exist(listed: object,
     assert caught.value.hint.startswith(hint)
 
 
-def test_no_kubeconfig_names_up_and_its_export_line(tmp_path, monkeypatch, capsys) -> None:
+def test_no_kubeconfig_says_how_to_get_access_and_not_how_to_start_a_cluster(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.setenv("KUBECONFIG", str(tmp_path / "none"))
     assert run(["status"]) == 1
-    assert "`gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line" in capsys.readouterr().err
+    shown = capsys.readouterr().err
+    assert "gitops-ctl server grant NAME" in shown
+    assert "`gitops-ctl up`" not in shown
 
 
 def test_a_kind_that_only_one_group_has_needs_no_group():

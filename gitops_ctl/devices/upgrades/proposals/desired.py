@@ -1,6 +1,8 @@
 """Decides which Proposals (pull requests that edit its spec) a rollout needs.
 
-They approve the plan, activate or invalidate prepared images, or record a pause or cancel that was set in the cluster.
+They approve the plan, continue after the canaries, activate or invalidate prepared images, or record a pause or cancel
+that was set in the cluster.
+
 A Proposal takes effect only when someone with the required permission merges it. UIDs and hashes are filled in; names
 of people and times are omitted. It is needed until its change is in Git or has become obsolete.
 """
@@ -10,17 +12,20 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
 from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
+from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME
 from gitops_ctl.devices.upgrades.evaluate.readiness import list_unchecked_targets, needs_all_preflights
-from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase
+from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase, get_recorded_fence
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_control
+from gitops_ctl.devices.upgrades.proposals.canaries import format_resume_text
 from gitops_ctl.devices.upgrades.proposals.messages import (
     activation_text,
     approval_text,
@@ -34,7 +39,8 @@ APPROVAL: Final = "rollout-approval"
 ACTIVATION: Final = "rollout-activation"
 INVALIDATION: Final = "rollout-invalidation"
 CONTROL: Final = "rollout-control"
-PURPOSES: Final = (APPROVAL, ACTIVATION, INVALIDATION, CONTROL)
+RESUME: Final = "rollout-resume"
+PURPOSES: Final = (APPROVAL, RESUME, ACTIVATION, INVALIDATION, CONTROL)
 _INVALIDATION_REASON: Final = "the rollout was cancelled before it was activated"
 
 
@@ -65,10 +71,11 @@ class RolloutProposalInputs:
 
     Attributes:
         preflights: this plan's results, by device name.
-        upgrades: the rollout's upgrades; needed only for PrepareOnly.
+        upgrades: the rollout's upgrades; needed only for PrepareOnly, and in the pause after the canaries.
         preflight_s: after this time, approval of a plan with a selector is proposed even if preflights are missing.
         allowed: the non-public networks that image servers may be in, by device name.
         is_outdated: the plan can no longer do what it shows.
+        problems: why a target is unhealthy now, by device name; needed only in the pause after the canaries.
     """
 
     rollout: FrozenRollout
@@ -78,6 +85,7 @@ class RolloutProposalInputs:
     preflight_s: float
     allowed: Mapping[str, Sequence[str]] = field(default_factory=dict)
     is_outdated: bool = False
+    problems: Mapping[str, str] = field(default_factory=dict)
 
 
 def proposal_name(rollout: FrozenRollout, purpose: str, location: GitLocation) -> str:
@@ -136,6 +144,9 @@ def _desired_blocks(inputs: RolloutProposalInputs, location: GitLocation) -> Ite
     yield from _prepared_blocks(inputs, location)
     live = parse_control(get_object(rollout.obj, "spec"))
     declared = parse_control(location.spec)
+    if _needs_resume(rollout, location):
+        text = format_resume_text(rollout, inputs.upgrades, inputs.problems)
+        yield RESUME, "control", {"revision": live.revision + 1}, text
     if live.revision > declared.revision and not live.is_neutral:
         reason = get_str(rollout.obj, "spec", "control", "reason")
         control: dict[str, JsonValue] = {"revision": live.revision}
@@ -167,6 +178,20 @@ def _needs_approval(inputs: RolloutProposalInputs, location: GitLocation) -> boo
         return not list_unchecked_targets(inputs.rollout, inputs.preflights)
     due = get_approval_deadline(inputs)
     return due is None or due <= inputs.now
+
+
+def waits_after_canaries(rollout: FrozenRollout) -> bool:
+    """Return True if a rollout pauses after its canaries, and can still go on."""
+    status = get_object(rollout.obj, "status")
+    is_paused = get_str(status, "phase") == RolloutPhase.PAUSED and is_true(status, CANARY_RESUME)
+    return is_paused and get_recorded_fence(rollout.obj) is None
+
+
+def _needs_resume(rollout: FrozenRollout, location: GitLocation) -> bool:
+    """Return True if the pause that Git asks for has begun, and no other control is on its way."""
+    live = parse_control(get_object(rollout.obj, "spec"))
+    is_settled = live.is_neutral and live == parse_control(location.spec)
+    return get_bool(location.spec, "plan", "pauseAfterCanary") and is_settled and waits_after_canaries(rollout)
 
 
 def _prepared_blocks(

@@ -4,7 +4,7 @@ The rollout's location in Git comes from the accepted revision. While it is unkn
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 
 import structlog
@@ -13,7 +13,9 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.health import check_health
 from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
+from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.readiness import collect_preflights, describe_outdated
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
@@ -25,6 +27,7 @@ from gitops_ctl.devices.upgrades.proposals.desired import (
     desired_proposals,
     get_approval_deadline,
     proposal_name,
+    waits_after_canaries,
 )
 from gitops_ctl.documents.edit.editor import SpliceRefused, read_documents
 from gitops_ctl.documents.loader import Document
@@ -53,7 +56,7 @@ class ProposalWriterDependencies:
     Attributes:
         declared: returns an object's document in the accepted revision.
         read_file: see `ReadFile`.
-        device: returns a cached device, if it exists.
+        device: returns a cached device and its Node, if the device exists.
         stored: returns a cached Proposal, if it exists.
         is_synced: returns True once the Proposal informer has synced.
     """
@@ -61,7 +64,7 @@ class ProposalWriterDependencies:
     client: KubeClient
     declared: Callable[[JsonObject], Awaitable[GitDeclaration]]
     read_file: ReadFile
-    device: Callable[[NamespacedName], Device | None]
+    device: Callable[[NamespacedName], tuple[Device, DeviceNode | None] | None]
     stored: Callable[[NamespacedName], JsonObject | None]
     is_synced: Callable[[], bool]
     preflight_s: float
@@ -111,14 +114,17 @@ class ProposalWriter:
 
     async def _read_inputs(self, rollout: FrozenRollout) -> RolloutProposalInputs:
         upgrades: tuple[Upgrade, ...] = ()
-        if rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in ENDED:
+        is_prepared = rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in ENDED
+        is_waiting = waits_after_canaries(rollout)
+        if is_prepared or is_waiting:
             page = await self._deps.client.list_all(
                 UPGRADE.path(rollout.namespace), label_selector=f"{ROLLOUT_UID_KEY}={rollout.uid}"
             )
             upgrades = tuple(map(decode_upgrade, page.items))
         now = self._deps.client.clock.wall()
         names = (target.device_name for target in rollout.targets)
-        devices = {name: self._deps.device(NamespacedName(rollout.namespace, name)) for name in names}
+        cached = {name: self._deps.device(NamespacedName(rollout.namespace, name)) for name in names}
+        devices = {name: found[0] if found else None for name, found in cached.items()}
         allowed = {
             name: report.image_source_allow
             for name, device in devices.items()
@@ -126,7 +132,10 @@ class ProposalWriter:
         }
         preflights = collect_preflights(rollout, devices)
         is_outdated = bool(describe_outdated(rollout, devices, now=now))
-        return RolloutProposalInputs(rollout, preflights, upgrades, now, self._deps.preflight_s, allowed, is_outdated)
+        problems = _list_problems(cached) if is_waiting else {}
+        return RolloutProposalInputs(
+            rollout, preflights, upgrades, now, self._deps.preflight_s, allowed, is_outdated, problems
+        )
 
     async def _locate(self, rollout: FrozenRollout) -> GitLocation | None:
         """Locate the rollout in the accepted revision, or return None if that is not possible."""
@@ -171,6 +180,17 @@ class ProposalWriter:
         if stored is not None and ours and is_watched(stored):
             path = PROPOSAL.path(key.namespace, key.name)
             await self._deps.client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER, force=True)
+
+
+def _list_problems(cached: Mapping[str, tuple[Device, DeviceNode | None] | None]) -> dict[str, str]:
+    """Return why each device is unhealthy, by name."""
+    problems = {}
+    for name, found in cached.items():
+        if found is None:
+            problems[name] = "it is no longer managed"
+        elif problem := check_health(*found):
+            problems[name] = problem.message
+    return problems
 
 
 def get_rollout_key(proposal: JsonObject) -> NamespacedName | None:

@@ -1,7 +1,11 @@
 """What each option of `upgrade` puts into the signed rollout."""
 
-import pytest
+import json
 
+import pytest
+import yaml
+
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube.resources import ROLLOUT
 from gitops_ctl.lab.simulators.gnoi.package import write_image
@@ -88,3 +92,24 @@ def test_continue_and_cancel_sign_their_own_control_for_the_named_upgrade(site, 
     assert ErrorCode.ROLLOUT_STATE.label in site.refuse("upgrade", "--cancel", "--name", "another", "--yes").err
     site.run("upgrade", "--cancel", "--yes")
     assert read_rollout(site)["control"] == {"revision": 2, "pause": False, "cancel": True}
+
+
+@pytest.mark.parametrize(("options", "pauses"), [((), False), (("--pause",), True)])
+def test_with_review_on_only_a_pause_that_is_asked_for_costs_a_review(site, upgrade, options, pauses):
+    site.run("review", "on", "--yes")
+    proposal = json.loads(site.run(*upgrade, *options, "--yes", "-o", "json").out)["proposal"]
+    proposed = site.git("show", f"origin/review/{proposal}:clusters/upgrades/to-17-15-04.yaml")
+    assert yaml.safe_load(proposed)["spec"]["plan"]["pauseAfterCanary"] is pauses
+
+
+def test_review_on_offers_the_rule_so_that_the_first_proposal_is_the_request(site, upgrade):
+    policy = site.checkout.root / POLICY_PATH
+    document = yaml.safe_load(policy.read_text())
+    policy.write_text(yaml.safe_dump({**document, "rules": document["rules"][:-1]}))
+    site.run("commit", "--push", "--yes", "-m", "Drop the rule for upgrades")
+
+    assert "IOSXESoftwareRollout" not in site.refuse("review", "on", "--no-upgrade-rule").out
+    assert "--no-upgrade-rule" in site.run("review", "on", "--yes").out
+    assert (
+        json.loads(site.run(*upgrade, "--yes", "-o", "json").out)["proposal"] == "upgrade-to-17-15-04-request-the-plan"
+    )

@@ -11,8 +11,8 @@ from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.policy.template import render_initial_policy
 from gitops_ctl.workflows.forge.policy import add_forge_key
-from gitops_ctl.workflows.upgrade.document import add_upgrade_rule, build_missing_rule
 from gitops_ctl.workflows.upgrade.proposals import is_upgrade_edit
+from gitops_ctl.workflows.upgrade.rule import add_upgrade_rule, build_missing_rule
 
 FILE = "clusters/network/upgrades/up.yaml"
 PLAN = b"apiVersion: ops.cisco.vk/v1alpha1\nkind: IOSXESoftwareRollout\nmetadata: {name: up}\nspec:\n  plan: {}\n"

@@ -335,3 +335,46 @@ def test_receipts_whose_window_was_missed_are_offered_to_be_given_up() -> None:
     of = build_rollout("Cancelled", strategy="PrepareOnly")
     tombstones = build_upgrades(of, phase="", **{"topology.cisco.vk/prepared-upgrade-uid": "edge-1-leaf"})
     assert "rollout-invalidation" in desired(seen(of, upgrades=(*build_upgrades(of), *tombstones)))
+
+
+PAUSING: JsonObject = {"plan": {"targetVersion": "17.18.03", "pauseAfterCanary": True}}
+
+
+def build_paused_rollout(**spec: Any) -> FrozenRollout:
+    obj: Any = build_rollout("Paused", spec=spec).obj
+    conditions = [{"type": "CanaryResumeRequired", "status": "True"}]
+    result = parse_frozen_rollout({**obj, "status": {**obj["status"], "conditions": conditions}})
+    assert result is not None
+    return result
+
+
+def test_the_proposal_after_the_canaries_shows_the_reload_its_findings_and_the_health_of_now() -> None:
+    of = build_paused_rollout()
+    canary = next(target.device_name for target in of.targets if not target.wave)
+    status: JsonObject = {
+        "phase": "Succeeded",
+        "previousVersion": "17.12.4",
+        "managedMutationClaims": [{"stage": "PrimaryActivation"}],
+        "comparison": {"result": "Passed", "findings": ["OSPF was not compared"]},
+    }
+    spec: JsonObject = {"deviceRef": {"name": canary}, "targetVersion": "17.18.03"}
+    looked = seen(of, upgrades=(decode_upgrade({"spec": spec, "status": status}),))
+
+    text = desired(replace(looked, problems={canary: "no answer"}), place(PAUSING))["rollout-resume"].reason
+    for fact in ("17.12.4 -> 17.18.03", ": Passed", "OSPF was not compared", f"{canary} is not healthy now: no answer"):
+        assert fact in text
+    assert after(looked, PAUSING, "rollout-resume")["control"] == {"revision": 1}
+
+
+@pytest.mark.parametrize(
+    ("live", "declared"),
+    [
+        ({}, SPEC),
+        ({}, {**PAUSING, "control": {"revision": 1}}),
+        ({}, {**PAUSING, "control": {"revision": 1, "cancel": True}}),
+        ({"control": {"revision": 1, "pause": True}}, {**PAUSING, "control": {"revision": 1, "pause": True}}),
+    ],
+    ids=["not asked for", "continued", "cancelled", "paused by a person"],
+)
+def test_no_proposal_continues_a_rollout_that_git_steers_otherwise(live: Any, declared: Any) -> None:
+    assert desired(seen(build_paused_rollout(**live)), place(declared)) == {}

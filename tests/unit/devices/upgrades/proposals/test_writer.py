@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+import yaml
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.gitops.proposal import Proposal
@@ -109,6 +110,28 @@ def test_a_pause_in_the_cluster_is_brought_back_to_git() -> None:
         harness.git.tree["spec"]["control"] = {"revision": 1, "pause": True, "reason": "noise on the uplink"}
         harness.git.accept()
         await taken_back(harness, "rollout-control")
+
+    with_rollout_harness(scenario)
+
+
+def test_a_pause_after_the_canaries_is_ended_by_a_proposal_that_shows_them() -> None:
+    async def scenario(harness: RolloutHarness) -> None:
+        await harness.start()
+        await harness.fleet("access-1", "access-2")
+        harness.git.tree["spec"]["plan"]["pauseAfterCanary"] = True
+        await harness.request()
+        await harness.reaches("AwaitingApproval")
+        await harness.approve()
+
+        obj = await proposed(harness, "rollout-resume", timeout_s=900.0)
+        assert "Canary access-1 (c9300): Succeeded" in why(obj)
+        assert "Warning" not in why(obj)
+
+        harness.git.tree["spec"]["control"] = yaml.safe_load(merged(harness, obj))["spec"]["control"]
+        harness.git.who["/spec/control"] = ("control", "change-approver")
+        await harness.request()
+        await harness.reaches("Succeeded")
+        await taken_back(harness, "rollout-resume")
 
     with_rollout_harness(scenario)
 
