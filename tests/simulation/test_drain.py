@@ -7,19 +7,21 @@ evicted by force, the PodDisruptionBudget holds, no foreign cordon is removed, a
 import os
 import random
 from collections.abc import Callable, Iterator
+from contextlib import nullcontext
 from dataclasses import replace
 from functools import lru_cache, partial
+from itertools import count
 from typing import Any
 from unittest import mock
 
 import pytest
 
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.model.names import DRAIN_SAFE
+from gitops_ctl.devices.model.names import DRAIN_SAFE, HALTED
 from gitops_ctl.devices.upgrades.drain import plan
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
 from gitops_ctl.devices.upgrades.steps import drain_node
-from tests.support.devices.upgrades.admission_harness import NODES
+from tests.support.devices.upgrades.admission_harness import NODES, UPGRADES
 from tests.support.devices.upgrades.simulation.drain import DRAINS, PODS, SPARE, DrainSimulation, two_pods
 from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, At, Event
 from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
@@ -194,6 +196,73 @@ def test_a_revert_undoes_the_drain_at_once_and_reloads_nothing() -> None:
         _run(harness, until=lambda: _get_drain(harness).get("state") == "Settled")
         assert (len(harness.pods("edge-1")), harness.upgrade()["status"].get("managedMutationClaims")) == (1, None)
     assert _run(harness) == "Succeeded/HealthGatePassed"
+
+
+def _list_stages(harness: DrainSimulation) -> list[str]:
+    return [claim["stage"] for claim in (harness.upgrade() or {}).get("status", {}).get("managedMutationClaims", ())]
+
+
+def _halt(harness: DrainSimulation, *, is_reverted: bool) -> Any:
+    block = GitBlock(halted=True, is_reverted=is_reverted, message="it is not in Git")
+    halted = replace(harness.persons.authority("spring"), approval=block)
+    return mock.patch.object(harness.persons, "authority", return_value=halted)
+
+
+def _drain_until(moment: str) -> DrainSimulation:
+    """Stop at the grant, or between the install and the reload. A halt keeps the worker from going on at once."""
+    harness = two_pods()
+    if moment == "granted":
+        _run(harness, until=lambda: _get_drain(harness).get("state") == "Promoted")
+        return harness
+
+    def hold_the_worker(at: At) -> None:
+        if at.verb == "TransferEnd":
+            harness.at_point = lambda _: None
+            harness.change(
+                UPGRADES, harness.upgrade()["metadata"]["name"], "metadata", "annotations", HALTED, to="true"
+            )
+
+    harness.at_point = hold_the_worker
+    _run(harness, until=lambda: bool(_list_stages(harness)))
+    assert _list_stages(harness) == ["PrimaryInstall"]
+    return harness
+
+
+@pytest.mark.parametrize("moment", ["granted", "installed"])
+@pytest.mark.parametrize("action", ["cancel", "revert"])
+def test_a_drained_switch_is_uncordoned_and_not_reloaded_once_its_upgrade_is_not_wanted(moment, action) -> None:
+    harness = _drain_until(moment)
+    assert harness.is_cordoned("edge-1")
+
+    if action == "cancel":
+        run_virtually(harness.persons.ask(cancel=True))
+    with _halt(harness, is_reverted=True) if action == "revert" else nullcontext():
+        _run(harness)
+    assert (harness.is_cordoned("edge-1"), _get_drain(harness)["state"]) == (False, "Settled")
+    assert harness.invariants.held == []
+
+    # The approval may come back, but the Pods may have too.
+    harness.quiet = 0
+    _run(harness)
+    assert "PrimaryActivation" not in _list_stages(harness)
+
+
+@pytest.mark.parametrize("moment", ["granted", "installed"])
+def test_a_drained_switch_waits_unreloaded_while_git_is_in_doubt_and_then_goes_on(moment) -> None:
+    harness = _drain_until(moment)
+    with _halt(harness, is_reverted=False):
+        turns = count()
+        _run(harness, until=lambda: next(turns) > 20)
+        assert (harness.is_cordoned("edge-1"), "PrimaryActivation" in _list_stages(harness)) == (True, False)
+    harness.quiet = 0
+    assert _run(harness) == "Succeeded/HealthGatePassed"
+
+
+def test_a_revert_after_the_reload_was_sent_keeps_the_cordon_only_until_the_outcome() -> None:
+    harness = two_pods()
+    _run(harness, until=lambda: "PrimaryActivation" in _list_stages(harness))
+    with _halt(harness, is_reverted=True):
+        assert (_run(harness), harness.is_cordoned("edge-1")) == ("Succeeded/HealthGatePassed", False)
 
 
 def test_nothing_is_evicted_before_the_maintenance_window() -> None:

@@ -499,7 +499,8 @@ class RolloutPipeline:
 
     def _build_steps(self, *, may_start: bool = True) -> TargetSteps:
         is_halted = bool(self._auth.halt_message)
-        return TargetSteps(self._deps, self._rollout, self._account, self._before, self._stage, may_start, is_halted)
+        inputs = (self._deps, self._rollout, self._account, self._before, self._stage)
+        return TargetSteps(*inputs, may_start, is_halted, self._auth.is_reverted)
 
     async def _list_upgrades(self) -> Mapping[str, Upgrade]:
         page = await self._deps.client.list_all(

@@ -25,6 +25,7 @@ class GitBlock:
         message: explains why it authorizes nothing.
         revoked: the key or commit that introduced it has been revoked.
         halted: no accepted revision backs it (see `message`). Accepted approvals stay valid, but nothing new starts.
+        is_reverted: it is halted because an accepted commit took it back, and not because Git is in doubt.
     """
 
     known: bool = True
@@ -33,6 +34,7 @@ class GitBlock:
     message: str = ""
     revoked: bool = False
     halted: bool = False
+    is_reverted: bool = False
 
     def get_author(self, live: JsonObject, *, verb: str, fields: tuple[str, ...]) -> FieldOrigin | None:
         """Return who introduced the live block, if they have `verb` and `fields` match Git, else None."""
@@ -51,6 +53,11 @@ class RolloutAuthorization:
     activation: GitBlock = field(default_factory=GitBlock)
     invalidation: GitBlock = field(default_factory=GitBlock)
     holds: SyncHolds = field(default_factory=SyncHolds)
+
+    @property
+    def is_reverted(self) -> bool:
+        """True if an accepted commit has removed the rollout or one of its approvals."""
+        return self.approval.is_reverted or self.activation.is_reverted
 
     @property
     def halt_message(self) -> str:

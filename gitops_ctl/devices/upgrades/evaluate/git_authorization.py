@@ -60,7 +60,7 @@ class GitAuthorizer:
         recorded = get_recorded_approval(rollout, key)
         if recorded is not None and _is_reverted(rollout, declared, block, key):
             message = f"its spec.{key} was removed from Git; restore it, or cancel the rollout with kubectl"
-            block = replace(block, halted=True, message=message)
+            block = replace(block, halted=True, is_reverted=True, message=message)
 
         revision = declared.revision
         is_verified = (
@@ -104,7 +104,8 @@ def read_block(declared: GitDeclaration, key: str) -> GitBlock:
     document = declared.document
     revision = declared.revision
     if document is None or revision is None:
-        return GitBlock(known=declared.is_known, message=declared.message, halted=declared.is_known)
+        is_removed = revision is not None and declared.is_known and not declared.is_in_doubt
+        return GitBlock(declared.is_known, message=declared.message, halted=declared.is_known, is_reverted=is_removed)
     pointer = f"/spec/{key}"
     return GitBlock(
         declared=get_object(document.tree, "spec", key),

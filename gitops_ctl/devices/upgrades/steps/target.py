@@ -9,7 +9,7 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.blockers import SURFACED_CHECKS, Blocker, RolloutBlockReason
-from gitops_ctl.devices.upgrades.drain.model import DRAINING, RECOVERING
+from gitops_ctl.devices.upgrades.drain.model import DRAINING, RECOVERING, get_drain
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, RolloutStage
 from gitops_ctl.devices.upgrades.evaluate.status import (
     TargetPhase,
@@ -24,7 +24,7 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.admission import admit
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import DrainSession
-from gitops_ctl.devices.upgrades.steps.fence import RevocationCause
+from gitops_ctl.devices.upgrades.steps.fence import RevocationCause, fence
 from gitops_ctl.devices.upgrades.steps.grant import check_grantable_if_drained, grant, renew_network_authorization
 from gitops_ctl.devices.upgrades.steps.propagation import renew_binding
 from gitops_ctl.devices.upgrades.steps.recount import hold_reload
@@ -33,6 +33,9 @@ from gitops_ctl.devices.upgrades.steps.settlement import SoakInProgress, Unsettl
 
 HEALTH_GATE: Final = "PostMutationHealthGate"
 REARM_BLOCKED: Final = "PolicyEpochRearmBlocked"
+_DRAIN_UNDONE: Final = (
+    "its grant and its drain were taken back; cancel the rollout, and create a new one for this device"
+)
 _DRAIN_POLL: Final = timedelta(seconds=2)
 """Pods and their controllers are not watched, so a running drain is polled."""
 _NOT_BEGUN: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.BLOCKED})
@@ -71,6 +74,7 @@ class TargetSteps:
         stage: selects each target's upgrade.
         may_start: upgrades may be admitted and granted. Otherwise accepted work is only observed.
         is_halted: Git no longer has the rollout or its approval, so a drain is undone.
+        is_reverted: a commit has caused that halt, so a finished drain is undone too.
     """
 
     deps: StepDependencies
@@ -80,6 +84,7 @@ class TargetSteps:
     stage: RolloutStage = PREPARATION
     may_start: bool = True
     is_halted: bool = False
+    is_reverted: bool = False
 
     async def advance(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Advance one device's upgrade according to its state, and return the target's progress.
@@ -102,7 +107,14 @@ class TargetSteps:
             return await self._settle(target, upgrade)
         if state in {"", "Pending"}:
             return await self._drain_and_grant(target, upgrade)
-        if state == "Granted":
+        return await self._follow_grant(plan, upgrade)
+
+    async def _follow_grant(self, plan: UpgradePlan, upgrade: Upgrade) -> TargetStepResult:
+        """Keep a grant up to date, take it back after a revert, or report that it is revoked."""
+        target = plan.target
+        if self._must_give_back_node(upgrade):
+            return await self._give_back_node(plan, upgrade)
+        if upgrade.admission_state == "Granted":
             return await self._renew_grant(target, upgrade)
         return await self._report_revoked(target, upgrade)
 
@@ -142,6 +154,22 @@ class TargetSteps:
             return TargetStepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, stop.reason, stop.message))
         progress = _build_progress(target, upgrade, TargetPhase.RUNNING, stop.reason, stop.message)
         return TargetStepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL)
+
+    def _must_give_back_node(self, upgrade: Upgrade) -> bool:
+        """Return True if a drained device has not begun its reload, and Git has taken its upgrade back."""
+        if get_drain(upgrade) is None or upgrade.has_activation_claim or upgrade.admission is None:
+            return False
+        if upgrade.admission_state == "Granted":
+            return self.is_reverted
+        return upgrade.admission.revocation_reason == RevocationCause.APPROVAL.reason
+
+    async def _give_back_node(self, plan: UpgradePlan, upgrade: Upgrade) -> TargetStepResult:
+        """Revoke the grant, and undo the drain. That is final, because Pods may return and a grant is given only once."""
+        result = await fence(self.deps, plan, RevocationCause.APPROVAL, control=self.rollout.control)
+        is_waiting = isinstance(result, Blocker)
+        message = result.message if isinstance(result, Blocker) else _DRAIN_UNDONE
+        progress = _build_progress(plan.target, upgrade, TargetPhase.BLOCKED, RevocationCause.APPROVAL.reason, message)
+        return TargetStepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL if is_waiting else None)
 
     async def _report_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         reason = upgrade.admission.revocation_reason if upgrade.admission is not None else ""

@@ -76,6 +76,12 @@ def test_whatever_keeps_the_document_away_halts_and_ends_nothing() -> None:
     )
 
 
+@pytest.mark.parametrize("is_in_doubt", [False, True])
+def test_only_an_accepted_commit_without_the_document_is_a_revert(is_in_doubt: bool) -> None:
+    absent = replace(declared(), document=None, message="it is not there", is_in_doubt=is_in_doubt)
+    assert read_block(absent, APPROVAL).is_reverted is not is_in_doubt
+
+
 def test_before_anybody_looked_nothing_is_known() -> None:
     block = read_block(GitDeclaration(), APPROVAL)
     assert (block.known, block.halted) == (False, False)
@@ -142,6 +148,7 @@ async def test_a_reverted_approval_halts_until_git_has_it_again() -> None:
     authority = GitAuthorizer(reader, withdrawn=lambda _revision, _taken: False)  # type: ignore[arg-type]
     blocks = await authority.authorize(RUNNING)
     assert (blocks.approval.halted, blocks.activation.halted) == (True, False)
+    assert blocks.is_reverted
     reader.found = declared()
     assert not (await authority.authorize(RUNNING)).halt_message
 
