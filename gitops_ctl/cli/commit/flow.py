@@ -41,6 +41,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
@@ -184,16 +185,35 @@ def _open_previewed(
     """
     with open_draft(edits=edits) as (draft, updates):
         previewed = _check_and_preview(checkout, draft, updates, target)
-        if previewed is None or not choose(previewed.preview.diffs):
+        lists = _choose_removal_lists(previewed, target.namespace, choose) if previewed else {}
+        if previewed is None or not lists:
             yield previewed
             return
 
     from gitops_ctl.workflows.changes.removals import plan_removals  # noqa: PLC0415 - few commits need the YAML editor
 
     files = apply_edits(open_work_tree(checkout.path), edits).files
-    removals = plan_removals(files, previewed.changed, previewed.preview.diffs)
+    removals = plan_removals(files, previewed.changed, lists)
     with open_draft(edits={**edits, **removals}) as (draft, updates):
         yield _check_and_preview(checkout, draft, updates, target)
+
+
+def _choose_removal_lists(
+    previewed: _PreviewedDraft, namespace: str, choose: Callable[[Sequence[DeviceDiff]], bool]
+) -> dict[tuple[str, str], list[JsonObject]]:
+    """Return each `spec.removals` that the commit rewrites: without what is done, and with what the user chooses."""
+    lists: dict[tuple[str, str], list[JsonObject]] = {}
+    if any(spec.removals for spec in previewed.changed.before):
+        from gitops_ctl.workflows.changes.removals import find_done_removals  # noqa: PLC0415 - few commits need it
+
+        lists = find_done_removals(previewed.changed, previewed.view.configs, namespace)
+    if lists:
+        echo(f"Earlier removals are done on {format_list([name for _, name in lists])}, so they leave spec.removals.")
+
+    diffs = previewed.preview.diffs
+    if choose(diffs):
+        lists |= {(diff.namespace, diff.name): list(diff.removals) for diff in diffs if diff.removable}
+    return lists
 
 
 @contextmanager

@@ -1,11 +1,17 @@
-"""Plan the edits with which a commit removes values that were deleted from the data while Git did not own them."""
+"""Plan the edits of `spec.removals`: the values that a commit chooses to remove, and the items that are done."""
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Final
 
+import structlog
+
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
-from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
+from gitops_ctl.devices.config.removals import list_due
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_value
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
 from gitops_ctl.documents.edit.location import list_documents
@@ -13,13 +19,20 @@ from gitops_ctl.documents.nac.files import ProjectFiles
 
 _POINTER: Final = "/spec/removals"
 
+log = structlog.get_logger(__name__)
 
-def plan_removals(files: ProjectFiles, changed: ChangedSpecs, diffs: Sequence[DeviceDiff]) -> Mapping[str, bytes]:
-    """Return the new content of the `files` that get the `spec.removals` which the diffs offer; raises SpliceRefused."""
-    offers = {(diff.namespace, diff.name): diff.removals for diff in diffs if diff.removable}
+
+def plan_removals(
+    files: ProjectFiles, changed: ChangedSpecs, lists: Mapping[tuple[str, str], Sequence[JsonObject]]
+) -> Mapping[str, bytes]:
+    """Return the new content of the `files` that get another `spec.removals`; raises SpliceRefused.
+
+    Args:
+        lists: the new items, by the namespace and name of the configuration. Without any, the field is deleted.
+    """
     edited: dict[str, bytes] = {}
     for spec in changed.after:
-        if not (removals := offers.get((spec.namespace, spec.name))):
+        if (removals := lists.get((spec.namespace, spec.name))) is None:
             continue
 
         text = edited.get(spec.file) or files.read_file(spec.file)
@@ -28,8 +41,38 @@ def plan_removals(files: ProjectFiles, changed: ChangedSpecs, diffs: Sequence[De
         try:
             if read_value(text, document=index, pointer=_POINTER) is not ABSENT:
                 text = splice_removal(text, YamlEdit(index, _POINTER, "remove"))
-            edited[spec.file] = splice_addition(text, YamlEdit(index, _POINTER, "add", after=list(removals)))
+            if removals:
+                text = splice_addition(text, YamlEdit(index, _POINTER, "add", after=list(removals)))
+            edited[spec.file] = text
         except SpliceRefused as error:
             error.subject = spec.file
             raise
     return edited
+
+
+def find_done_removals(
+    changed: ChangedSpecs, live: Mapping[NamespacedName, JsonObject], namespace: str
+) -> dict[tuple[str, str], list[JsonObject]]:
+    """Return the items that remain, for each configuration whose device has had one of them.
+
+    A controller that loses its records would repeat the others. Only configurations whose content changes anyway
+    count. Another would join the commit's waves, and lose its consents.
+    """
+    before = {spec.id: spec.content_digest for spec in changed.before if spec.removals}
+    remaining = {}
+    for spec in changed.after:
+        if spec.id not in before or before[spec.id] == spec.content_digest:
+            continue
+
+        due = _list_due(spec, live.get(NamespacedName(spec.namespace or namespace, spec.name), EMPTY))
+        if len(due) < len(spec.removals):
+            remaining[spec.namespace, spec.name] = due
+    return remaining
+
+
+def _list_due(spec: DeclaredSpec, live: JsonObject) -> list[JsonObject]:
+    try:
+        return list_due(spec.removals, spec.profile.dialect.read_ownership(get_str(live, "status", "ownership")))
+    except Refused as error:
+        log.info("cannot read the ownership record", config=spec.name, error=error.message)
+        return list(spec.removals)

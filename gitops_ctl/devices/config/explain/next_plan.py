@@ -32,7 +32,7 @@ def predict_plan(live: JsonObject, new: DeclaredSpec) -> NextPlan | None:
     diff = compare_specs(old, new)
     if not diff.changes or old.cli != new.cli or any(block.state != "Sent" for block in status.cli):
         return None
-    if old.removals != new.removals:
+    if any(removal not in old.removals for removal in new.removals):
         return None
     # The fingerprint of a secret needs the worker's key, and the device decides what has to move.
     if any(change.is_secret or change.operation == "move" for change in diff.changes):

@@ -2,6 +2,9 @@
 
 import pytest
 
+from gitops_ctl.devices.config.removals import identify_removal
+from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership
+from gitops_ctl.kube.resources import IOSXE_CONFIG
 from tests.support.trust.scenario import usual_team
 
 pytestmark = pytest.mark.quick
@@ -44,3 +47,26 @@ def test_a_proposal_is_made_withdrawn_and_landed_only_with_yes(site):
     site.run("review", "approve", *as_bob, "--yes")
     assert list_enforced(site) == ["sw1", "sw2", "sw3"]
     assert site.read_pushed_commit() == site.git("rev-parse", "HEAD")
+
+
+def test_a_removal_that_is_done_leaves_git_with_the_next_change_of_its_switch(site):
+    site.checkout.edit("data/site.nac.yaml", "{id: 10, name: users}", "{id: 11, name: users}")
+    site.run("commit", "--enforce", "--deleted-values", "remove", "--push", "--yes")
+    (removal,) = site.read_spec("configs/sw1")["removals"]
+
+    # Both switches have had it. The record of sw2 cannot be read.
+    records = {"sw1": encode_ownership(Ownership(removals=(identify_removal(removal),))), "sw2": "damaged"}
+    configs = site.list_live(IOSXE_CONFIG)
+    site.cluster.reconcile = lambda: None
+    for config in configs:
+        status = {**config["status"], "ownership": records.get(config["metadata"]["name"], "")}
+        site.cluster.put(IOSXE_CONFIG, {**config, "status": status})
+
+    site.checkout.edit("data/site.nac.yaml", "name: servers", "name: storage")
+    site.run("commit", "--yes")
+    assert site.git("diff", "--name-only", "HEAD~", "--", "clusters") == "clusters/configs/sw3.yaml"
+
+    site.checkout.edit("data/site.nac.yaml", "name: users", "name: staff")
+    site.run("commit", "--yes")
+    assert [site.read_spec(f"configs/{name}").get("removals") for name in ("sw1", "sw2")] == [None, [removal]]
+    assert site.git("status", "--short") == ""
