@@ -763,6 +763,60 @@ spec:
                         maxItems: 1024
                         type: array
                         description: The hosts for which `neighbors` has no room, without phones.
+                      lastNeighbors:
+                        items:
+                          description: Observed state of one adjacency.
+                          properties:
+                            identity:
+                              description: Unique key of the adjacency, built from its protocol, neighbor ID and interface.
+                              maxLength: 512
+                              minLength: 1
+                              type: string
+                            id:
+                              maxLength: 256
+                              type: string
+                              description: ID of the neighbor in its protocol.
+                            interface:
+                              maxLength: 256
+                              type: string
+                              description: Local interface of the adjacency.
+                            routingDomain:
+                              maxLength: 256
+                              type: string
+                              description: VRF of a routing neighbor; absent for the global table.
+                            state:
+                              maxLength: 63
+                              type: string
+                              description: State of the adjacency. The network gate counts only `full` as healthy.
+                            source:
+                              maxLength: 63
+                              type: string
+                              description: Protocol that reported the adjacency.
+                            role:
+                              enum:
+                              - Host
+                              - Phone
+                              type: string
+                              description: Set if a CDP or LLDP neighbor is no switch or router. An access point and a server
+                                are a `Host`.
+                            serial:
+                              maxLength: 256
+                              type: string
+                              description: Serial number that the neighbor announces.
+                            addresses:
+                              items:
+                                maxLength: 64
+                                type: string
+                              maxItems: 4
+                              type: array
+                              description: IP addresses that a switch or router announces.
+                          required:
+                          - identity
+                          type: object
+                        maxItems: 64
+                        type: array
+                        description: If no neighbor could be read, those that were read last. They tell whose partner a device
+                          that is down is.
                       addressing:
                         description: Host name and addresses in the running configuration, by which neighbors and redundant
                           pairs are recognized.
@@ -1002,6 +1056,60 @@ spec:
                         maxItems: 1024
                         type: array
                         description: The hosts for which `neighbors` has no room, without phones.
+                      lastNeighbors:
+                        items:
+                          description: Observed state of one adjacency.
+                          properties:
+                            identity:
+                              description: Unique key of the adjacency, built from its protocol, neighbor ID and interface.
+                              maxLength: 512
+                              minLength: 1
+                              type: string
+                            id:
+                              maxLength: 256
+                              type: string
+                              description: ID of the neighbor in its protocol.
+                            interface:
+                              maxLength: 256
+                              type: string
+                              description: Local interface of the adjacency.
+                            routingDomain:
+                              maxLength: 256
+                              type: string
+                              description: VRF of a routing neighbor; absent for the global table.
+                            state:
+                              maxLength: 63
+                              type: string
+                              description: State of the adjacency. The network gate counts only `full` as healthy.
+                            source:
+                              maxLength: 63
+                              type: string
+                              description: Protocol that reported the adjacency.
+                            role:
+                              enum:
+                              - Host
+                              - Phone
+                              type: string
+                              description: Set if a CDP or LLDP neighbor is no switch or router. An access point and a server
+                                are a `Host`.
+                            serial:
+                              maxLength: 256
+                              type: string
+                              description: Serial number that the neighbor announces.
+                            addresses:
+                              items:
+                                maxLength: 64
+                                type: string
+                              maxItems: 4
+                              type: array
+                              description: IP addresses that a switch or router announces.
+                          required:
+                          - identity
+                          type: object
+                        maxItems: 64
+                        type: array
+                        description: If no neighbor could be read, those that were read last. They tell whose partner a device
+                          that is down is.
                       addressing:
                         description: Host name and addresses in the running configuration, by which neighbors and redundant
                           pairs are recognized.

@@ -44,7 +44,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: Rolls out one software version to up to 100 IOS-XE devices.
+        description: Rolls out one software version to up to 500 IOS-XE devices.
         properties:
           apiVersion:
             type: string
@@ -132,7 +132,7 @@ spec:
                       maxTargets:
                         default: 100
                         description: Planning fails if more devices match. The fleet policy may set a lower limit.
-                        maximum: 100
+                        maximum: 500
                         minimum: 1
                         type: integer
                       device:
@@ -147,7 +147,7 @@ spec:
                           minLength: 1
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           type: string
-                        maxItems: 100
+                        maxItems: 500
                         minItems: 1
                         type: array
                         x-kubernetes-list-type: set
@@ -410,16 +410,29 @@ spec:
                         pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                       notAfter:
-                        description: No reload starts after this time.
+                        description: No reload starts after this time, until the window repeats.
                         format: date-time
                         maxLength: 35
                         pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
+                      repeat:
+                        enum:
+                        - Daily
+                        type: string
+                        description: With `Daily`, the window opens at the same hours each day, until every device is upgraded.
+                      timeZone:
+                        maxLength: 64
+                        minLength: 1
+                        type: string
+                        description: IANA time zone, such as Europe/Berlin, whose clock changes a repeated window follows.
+                          The default is UTC.
                     required:
                     - notBefore
                     - notAfter
                     type: object
                     x-kubernetes-validations:
+                    - message: timeZone is for a window that repeats
+                      rule: '!has(self.timeZone) || has(self.repeat)'
                     - message: notBefore must be earlier than notAfter
                       rule: timestamp(self.notBefore) < timestamp(self.notAfter)
                   canaries:
@@ -454,6 +467,18 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
+                  untried:
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    maxItems: 100
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                    description: Devices that go last, one at a time, and whose cohort needs no canary, such as a lone core
+                      switch.
                   pauseAfterCanary:
                     default: true
                     description: Pause when the canaries are healthy, until a user resumes the rollout.
@@ -511,6 +536,15 @@ spec:
                         type: boolean
                         description: If true, devices that are cabled to each other or back each other up are never reloaded
                           at the same time.
+                      inWaves:
+                        type: boolean
+                        description: 'If true, devices go in the waves of a configuration change, which double up to `maxUnavailable`.
+
+
+                          The plan''s limits then replace those of the default fleet policy, but never an administrator''s.
+                          It implies
+
+                          `keepRedundantApart`, and a device waits while its redundant partner is down.'
                     type: object
                     default: {}
                   workloads:
@@ -725,6 +759,17 @@ spec:
                     maxItems: 400
                     type: array
                     description: Hosted applications that may restart. Any other application keeps its device from being upgraded.
+                  acceptedDown:
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    maxItems: 500
+                    type: array
+                    description: 'Devices of `status.downDevices` that do not count as unavailable, if the plan has `budgets.inWaves`.
+
+
+                      They still hold back their redundant partners, and still count in an administrator''s fleet policy.'
                 required:
                 - planHash
                 - approvedBy
@@ -766,7 +811,7 @@ spec:
                       - upgradeUID
                       - receiptHash
                       type: object
-                    maxItems: 100
+                    maxItems: 500
                     minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
@@ -857,7 +902,7 @@ spec:
                       - upgradeUID
                       - receiptHash
                       type: object
-                    maxItems: 100
+                    maxItems: 500
                     minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
@@ -1029,7 +1074,7 @@ spec:
                     type: string
                   encodedSizeBytes:
                     description: Size of the encoded plan.
-                    maximum: 262144
+                    maximum: 655360
                     minimum: 1
                     type: integer
                   createdAt:
@@ -1080,7 +1125,7 @@ spec:
                         type: string
                       maxTargets:
                         description: Maximum number of targets of a rollout.
-                        maximum: 100
+                        maximum: 500
                         minimum: 1
                         type: integer
                       maxConcurrentTransfers:
@@ -1158,6 +1203,10 @@ spec:
                         maximum: 262144
                         minimum: 4096
                         type: integer
+                      yieldsToPlan:
+                        type: boolean
+                        description: True if this is the default fleet policy, and the limits of a plan with `budgets.inWaves`
+                          replace its own.
                     required:
                     - name
                     - namespace
@@ -1336,7 +1385,7 @@ spec:
                           type: string
                           description: Cohort for which the device is a canary. Omitted for other devices.
                         wave:
-                          description: 0 for canaries, 1 for all other devices.
+                          description: 0 for canaries, 2 for untried devices, and 1 for all others.
                           maximum: 100
                           minimum: 0
                           type: integer
@@ -1362,7 +1411,7 @@ spec:
                       - wave
                       - childName
                       type: object
-                    maxItems: 100
+                    maxItems: 500
                     minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
@@ -1429,7 +1478,7 @@ spec:
                         type: string
                       maxTargets:
                         description: Maximum number of targets of a rollout.
-                        maximum: 100
+                        maximum: 500
                         minimum: 1
                         type: integer
                       maxConcurrentTransfers:
@@ -1507,6 +1556,10 @@ spec:
                         maximum: 262144
                         minimum: 4096
                         type: integer
+                      yieldsToPlan:
+                        type: boolean
+                        description: True if this is the default fleet policy, and the limits of a plan with `budgets.inWaves`
+                          replace its own.
                     required:
                     - name
                     - namespace
@@ -1580,7 +1633,7 @@ spec:
                         type: string
                       maxTargets:
                         description: Maximum number of targets of a rollout.
-                        maximum: 100
+                        maximum: 500
                         minimum: 1
                         type: integer
                       maxConcurrentTransfers:
@@ -1658,6 +1711,10 @@ spec:
                         maximum: 262144
                         minimum: 4096
                         type: integer
+                      yieldsToPlan:
+                        type: boolean
+                        description: True if this is the default fleet policy, and the limits of a plan with `budgets.inWaves`
+                          replace its own.
                     required:
                     - name
                     - namespace
@@ -1798,46 +1855,74 @@ spec:
                 description: Number of targets in each phase. Zero counts are omitted.
                 properties:
                   total:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Number of targets.
                   planned:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Planned or WaitingForAdmission.
                   admitted:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Admitted.
                   inProgress:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Running, Soaking or Cancelling.
                   succeeded:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Succeeded.
                   failed:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Failed.
                   blocked:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Blocked.
                   cancelled:
-                    maximum: 100
+                    maximum: 500
                     minimum: 0
                     type: integer
                     description: Targets in phase Cancelled.
                 type: object
+              expectedWaves:
+                maximum: 500
+                minimum: 0
+                type: integer
+                description: Number of waves in which the cabling lets the devices of a plan with `budgets.inWaves` reload.
+              downDevices:
+                description: For such a plan, the devices that are down, except those that it is upgrading.
+                items:
+                  description: A device of the fleet that does not answer.
+                  properties:
+                    name:
+                      description: Name of the CiscoDevice, as `namespace/name` if it is in another namespace.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    holdsBack:
+                      description: Targets that are not reloaded while it is down, because it is their redundant partner.
+                      items:
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      maxItems: 16
+                      type: array
+                  required:
+                  - name
+                  type: object
+                maxItems: 500
+                type: array
               targets:
                 description: Progress of each target, in the order of the frozen plan.
                 items:
@@ -1906,7 +1991,7 @@ spec:
                   - phase
                   - lastTransitionTime
                   type: object
-                maxItems: 100
+                maxItems: 500
                 type: array
                 x-kubernetes-list-map-keys:
                 - deviceUID

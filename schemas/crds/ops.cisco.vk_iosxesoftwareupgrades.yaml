@@ -208,6 +208,16 @@ spec:
                     pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                     description: No change starts after this time. Changes in progress continue.
+                  repeat:
+                    enum:
+                    - Daily
+                    type: string
+                    description: With `Daily`, the window opens at the same hours each day, and the upgrade waits for it.
+                  timeZone:
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                    description: IANA time zone whose clock changes a repeated window follows. The default is UTC.
                 type: object
                 x-kubernetes-validations:
                 - message: notBefore must not be later than notAfter

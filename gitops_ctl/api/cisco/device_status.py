@@ -160,6 +160,8 @@ class NetworkSample(CiscoModel):
     """Adjacencies of the device. Hosts are listed as far as there is room."""
     other_hosts: Annotated[tuple[NeighborSample, ...], Field(max_length=1024)] | None = None
     """The hosts for which `neighbors` has no room, without phones."""
+    last_neighbors: Annotated[tuple[NeighborSample, ...], Field(max_length=64)] | None = None
+    """If no neighbor could be read, those that were read last. They tell whose partner a device that is down is."""
     addressing: AddressingSample | None = None
 
     @rule(

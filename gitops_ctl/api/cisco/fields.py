@@ -21,8 +21,13 @@ from gitops_ctl.core.timestamps import from_rfc3339
 MAX_SAFE_INT: Final = 2**53
 """Default upper bound of integers: the largest that every JSON implementation represents exactly."""
 
-MAX_PLAN_BYTES: Final = 262144
-"""Maximum size of a frozen plan, and of the ledger."""
+MAX_TARGETS: Final = 500
+"""The most devices of one rollout. Its status lists each twice, and must fit into one object of the API server."""
+DEFAULT_MAX_TARGETS: Final = 100
+"""The limit of a plan or a fleet policy that sets none."""
+MAX_AT_ONCE: Final = 100
+MAX_PLAN_BYTES: Final = 655360
+MAX_LEDGER_BYTES: Final = 262144
 
 _ACRONYMS: Final = {"Uid": "UID", "Uids": "UIDs", "Id": "ID"}
 
@@ -71,8 +76,11 @@ Reason = Annotated[str, Field(max_length=128)]
 ShortMessage = Annotated[str, Field(max_length=256)]
 Message = Annotated[str, Field(max_length=512)]
 Percent = Annotated[int, Field(ge=0, le=100)]
-Limit = Annotated[int, Field(ge=1, le=100)]
-"""An upper limit on targets, transfers or unavailable devices."""
+Limit = Annotated[int, Field(ge=1, le=MAX_AT_ONCE)]
+"""An upper limit on transfers or unavailable devices."""
+TargetLimit = Annotated[int, Field(ge=1, le=MAX_TARGETS)]
+Repetition = Literal["Daily"]
+TimeZone = Annotated[str, Field(min_length=1, max_length=64)]
 
 TimeoutSeconds = Annotated[int, Field(ge=60, le=86400)]
 Revision = Annotated[int, Field(ge=0, le=MAX_SAFE_INT)]

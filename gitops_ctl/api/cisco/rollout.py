@@ -9,7 +9,17 @@ from typing import Annotated, ClassVar, Final, Literal
 from pydantic import Field
 
 from gitops_ctl.api.base import TransitionRule, parse, rule, write_once
-from gitops_ctl.api.cisco.fields import CiscoModel, NameText, Outcome, Revision, Stage, Uid, User, is_in_order
+from gitops_ctl.api.cisco.fields import (
+    MAX_TARGETS,
+    CiscoModel,
+    NameText,
+    Outcome,
+    Revision,
+    Stage,
+    Uid,
+    User,
+    is_in_order,
+)
 from gitops_ctl.api.cisco.rollout_plan import Plan
 from gitops_ctl.api.cisco.rollout_status import RolloutStatus
 from gitops_ctl.api.custom_kind import AGE, Column, CustomKind
@@ -52,6 +62,11 @@ class Approval(CiscoModel):
     """Time of the approval. The Sync fills it in from the signed commit."""
     accepted_restarts: Annotated[tuple[AcceptedRestart, ...], Field(max_length=400)] | None = None
     """Hosted applications that may restart. Any other application keeps its device from being upgraded."""
+    accepted_down: Annotated[tuple[NameText, ...], Field(max_length=MAX_TARGETS)] | None = None
+    """Devices of `status.downDevices` that do not count as unavailable, if the plan has `budgets.inWaves`.
+
+    They still hold back their redundant partners, and still count in an administrator's fleet policy.
+    """
 
 
 class ReceiptRef(CiscoModel):
@@ -65,7 +80,9 @@ class ReceiptRef(CiscoModel):
     """`status.preparedReceipt.receiptHash` of that upgrade."""
 
 
-_Receipts = Annotated[tuple[ReceiptRef, ...], Field(min_length=1, max_length=100), KeyedList("deviceUID", "device_uid")]
+_Receipts = Annotated[
+    tuple[ReceiptRef, ...], Field(min_length=1, max_length=MAX_TARGETS), KeyedList("deviceUID", "device_uid")
+]
 
 
 class ActivationApproval(CiscoModel):
@@ -266,7 +283,7 @@ class RolloutDocument(CiscoModel):
 
 
 class IOSXESoftwareRollout(RolloutDocument):
-    """Rolls out one software version to up to 100 IOS-XE devices."""
+    """Rolls out one software version to up to 500 IOS-XE devices."""
 
     status: RolloutStatus = RolloutStatus.build_default()
 

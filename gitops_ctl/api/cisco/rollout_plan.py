@@ -10,6 +10,8 @@ from pydantic import Field
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import rule
 from gitops_ctl.api.cisco.fields import (
+    DEFAULT_MAX_TARGETS,
+    MAX_TARGETS,
     CiscoModel,
     DeviceSelector,
     Domains,
@@ -17,9 +19,12 @@ from gitops_ctl.api.cisco.fields import (
     NameText,
     OpenCiscoModel,
     Percent,
+    Repetition,
     Sha256,
     SoftwareVersion,
+    TargetLimit,
     TimeoutSeconds,
+    TimeZone,
     User,
     Window,
     build_empty_selector_cel,
@@ -41,11 +46,11 @@ class Targets(CiscoModel):
     """Label selector for the CiscoDevices."""
     allow_all: bool = False
     """Must be true if the selector is empty, to confirm that all devices are meant, and false otherwise."""
-    max_targets: Limit = 100
+    max_targets: TargetLimit = DEFAULT_MAX_TARGETS
     """Planning fails if more devices match. The fleet policy may set a lower limit."""
     device: DnsName | None = None
     """Name of the only CiscoDevice to upgrade. It needs an empty selector, and is its own canary."""
-    devices: Annotated[tuple[DnsName, ...], Field(min_length=1, max_length=100), UNIQUE] | None = None
+    devices: Annotated[tuple[DnsName, ...], Field(min_length=1, max_length=MAX_TARGETS), UNIQUE] | None = None
     """Names of the CiscoDevices to upgrade. It needs an empty selector. Planning fails if one does not exist."""
 
     @rule(
@@ -184,6 +189,12 @@ class Budgets(CiscoModel):
     """Additional limits for each value of a topology label."""
     keep_redundant_apart: bool | None = None
     """If true, devices that are cabled to each other or back each other up are never reloaded at the same time."""
+    in_waves: bool | None = None
+    """If true, devices go in the waves of a configuration change, which double up to `maxUnavailable`.
+
+    The plan's limits then replace those of the default fleet policy, but never an administrator's. It implies
+    `keepRedundantApart`, and a device waits while its redundant partner is down.
+    """
 
 
 class Drain(CiscoModel):
@@ -281,7 +292,15 @@ class ActivationWindow(CiscoModel):
     not_before: Timestamp
     """No reload starts before this time."""
     not_after: Timestamp
-    """No reload starts after this time."""
+    """No reload starts after this time, until the window repeats."""
+    repeat: Repetition | None = None
+    """With `Daily`, the window opens at the same hours each day, until every device is upgraded."""
+    time_zone: TimeZone | None = None
+    """IANA time zone, such as Europe/Berlin, whose clock changes a repeated window follows. The default is UTC."""
+
+    @rule("!has(self.timeZone) || has(self.repeat)", message="timeZone is for a window that repeats")
+    def _repeats_if_zoned(self) -> bool:
+        return self.time_zone is None or self.repeat is not None
 
     @rule("timestamp(self.notBefore) < timestamp(self.notAfter)", message="notBefore must be earlier than notAfter")
     def _is_in_order(self) -> bool:
@@ -316,6 +335,8 @@ class Plan(CiscoModel):
     activation_window: ActivationWindow | None = None
     canaries: Annotated[tuple[Canary, ...], Field(min_length=1, max_length=16), KeyedList("name")]
     """The devices to upgrade first, for each cohort."""
+    untried: Annotated[tuple[DnsName, ...], Field(min_length=1, max_length=100), UNIQUE] | None = None
+    """Devices that go last, one at a time, and whose cohort needs no canary, such as a lone core switch."""
     pause_after_canary: bool = True
     """Pause when the canaries are healthy, until a user resumes the rollout."""
     budgets: Budgets = Budgets.build_default()

@@ -7,7 +7,9 @@ from pydantic import Field
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import TransitionRule, rule, write_once
 from gitops_ctl.api.cisco.fields import (
+    MAX_LEDGER_BYTES,
     MAX_PLAN_BYTES,
+    MAX_TARGETS,
     ByteRate,
     CiscoModel,
     Domains,
@@ -24,6 +26,7 @@ from gitops_ctl.api.cisco.fields import (
     ResourceVersion,
     Revision,
     Sha256,
+    TargetLimit,
     Uid,
     User,
 )
@@ -46,7 +49,7 @@ TargetPhase = Literal[
 ]
 RecoveryState = Literal["Held", "Accepted", "Settled"]
 LabelText = Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.NONEMPTY_LABEL_VALUE)]
-Count100 = Annotated[int, Field(ge=0, le=100)]
+TargetCount = Annotated[int, Field(ge=0, le=MAX_TARGETS)]
 
 
 class PolicySnapshot(CiscoModel):
@@ -64,7 +67,7 @@ class PolicySnapshot(CiscoModel):
     """Hash of all settings of the policy."""
     structural_hash: Digest
     """Hash of the settings that cannot change without invalidating a frozen plan."""
-    max_targets: Limit
+    max_targets: TargetLimit
     """Maximum number of targets of a rollout."""
     max_concurrent_transfers: Limit
     """Maximum number of concurrent image transfers."""
@@ -82,8 +85,10 @@ class PolicySnapshot(CiscoModel):
     """UID of the reservation ledger ConfigMap."""
     max_active_reservations: Annotated[int, Field(ge=1, le=256)]
     """Maximum number of reservations in the ledger."""
-    max_ledger_size_bytes: Annotated[int, Field(ge=4096, le=MAX_PLAN_BYTES)]
+    max_ledger_size_bytes: Annotated[int, Field(ge=4096, le=MAX_LEDGER_BYTES)]
     """Maximum size of the encoded ledger."""
+    yields_to_plan: bool | None = None
+    """True if this is the default fleet policy, and the limits of a plan with `budgets.inWaves` replace its own."""
 
 
 class SourceSnapshot(CiscoModel):
@@ -156,7 +161,7 @@ class PlannedTarget(CiscoModel):
     canary_cohort: Annotated[str, Field(max_length=63)] | None = None
     """Cohort for which the device is a canary. Omitted for other devices."""
     wave: Annotated[int, Field(ge=0, le=100)]
-    """0 for canaries, 1 for all other devices."""
+    """0 for canaries, 2 for untried devices, and 1 for all others."""
     child_name: NameText
     """Name of the IOSXESoftwareUpgrade that is created for the device."""
 
@@ -177,7 +182,7 @@ class FrozenPlan(CiscoModel):
     risk_group_membership_hash: Digest | None = None
     """Hash of the members of the fleet policy's risk groups when the plan was frozen."""
     targets: Annotated[
-        tuple[PlannedTarget, ...], Field(min_length=1, max_length=100), KeyedList("deviceUID", "device_uid")
+        tuple[PlannedTarget, ...], Field(min_length=1, max_length=MAX_TARGETS), KeyedList("deviceUID", "device_uid")
     ]
     """The target devices."""
 
@@ -247,21 +252,21 @@ class ControlStatus(CiscoModel):
 class TargetCounts(CiscoModel):
     """Number of targets in each phase. Zero counts are omitted."""
 
-    total: Count100 | None = None
+    total: TargetCount | None = None
     """Number of targets."""
-    planned: Count100 | None = None
+    planned: TargetCount | None = None
     """Targets in phase Planned or WaitingForAdmission."""
-    admitted: Count100 | None = None
+    admitted: TargetCount | None = None
     """Targets in phase Admitted."""
-    in_progress: Count100 | None = None
+    in_progress: TargetCount | None = None
     """Targets in phase Running, Soaking or Cancelling."""
-    succeeded: Count100 | None = None
+    succeeded: TargetCount | None = None
     """Targets in phase Succeeded."""
-    failed: Count100 | None = None
+    failed: TargetCount | None = None
     """Targets in phase Failed."""
-    blocked: Count100 | None = None
+    blocked: TargetCount | None = None
     """Targets in phase Blocked."""
-    cancelled: Count100 | None = None
+    cancelled: TargetCount | None = None
     """Targets in phase Cancelled."""
 
 
@@ -288,6 +293,15 @@ class TargetStatus(CiscoModel):
     """How much of the image was sent, while it is being sent."""
     abort_timer_ends_at: Timestamp | None = None
     """Time at which the device reloads the previous version unless it is committed."""
+
+
+class DownDevice(CiscoModel):
+    """A device of the fleet that does not answer."""
+
+    name: NameText
+    """Name of the CiscoDevice, as `namespace/name` if it is in another namespace."""
+    holds_back: Annotated[tuple[NameText, ...], Field(max_length=16)] = ()
+    """Targets that are not reloaded while it is down, because it is their redundant partner."""
 
 
 class RecoveryStatus(CiscoModel):
@@ -358,7 +372,13 @@ class RolloutStatus(CiscoModel):
     activation: ActivationStatus | None = None
     control: ControlStatus | None = None
     counts: TargetCounts | None = None
-    targets: Annotated[tuple[TargetStatus, ...], Field(max_length=100), KeyedList("deviceUID", "device_uid")] = ()
+    expected_waves: TargetCount | None = None
+    """Number of waves in which the cabling lets the devices of a plan with `budgets.inWaves` reload."""
+    down_devices: Annotated[tuple[DownDevice, ...], Field(max_length=MAX_TARGETS)] = ()
+    """For such a plan, the devices that are down, except those that it is upgrading."""
+    targets: Annotated[
+        tuple[TargetStatus, ...], Field(max_length=MAX_TARGETS), KeyedList("deviceUID", "device_uid")
+    ] = ()
     """Progress of each target, in the order of the frozen plan."""
     recoveries: Annotated[tuple[RecoveryStatus, ...], Field(max_length=100), KeyedList("leafUID", "leaf_uid")] = ()
     """Progress of each recovery requested in `spec.recovery`."""

@@ -6,7 +6,17 @@ from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import rule
-from gitops_ctl.api.cisco.fields import ByteRate, CiscoModel, NameText, Sha256, SoftwareVersion, TimeoutSeconds, Window
+from gitops_ctl.api.cisco.fields import (
+    ByteRate,
+    CiscoModel,
+    NameText,
+    Repetition,
+    Sha256,
+    SoftwareVersion,
+    TimeoutSeconds,
+    TimeZone,
+    Window,
+)
 
 _FORMS = ("url", "configMapRef", "preinstalled", "deviceFile", "localPath")
 _IgnoredName = Annotated[str, Field(min_length=1, max_length=256)]
@@ -93,6 +103,15 @@ class Comparison(CiscoModel):
     """Neighbors, interfaces and configuration paths that may be lost, as the findings name them."""
 
 
+class UpgradeWindow(Window):
+    """The period in which changes of the device may start."""
+
+    repeat: Repetition | None = None
+    """With `Daily`, the window opens at the same hours each day, and the upgrade waits for it."""
+    time_zone: TimeZone | None = None
+    """IANA time zone whose clock changes a repeated window follows. The default is UTC."""
+
+
 class UpgradeSpec(CiscoModel):
     """The software change to make on one device. Immutable."""
 
@@ -112,7 +131,7 @@ class UpgradeSpec(CiscoModel):
     """
     rollback_on_failure: bool = True
     """Activate the previous version again if the device boots into neither the target nor the previous version."""
-    maintenance_window: Window | None = None
+    maintenance_window: UpgradeWindow | None = None
     """Period in which a device's first change and every activation may start."""
     resume_policy: Literal["Retry", "Abort"] = "Retry"
     """Deprecated and ignored."""

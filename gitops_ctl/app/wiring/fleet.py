@@ -99,7 +99,7 @@ def _build_rollouts(
         require_leader=topology.require_writable,
         list_busy=configs.list_busy_devices,
         is_held_by_writes=configs.is_held_by_writes,
-        may_join=configs.may_join,
+        read_cabling=configs.read_reload_rules,
         timing=topology.timing,
     )
     return RolloutController(

@@ -1,5 +1,6 @@
 """Shows a frozen plan with its preflight, asks, and signs the approval of its hash."""
 
+from collections.abc import Collection
 from functools import partial
 
 from gitops_ctl.cli.output import Table, echo, format_table
@@ -14,6 +15,7 @@ from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.upgrades.evaluate.readiness import describe_outdated, list_unchecked_targets
 from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
 from gitops_ctl.documents.edit.location import DocumentLocation
 from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.workflows.follow.rollouts import fetch_summary
@@ -24,13 +26,23 @@ from gitops_ctl.workflows.upgrade.targets import get_model
 
 def wait_for_plan(session: UpgradeSession, name: str) -> tuple[FrozenRollout, LiveFleet]:
     """Wait for the frozen plan and the preflight of a rollout. Raises BlockedError if there is no plan."""
+    fleet = wait_for_checks(session, name)
+    return require_plan(session, name, fleet), fleet
+
+
+def wait_for_checks(session: UpgradeSession, name: str, *, optional: Collection[str] = ()) -> LiveFleet:
+    """Wait for the frozen plan and the preflight of a rollout, or until one of the `optional` targets is found down."""
     echo("Checking the switches, read-only. After Ctrl-C, the same command goes on from here.")
     session.report["name"] = name
     key = NamespacedName(session.namespace, name)
-    fleet = session.cluster.run(partial(wait_for_preflight, key=key, patience_s=session.timeout_s))
+    return session.cluster.run(partial(wait_for_preflight, key=key, patience_s=session.timeout_s, optional=optional))
+
+
+def require_plan(session: UpgradeSession, name: str, fleet: LiveFleet) -> FrozenRollout:
+    """Return the rollout with its frozen plan. Raises BlockedError if there is no plan."""
     obj = fleet.rollouts.get(name, EMPTY)
     if rollout := parse_frozen_rollout(obj):
-        return rollout, fleet
+        return rollout
 
     session.report["result"] = "NotPlanned"
     causes = group_by_cause(fleet.list_unready(obj).items())
@@ -70,6 +82,8 @@ def approve_plan(
     if restarts := [{"device": name, "application": app} for name in results for app in results[name].hosted_apps]:
         require_accepted_restarts(session, is_accepted=accepts_restarts)
         approval["acceptedRestarts"] = restarts
+    if rollout.down_devices:
+        approval["acceptedDown"] = list(rollout.down_devices)
 
     echo("")
     if not session.request.yes:
@@ -98,7 +112,7 @@ def show_plan(session: UpgradeSession, rollout: FrozenRollout, fleet: LiveFleet)
             {
                 "device": target.device_name,
                 "model": get_model(device) if device else "",
-                "order": "later" if target.wave else "canary",
+                "order": {CANARY_WAVE: "canary", LAST_WAVE: "last"}.get(target.wave, "later"),
                 **_encode_preflight(results.get(target.device_name)),
             }
         )
@@ -107,6 +121,8 @@ def show_plan(session: UpgradeSession, rollout: FrozenRollout, fleet: LiveFleet)
         "planHash": rollout.plan_hash,
         "plan": rollout.plan.obj,
         "devices": devices,
+        "expectedWaves": rollout.expected_waves,
+        "down": list(rollout.down_devices),
     }
 
     fields = ("device", "model", "runs", "order", "preflight")
@@ -115,7 +131,8 @@ def show_plan(session: UpgradeSession, rollout: FrozenRollout, fleet: LiveFleet)
     echo("", f"Plan {rollout.name}", *(f"  {line}" for line in describe_plan(rollout)), "", *table.splitlines())
     if findings := list(describe_findings(rollout, results)):
         echo("", *findings)
-    if down := fleet.list_others_down(rollout):
+    down = sorted(fleet.list_down() - {target.device_name for target in rollout.targets})
+    if down and not rollout.plan.is_in_waves:
         echo(
             f"warning: no answer from {format_list(down)}. That counts as down, so the upgrade may wait until it is "
             "back, or retired with `gitops-ctl device retire`."

@@ -48,11 +48,14 @@ class _StepOptions:
 @click.option("--canary", multiple=True, metavar="DEVICE", help="Goes first. Default: one of each model series.")
 @click.option("--at", metavar="TIME", help="Send the image now, and reload from TIME on: 22:00 or '2030-01-31 22:00'.")
 @click.option("--until", metavar="TIME", help="Start no reload after TIME. Default: six hours after --at.")
+@click.option("--repeat", is_flag=True, default=None, help="Reload at these hours each night, until all are done.")
 @click.option(
     "--pause/--no-pause", default=None, help="Wait for --continue after the canaries. Default: without --at and review."
 )
 @click.option("--soak", metavar="DURATION", help="How long a switch must stay healthy. Default: 5m, a canary 10m.")
-@click.option("--at-once", type=click.IntRange(1, 100), help="Switches at a time, within the fleet policy. Default: 1.")
+@click.option(
+    "--at-once", type=click.IntRange(1, 100), help="Switches at a time. Default: `devicesAtOnce` of the Sync."
+)
 @click.option(
     "--ignore", multiple=True, metavar="NAME", help="A neighbor, port or setting that may be lost. Repeatable."
 )

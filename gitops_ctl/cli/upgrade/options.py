@@ -1,10 +1,12 @@
 """Turns the options of `upgrade IMAGE` into a request."""
 
+import os
 import re
 from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 from pathlib import Path
 from typing import Final
+from zoneinfo import ZoneInfo
 
 import click
 
@@ -12,6 +14,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.upgrade.planning import UpgradeRequest
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.devices.model.reload_window import ReloadWindow, is_time_zone
 from gitops_ctl.workflows.upgrade.document import UpgradeSettings
 from gitops_ctl.workflows.upgrade.image import ALGORITHM_BY_LENGTH, read_image
 
@@ -29,6 +32,7 @@ class UpgradeOptions:
     canary: tuple[str, ...]
     at: str | None
     until: str | None
+    repeat: bool | None
     pause: bool | None
     soak: str | None
     at_once: int | None
@@ -51,14 +55,36 @@ def build_request(image: Path, options: UpgradeOptions, *, now: datetime) -> Upg
     if len(options.ignore) > 64 or not all(0 < len(name) <= 256 for name in options.ignore):
         raise click.BadParameter("give up to 64 names of 1 to 256 characters", param_hint="--ignore")
 
-    window = parse_window(options.at, options.until, now=now)
+    window = _build_window(options, now=now)
     pauses = window is None if options.pause is None else options.pause
     soak_s = _parse_soak(options.soak)
-    settings = UpgradeSettings(url, window, pauses, soak_s, options.at_once or 1, options.ignore)
+    settings = UpgradeSettings(url, window, pauses, soak_s, options.at_once, options.ignore)
     devices = tuple(map(build_object_name, options.devices))
     excluded = tuple(map(build_object_name, options.exclude))
     canaries = tuple(map(build_object_name, options.canary))
     return UpgradeRequest(read_image(image, checksum=checksum), devices, options.group, excluded, canaries, settings)
+
+
+def _build_window(options: UpgradeOptions, *, now: datetime) -> ReloadWindow | None:
+    period = parse_window(options.at, options.until, now=now)
+    if period is None:
+        if options.repeat:
+            raise click.UsageError("--repeat needs --at")
+        return None
+    if not options.repeat:
+        return ReloadWindow(*period)
+
+    window = ReloadWindow(*period, is_daily=True, zone=_find_zone(period[0]))
+    if problem := window.find_problem():
+        raise click.BadParameter(problem, param_hint="--until")
+    return window
+
+
+def _find_zone(start: datetime) -> str:
+    """Return the IANA name of this machine's time zone, or "" if it is not known to have the offset of `start`."""
+    name = os.environ.get("TZ", "").lstrip(":") or os.path.realpath("/etc/localtime")
+    name = name.rpartition("zoneinfo/")[2]
+    return name if is_time_zone(name) and start.astimezone(ZoneInfo(name)).utcoffset() == start.utcoffset() else ""
 
 
 def parse_window(at: str | None, until: str | None, *, now: datetime) -> tuple[datetime, datetime] | None:

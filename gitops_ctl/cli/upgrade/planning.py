@@ -4,23 +4,26 @@ Each step first looks at what exists, so the same command goes on after an inter
 """
 
 import posixpath
-from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Mapping, Set
+from dataclasses import dataclass, replace
 from functools import partial
 
+from gitops_ctl.api.cisco.fields import MAX_AT_ONCE
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.api.view import view_as
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.upgrade.approving import approve_plan, wait_for_plan
+from gitops_ctl.cli.upgrade.approving import approve_plan, require_plan, wait_for_checks
 from gitops_ctl.cli.upgrade.controls import plan_cancel, show_upgrades
 from gitops_ctl.cli.upgrade.image_copy import copy_image, require_image_store
 from gitops_ctl.cli.upgrade.session import UpgradeSession
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, group_by_cause
-from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_list
+from gitops_ctl.devices.config.plan.pace import compute_limit
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.explain.progress import format_bytes
 from gitops_ctl.kube.resources import SYNC
@@ -39,7 +42,7 @@ from gitops_ctl.workflows.upgrade.rule import (
     build_missing_rule,
     describe_upgrade_rule,
 )
-from gitops_ctl.workflows.upgrade.targets import TargetChoice, choose_targets
+from gitops_ctl.workflows.upgrade.targets import FleetFacts, TargetChoice, choose_targets
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,8 +68,16 @@ def start_upgrade(session: UpgradeSession, request: UpgradeRequest, *, plan_only
         require_image_store(session)
 
     checked: dict[str, str] = {}
-    while name := _request_plan(session, request, checked):
-        rollout, fleet = wait_for_plan(session, name)
+    down: set[str] = set()
+    while name := _request_plan(session, request, checked, down):
+        optional = _list_optional(session, request, name)
+        fleet = wait_for_checks(session, name, optional=optional)
+        if found := fleet.list_down() & optional:
+            echo("", f"There is no answer from {format_list(sorted(found))}, so the plan changes.")
+            down |= found
+            continue
+
+        rollout = require_plan(session, name, fleet)
         running = {device: result.running_version for device, result in fleet.list_preflights(rollout).items()}
         current = [device for device, version in running.items() if matches_target(version, image.version)]
         if not current:
@@ -78,12 +89,21 @@ def start_upgrade(session: UpgradeSession, request: UpgradeRequest, *, plan_only
         checked |= running
 
 
-def _request_plan(session: UpgradeSession, request: UpgradeRequest, checked: Mapping[str, str]) -> str:
-    """Return the name of the unapproved rollout for a request, after committing it if needed; "" if there is none."""
+def _list_optional(session: UpgradeSession, request: UpgradeRequest, name: str) -> set[str]:
+    """Return the targets of a rollout that the user has not named."""
+    targets = get_list(session.open_files().rollouts[name].obj, "spec", "plan", "targets", "devices")
+    return set(map(str, targets)) - {*request.devices, *request.canaries}
+
+
+def _request_plan(session: UpgradeSession, request: UpgradeRequest, checked: Mapping[str, str], down: Set[str]) -> str:
+    """Return the name of the unapproved rollout for a request, after committing it if needed; "" if there is none.
+
+    `checked` and `down` have what the checks of an earlier plan found: the running versions, and the silent switches.
+    """
     files = session.open_files()
     fleet = session.fetch_fleet()
     selected = _select_devices(files, fleet, request)
-    choice = _choose_targets(session, request, fleet, selected, checked)
+    choice = _choose_targets(session, request, fleet, selected, checked, down)
     plan = build_plan(request.image, choice, request.settings)
     earlier = judge_earlier(files.rollouts, fleet, plan, selected=selected)
     if earlier.running:
@@ -94,6 +114,7 @@ def _request_plan(session: UpgradeSession, request: UpgradeRequest, checked: Map
     echo(*(f"Left out: {line}" for line in group_by_cause(choice.left_out.items())))
     session.report["leftOut"] = dict(choice.left_out)
     if not choice.devices:
+        _require_answers(session, choice)
         advice = "" if request.devices else " To have a switch read again, name it."
         echo(f"There is nothing to upgrade.{advice}")
         session.report["result"] = "UpToDate"
@@ -113,6 +134,14 @@ def _request_plan(session: UpgradeSession, request: UpgradeRequest, checked: Map
     return _commit_rollout(session, request, files, fleet, choice, earlier)
 
 
+def _require_answers(session: UpgradeSession, choice: TargetChoice) -> None:
+    """Raise if nothing is left to upgrade only because switches are down. They are not up to date."""
+    if down := choice.down:
+        session.report["result"] = "NotPlanned"
+        hint = "see `gitops-ctl status`; run this command again when they are back, or add --exclude DEVICE"
+        raise BlockedError(f"there is no answer from {format_list(down)}", code=ErrorCode.ROLLOUT_STATE, hint=hint)
+
+
 def _select_devices(files: UpgradeFiles, fleet: LiveFleet, request: UpgradeRequest) -> list[str]:
     excluded = files.select_devices(request.excluded, ()) if request.excluded else ()
     selected = [name for name in files.select_devices(request.devices, request.groups) if name not in excluded]
@@ -130,19 +159,28 @@ def _choose_targets(
     fleet: LiveFleet,
     selected: Collection[str],
     checked: Mapping[str, str],
+    down: Set[str],
 ) -> TargetChoice:
     # A version that was read months ago must not keep out a switch that the user names.
     last_read = {name: fleet.get_running_version(name) for name in selected}
     is_recent = partial(fleet.is_recently_read, now=SystemClock().wall())
     running = {name: version for name, version in last_read.items() if name not in request.devices or is_recent(name)}
-    return choose_targets(
-        [fleet.devices[name] for name in selected],
-        request.image,
-        named=request.devices,
-        canaries=request.canaries,
-        running={**running, **checked},
-        policy=session.cluster.run(fetch_policy),
-    )
+
+    # With review, a second plan costs a second review, so an older sign of a switch that is off is enough.
+    silent = fleet.list_silent() if session.policy.requires_review else set()
+    policy = session.cluster.run(fetch_policy)
+    facts = FleetFacts(fleet.build_cabling(), {**running, **checked}, {*down, *silent, *fleet.list_down()}, policy)
+
+    devices = [fleet.devices[name] for name in selected]
+    choice = choose_targets(devices, request.image, named=request.devices, canaries=request.canaries, facts=facts)
+    return replace(choice, at_once=_read_pace(session, fleet, choice)) if choice.devices else choice
+
+
+def _read_pace(session: UpgradeSession, fleet: LiveFleet, choice: TargetChoice) -> int:
+    """Return how many switches a configuration change takes at a time, by `devicesAtOnce` of their Sync."""
+    setting = _fetch_sync(session, choice).spec.devices_at_once or 1
+    size = sum(device.owning_sync == choice.devices[0].owning_sync for device in fleet.devices.values())
+    return min(compute_limit(setting, size), MAX_AT_ONCE)
 
 
 def _commit_rollout(
@@ -207,7 +245,7 @@ def _plan_cleanup(files: UpgradeFiles, fleet: LiveFleet, earlier: EarlierRollout
     """Plan the edits that end the earlier rollouts, and yield a phrase for each."""
     for name in earlier.halted:
         plan_cancel(files, fleet, name)
-        yield f"cancel the halted upgrade {name}"
+        yield f"cancel the upgrade {name}, which has stopped or waits for its night"
     for name in earlier.unapproved:
         files.remove_document(files.rollouts[name])
         yield f"remove the plan {name}, which was never approved"

@@ -6,7 +6,7 @@ keeps retrying and nothing else happens.
 """
 
 from collections import Counter
-from collections.abc import Callable, Set
+from collections.abc import Callable
 from operator import attrgetter
 from typing import Final
 
@@ -17,6 +17,7 @@ from gitops_ctl.devices.config.dependencies import ConfigDependencies
 from gitops_ctl.devices.config.model import LARGE_CHANGE, ConfigState
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.devices.config.plan.cabling import build_cabling
+from gitops_ctl.devices.config.plan.reloads import ReloadRules, build_reload_rules
 from gitops_ctl.devices.config.plan.state import holds_disruptive_slot, holds_slot, is_held_by_writes
 from gitops_ctl.devices.config.reconciler import GrantReconciler
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -114,13 +115,12 @@ class ConfigController(ManagedController):
             return is_held_by_writes(device, *self._reconciler.last_plan)
         return any(holds_disruptive_slot(config.state) for _, config in self.informer.cache.items())
 
-    def may_join(self, device: NamespacedName, busy: Set[NamespacedName]) -> bool:
-        """Return True if the cabling lets a device be down together with the `busy` ones."""
-        if not self._inventory.is_synced:
-            return False
+    def read_reload_rules(self) -> ReloadRules:
+        """Return what the cabling means for software upgrades. Until the devices are listed, each reloads alone."""
+        devices = self._inventory.list_devices() if self._inventory.is_synced else {}
         states = (config.state for _, config in self.informer.cache.items())
         hostnames = {state.device: state.hostname for state in states if state.hostname}
-        return build_cabling(self._inventory.list_devices(), hostnames).may_join({device}, busy)
+        return build_reload_rules(build_cabling(devices, hostnames, remembers=True))
 
     def subscribe_to_secrets(self, callback: Callable[[str], None]) -> None:
         """Call `callback` with a namespace whenever `list_secrets` may have changed for it."""

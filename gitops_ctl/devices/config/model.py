@@ -225,6 +225,7 @@ class DeviceState:
         out_of_band: those of them that it sees only on a management port.
         aliases: what it may announce to them.
         gateways: its HSRP and VRRP addresses; None if their read failed.
+        is_remembered: `neighbors` is from an earlier read, because the last one failed.
     """
 
     labels: Mapping[str, str] = field(default_factory=dict)
@@ -235,11 +236,12 @@ class DeviceState:
     out_of_band: frozenset[Announcement] = frozenset()
     aliases: DeviceAliases = field(default_factory=DeviceAliases)
     gateways: frozenset[str] | None = frozenset()
+    is_remembered: bool = False
 
     def with_neighbors(self, device: JsonObject) -> Self:
         """Return a copy with the neighbors, aliases and gateways of a live CiscoDevice.
 
-        The neighbors stay unknown if the status has no complete list of them.
+        The neighbors stay unknown if the status has neither a complete list of them nor an earlier one.
         """
         state = replace(self, aliases=read_aliases(device))
         sample = view_as(HealthObservation, get_object(device, "status", "healthObservation")).network
@@ -248,11 +250,13 @@ class DeviceState:
         if (addressing := sample.addressing) is not None:
             state = replace(state, gateways=frozenset(addressing.gateways) if addressing.complete else None)
         if not sample.complete:
-            return state
+            if not sample.last_neighbors:
+                return state
+            state = replace(state, is_remembered=True)
 
         neighbors = set()
         in_band = set()
-        for item in (*sample.neighbors, *(sample.other_hosts or ())):
+        for item in (*sample.neighbors, *(sample.other_hosts or ()), *(sample.last_neighbors or ())):
             if item.source not in DISCOVERY_SOURCES or item.role == NeighborRole.PHONE.value:
                 continue
             role = NeighborRole.HOST if item.role else NeighborRole.NETWORK

@@ -5,12 +5,13 @@ does not refresh the others, and a future timestamp never extends freshness.
 """
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device, HealthObservation
@@ -37,7 +38,8 @@ class HealthProblem:
 class FleetMember:
     """A device as the disruption budgets count it.
 
-    `domains` holds its topology labels as sorted (key, value) pairs, and `groups` its sorted risk groups.
+    `domains` holds its topology labels as sorted (key, value) pairs, and `groups` its sorted risk groups. A device that
+    `is_down` is unavailable because it does not answer, and not only busy or unread.
     """
 
     physical_id: str
@@ -46,6 +48,8 @@ class FleetMember:
     domains: tuple[tuple[str, str], ...]
     groups: tuple[str, ...]
     unavailable: bool
+    key: NamespacedName = field(compare=False, kw_only=True)
+    is_down: bool = field(default=False, compare=False, kw_only=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +67,8 @@ class MemberHealth:
     in_maintenance: bool
     health_time: datetime | None
     problem: HealthProblem | None
+    key: NamespacedName
+    is_down: bool
 
     def to_member(self, now: datetime, *, freshness_s: int) -> FleetMember:
         """Return the device as a `FleetMember` at `now`.
@@ -85,7 +91,16 @@ class MemberHealth:
         return self._build_member(unavailable=True)
 
     def _build_member(self, *, unavailable: bool) -> FleetMember:
-        return FleetMember(self.physical_id, self.device_uid, self.node_uid, self.domains, self.groups, unavailable)
+        return FleetMember(
+            self.physical_id,
+            self.device_uid,
+            self.node_uid,
+            self.domains,
+            self.groups,
+            unavailable,
+            key=self.key,
+            is_down=self.is_down,
+        )
 
 
 def conditions_hash(phase: str, conditions: Iterable[JsonObject]) -> str:
@@ -255,6 +270,8 @@ def evaluate_health(device: Device, node: DeviceNode | None, policy: FleetPolicy
         in_maintenance=device.session is not None and device.session.is_maintenance,
         health_time=observed if unhealthy is None and isinstance(observed, datetime) else None,
         problem=unhealthy,
+        key=NamespacedName(device.namespace, device.name),
+        is_down=node is not None and node.ready is not None and node.ready.status == "False",
     )
 
 

@@ -241,6 +241,7 @@ SAMPLE_FIELDS: Final = (
     "interfaces",
     "neighbors",
     "otherHosts",
+    "lastNeighbors",
     "addressing",
 )  # hash input, in this order
 SAMPLE_INTERFACE_FIELDS: Final = (

@@ -263,6 +263,9 @@ def sample_hash(obj: JsonObject) -> str:
         "interfaces": [order_fields(item, names.SAMPLE_INTERFACE_FIELDS) for item in get_objects(obj, "interfaces")],
         "neighbors": [order_fields(item, names.SAMPLE_NEIGHBOR_FIELDS) for item in get_objects(obj, "neighbors")],
         "otherHosts": [order_fields(item, names.SAMPLE_NEIGHBOR_FIELDS) for item in get_objects(obj, "otherHosts")],
+        "lastNeighbors": [
+            order_fields(item, names.SAMPLE_NEIGHBOR_FIELDS) for item in get_objects(obj, "lastNeighbors")
+        ],
     }
     present = {name: part for name, part in parts.items() if get_list(obj, name)}
     if addressing := get_object(obj, "addressing"):

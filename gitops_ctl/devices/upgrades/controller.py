@@ -7,7 +7,7 @@ watched.
 
 import asyncio
 import secrets
-from collections.abc import Callable, Iterable, Mapping, Set
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -28,6 +28,7 @@ from gitops_ctl.devices.upgrades.plan.sources import (
     list_source_secrets,
     parse_source_secret,
 )
+from gitops_ctl.devices.upgrades.plan.waves import ReloadCabling, UnknownCabling
 from gitops_ctl.devices.upgrades.proposals.writer import (
     ProposalWriter,
     ProposalWriterDependencies,
@@ -61,7 +62,7 @@ class RolloutOptions:
         evidence_s: evidence updates within this time are coalesced into one reconcile.
         require_leader: raises if the manager lost leadership or a cisco-virtual-kubelet manager is the leader.
         list_busy: see `ListBusy`.
-        is_held_by_writes, may_join: see `StepDependencies`.
+        is_held_by_writes, read_cabling: see `StepDependencies`.
         new_id: returns 32 new lowercase hex characters on each call.
     """
 
@@ -74,7 +75,7 @@ class RolloutOptions:
     require_leader: Callable[[], None] = lambda: None
     list_busy: ListBusy = frozenset
     is_held_by_writes: Callable[[NamespacedName], bool] = lambda _device: False
-    may_join: Callable[[NamespacedName, Set[NamespacedName]], bool] = lambda _device, _busy: False
+    read_cabling: Callable[[], ReloadCabling] = UnknownCabling
     new_id: Callable[[], str] = lambda: secrets.token_hex(16)
     timing: InformerTiming | None = None
     retry: RetryIntervals = field(default_factory=lambda: RetryIntervals(blocked_s=15.0))
@@ -197,7 +198,7 @@ class RolloutController(ManagedController):
             secrets=lambda rollout: self.read_source_secrets(rollout.obj),
             get_cached_device=self._get_device,
             is_held_by_writes=self._options.is_held_by_writes,
-            may_join=self._options.may_join,
+            read_cabling=self._options.read_cabling,
         )
 
     def _build_planning_deps(self) -> PlanningDependencies:
@@ -269,7 +270,7 @@ class RolloutController(ManagedController):
     def _on_evidence(self, key: NamespacedName) -> None:
         """Enqueue the rollouts that target this device and wait for its health.
 
-        They are enqueued with a delay that merges updates, because one rollout may have a hundred targets.
+        They are enqueued with a delay that merges updates, because one rollout may have hundreds of targets.
         """
         self.fleet.note_change()
         for rollout in self.rollouts.cache.by_index(BY_DEVICE, str(key)):

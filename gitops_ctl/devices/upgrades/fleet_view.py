@@ -8,6 +8,7 @@ import asyncio
 from collections.abc import Callable, Collection, Iterable
 from typing import Final, Protocol
 
+from gitops_ctl.api.cisco.fields import MAX_TARGETS
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
@@ -23,7 +24,7 @@ from gitops_ctl.devices.upgrades.plan.fleet_scan import (
     FleetScanner,
     VersionKey,
 )
-from gitops_ctl.devices.upgrades.plan.spec import MAX_TARGETS, parse_plan
+from gitops_ctl.devices.upgrades.plan.spec import parse_plan
 from gitops_ctl.devices.upgrades.steps.planning import CachedFleet
 
 BATCH_SIZE: Final = 50

@@ -63,6 +63,7 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.fence import RevocationCause, fence_all
 from gitops_ctl.devices.upgrades.steps.invalidation import invalidate
 from gitops_ctl.devices.upgrades.steps.next_target import admit_next, merge_waiting
+from gitops_ctl.devices.upgrades.steps.outlook import build_outlook
 from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
 from gitops_ctl.devices.upgrades.steps.readiness import check_readiness
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
@@ -123,6 +124,7 @@ class RolloutPipeline:
         await self._apply_recoveries()
         policy = await self._deps.read_policy(self._rollout)
         self._account = self._get_worker_username(policy)
+        self._status_fields |= await build_outlook(self._deps, self._rollout, self._before)
 
         # The first reason to start nothing decides the status.
         if self._rollout.control.cancel:

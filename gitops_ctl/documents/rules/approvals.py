@@ -161,7 +161,7 @@ _RECEIPT: Final = (
     ApprovalField("upgradeUID", max_length=128),
     ApprovalField("receiptHash", "hash"),
 )
-_RECEIPTS: Final = ApprovalList("receipts", _RECEIPT, 1, 100)
+_RECEIPTS: Final = ApprovalList("receipts", _RECEIPT, 1, 500)
 _CLAIMS: Final = ApprovalList("claims", (ApprovalField("stage"), ApprovalField("claimedAt", "time")), 0, 6)
 _OUTCOME: Final = ApprovalField("outcome", choices=("DeviceRetired", "OutcomeVerifiedByHand"))
 _WINDOW: Final = ("notBefore", "notAfter")

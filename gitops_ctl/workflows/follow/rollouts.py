@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.model.names import ROLLOUT_KIND, ROLLOUT_UID_KEY, UPGRADE_KIND
+from gitops_ctl.devices.model.reload_window import find_bounds
 from gitops_ctl.devices.upgrades.explain.progress import describe_device, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing, describe_next_step
 from gitops_ctl.devices.upgrades.job import add_pull_request
@@ -156,5 +156,5 @@ class RolloutFollower:
     def _opens_soon(self, rollout: JsonObject, now: datetime) -> bool:
         spec = get_object(rollout, "spec")
         window = get_object(spec, "plan", "activationWindow") or get_object(spec, "activationApproval")
-        start = get_time(window, "notBefore")
+        start, _ = find_bounds(window, now)
         return start is not None and (start - now).total_seconds() < (self._timeout_s or _WINDOW_WAIT_S)

@@ -2,13 +2,13 @@
 
 from collections.abc import Collection
 from dataclasses import dataclass
-from datetime import datetime
 from itertools import chain, count
 from typing import Final
 
+from gitops_ctl.api.cisco.fields import DEFAULT_MAX_TARGETS
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model.reload_window import ReloadWindow
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
 from gitops_ctl.devices.upgrades.explain.settings_text import NPE_SOURCE
@@ -24,18 +24,24 @@ _REBOOT_TIMEOUT_S: Final = 5400
 
 @dataclass(frozen=True, slots=True)
 class UpgradeSettings:
-    """How the user wants an image rolled out. Without `url`, the image is read from the server's image directory."""
+    """How the user wants an image rolled out. Without `url`, the image is read from the server's image directory.
+
+    Without `at_once`, it goes at the pace of configuration changes.
+    """
 
     url: str = ""
-    window: tuple[datetime, datetime] | None = None
+    window: ReloadWindow | None = None
     pauses: bool = True
     soak_s: int | None = None
-    at_once: int = 1
+    at_once: int | None = None
     ignored: tuple[str, ...] = ()
 
 
 def build_plan(image: SoftwareImage, choice: TargetChoice, settings: UpgradeSettings) -> JsonObject:
-    """Build `spec.plan`, with the network check on and redundant devices kept apart."""
+    """Build `spec.plan`, in waves and with the network check on."""
+    at_once = settings.at_once or choice.at_once
+    names = [device.name for device in choice.devices]
+    limit: JsonObject = {"maxTargets": len(names)} if len(names) > DEFAULT_MAX_TARGETS else {}
     location: JsonObject = {"url": settings.url} if settings.url else {"stored": True}
     ignored: JsonObject = {"ignore": list(settings.ignored)} if settings.ignored else {}
     health: dict[str, JsonValue] = {"comparison": {"enabled": True, **ignored}}
@@ -49,20 +55,21 @@ def build_plan(image: SoftwareImage, choice: TargetChoice, settings: UpgradeSett
             "imageFamily": image.family,
             "sources": [{"name": NPE_SOURCE if image.is_npe else "server", "priority": 100, **location}],
         },
-        "targets": {"selector": {}, "devices": [device.name for device in choice.devices]},
-        "canaries": [{"name": cohort, "devices": list(names)} for cohort, names in choice.canaries.items()],
+        "targets": {"selector": {}, "devices": list(names), **limit},
+        "canaries": [{"name": cohort, "devices": list(first)} for cohort, first in choice.canaries.items()],
+        **({"untried": list(choice.untried)} if choice.untried else {}),
         "pauseAfterCanary": settings.pauses,
         "rebootTimeoutSeconds": _REBOOT_TIMEOUT_S,
         "budgets": {
-            "maxConcurrentTransfers": settings.at_once,
-            "maxUnavailable": settings.at_once,
+            "maxConcurrentTransfers": at_once,
+            "maxUnavailable": at_once,
             "keepRedundantApart": True,
+            "inWaves": True,
         },
         "health": health,
     }
     if settings.window:
-        start, end = map(to_rfc3339, settings.window)
-        plan |= {"strategy": PREPARE_ONLY, "activationWindow": {"notBefore": start, "notAfter": end}}
+        plan |= {"strategy": PREPARE_ONLY, "activationWindow": settings.window.to_json()}
     return plan
 
 

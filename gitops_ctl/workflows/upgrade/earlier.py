@@ -7,8 +7,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.model.reload_window import parse_reload_window
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing
+from gitops_ctl.devices.upgrades.plan.frozen import parse_frozen_rollout
 from gitops_ctl.documents.edit.location import DocumentLocation
 from gitops_ctl.workflows.upgrade.document import HEADER
 from gitops_ctl.workflows.upgrade.live import LiveFleet
@@ -21,7 +23,7 @@ class EarlierRollouts:
     Attributes:
         same: it has the requested plan, and waits for its approval.
         running: it is approved, and does what is requested.
-        halted, unapproved: the request replaces them.
+        halted, unapproved: the request replaces them. The first also has those that only wait for their night.
         ended: their files are no longer needed.
     """
 
@@ -62,10 +64,12 @@ def judge_earlier(
             earlier.same = name
         elif is_ours and "approval" not in spec:
             earlier.unapproved.append(name)
-        elif standing is RolloutStanding.HALTED:
+        elif standing is RolloutStanding.HALTED or (standing is RolloutStanding.BLOCKED and _waits_for_down(live)):
             earlier.halted.append(name)
         elif "approval" in spec and _has_settings(spec, plan) and set(requested) <= targets <= set(selected):
             earlier.running = name
+        elif is_ours and standing is RolloutStanding.SCHEDULED and targets <= set(selected):
+            earlier.halted.append(name)  # its night is moved
         else:
             raise Refused(
                 f"the upgrade {name} has other settings, is not finished, and includes {format_list(shared)}",
@@ -75,6 +79,15 @@ def judge_earlier(
     return earlier
 
 
+def _waits_for_down(live: JsonObject) -> bool:
+    """Return True if a switch went down after the approval. Only the approval of a new plan can accept that."""
+    rollout = parse_frozen_rollout(live)
+    if rollout is None or not rollout.plan.is_in_waves:
+        return False
+    accepted = get_list(live, "spec", "approval", "acceptedDown")
+    return any(name not in accepted for name in rollout.down_devices)
+
+
 def _list_targets(spec: JsonObject, live: JsonObject) -> set[str]:
     frozen = {get_str(target, "deviceName") for target in get_objects(live, "status", "frozenPlan", "targets")}
     return frozen.union(map(str, get_list(spec, "plan", "targets", "devices")))
@@ -82,5 +95,16 @@ def _list_targets(spec: JsonObject, live: JsonObject) -> set[str]:
 
 def _has_settings(spec: JsonObject, plan: JsonObject) -> bool:
     """Compare two plans without their switches, of which fewer need the image as an upgrade goes on."""
-    without = dict.fromkeys(("targets", "canaries"))
-    return {**get_object(spec, "plan"), **without} == {**plan, **without}
+    without = dict.fromkeys(("targets", "canaries", "untried"))
+    earlier = get_object(spec, "plan")
+    if _has_same_hours(earlier, plan):
+        without["activationWindow"] = None
+    return {**earlier, **without} == {**plan, **without}
+
+
+def _has_same_hours(earlier: JsonObject, plan: JsonObject) -> bool:
+    """Return True if the window of `plan` is a later night of the repeating window of `earlier`."""
+    old, new = (parse_reload_window(get_object(item, "activationWindow")) for item in (earlier, plan))
+    if old is None or new is None or not (old.is_daily and new.is_daily):
+        return False
+    return old.find_period(new.not_before) == (new.not_before, new.not_after)

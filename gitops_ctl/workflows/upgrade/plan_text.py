@@ -8,13 +8,15 @@ from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.model.device import APPS_NOT_ACCEPTED, Preflight
 from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.outlook_text import describe_outlook
 from gitops_ctl.devices.upgrades.plan.warnings import rollout_warnings
 
 
 def describe_plan(rollout: FrozenRollout) -> Iterator[str]:
     """Yield what an approval of the plan sets off."""
     yield f"Requested by {get_str(rollout.plan.obj, 'requestedBy')}"
-    yield from describe_settings(rollout.plan, count=len(rollout.targets), limit=rollout.effective.policy.unavailable)
+    yield from describe_settings(rollout.plan, count=len(rollout.targets), limit=rollout.at_once)
+    yield from describe_outlook(rollout)
     yield f"Plan hash: {rollout.plan_hash}"
 
 

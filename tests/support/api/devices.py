@@ -126,6 +126,7 @@ def a_sample(**members: Any) -> dict[str, Any]:
         "interfaces": [interface],
         "neighbors": [neighbor],
         "otherHosts": [neighbor],
+        "lastNeighbors": [neighbor],
         "addressing": {"complete": True, "hostname": "access-1", "addresses": ["192.0.2.2"], "gateways": ["192.0.2.1"]},
     }
     return {key: value for key, value in {**least, **members}.items() if value is not None}

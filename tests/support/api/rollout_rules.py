@@ -59,6 +59,7 @@ _FROZEN_FILE = {"name": "flash", "priority": 1, "url": "flash:cat9k.bin", "sha25
 _SCOPED = {**_SFTP_SOURCE, "deviceSelector": _LABELS}
 _ALL_AS_WELL = {**_SFTP_SOURCE, "deviceSelector": {}}
 
+_ZONED = {"notBefore": MOMENT, "notAfter": LATER, "timeZone": "Europe/Berlin"}
 _SCHEDULED = {"strategy": "PrepareOnly", "activationWindow": {"notBefore": MOMENT, "notAfter": LATER}}
 
 _PLAN_CASES = (
@@ -70,6 +71,13 @@ _PLAN_CASES = (
         cel=True,
     ),
     _plan("scheduled reloads", _SCHEDULED, {**_SCHEDULED, "strategy": "Reload"}, "activationWindow is for", cel=True),
+    _plan(
+        "zone of a window",
+        {**_SCHEDULED, "activationWindow": {**_ZONED, "repeat": "Daily"}},
+        {**_SCHEDULED, "activationWindow": _ZONED},
+        "timeZone is for",
+        cel=True,
+    ),
     _plan(
         "all devices are meant",
         {"targets": {"selector": {}, "allowAll": True}},
@@ -114,7 +122,7 @@ _PLAN_CASES = (
     _plan(
         "most targets",
         {"targets": {"selector": _LABELS, "maxTargets": 100}},
-        {"targets": {"selector": _LABELS, "maxTargets": 101}},
+        {"targets": {"selector": _LABELS, "maxTargets": 501}},
         "less than or equal to 100",
     ),
     _plan(
@@ -405,7 +413,7 @@ _STATUS_CASES = (
         {"recoveries": [a_recovery_status()] * 2},
         "Duplicate value",
     ),
-    _rollout_status("counts", {"counts": {"failed": 100}}, {"counts": {"failed": 101}}, "less than or equal to 100"),
+    _rollout_status("counts", {"counts": {"failed": 500}}, {"counts": {"failed": 501}}, "less than or equal to 500"),
 )
 
 ROLLOUT_CASES = (*_PLAN_CASES, *_BLOCK_CASES, *_STATUS_CASES)

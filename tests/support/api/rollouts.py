@@ -229,8 +229,15 @@ def full_plan() -> dict[str, Any]:
         installTimeoutSeconds=3600,
         rebootTimeoutSeconds=1800,
         maintenanceWindow={"notBefore": MOMENT, "notAfter": LATER},
+        untried=["core-1"],
         pauseAfterCanary=True,
-        budgets={"maxConcurrentTransfers": 1, "maxUnavailable": 1, "domains": [domain], "keepRedundantApart": True},
+        budgets={
+            "maxConcurrentTransfers": 1,
+            "maxUnavailable": 1,
+            "domains": [domain],
+            "keepRedundantApart": True,
+            "inWaves": True,
+        },
         workloads={"policy": "Drain", "drain": drain},
         health={
             "maxObservationAgeSeconds": 300,
@@ -244,10 +251,11 @@ def full_plan() -> dict[str, Any]:
 
 def a_full_rollout() -> dict[str, Any]:
     """A cancelled preparation with every block and the whole status."""
+    policy = a_policy_snapshot(yieldsToPlan=True)
     counts = ("total", "planned", "admitted", "inProgress", "succeeded", "failed", "blocked", "cancelled")
     obj = a_rollout(
         plan=full_plan(),
-        approval=an_approval(acceptedRestarts=[{"device": "switch-1", "application": "agent"}]),
+        approval=an_approval(acceptedRestarts=[{"device": "switch-1", "application": "agent"}], acceptedDown=["spare"]),
         activationApproval=an_activation(),
         preparationInvalidation=an_invalidation(),
         recovery=a_recovery(),
@@ -257,10 +265,10 @@ def a_full_rollout() -> dict[str, Any]:
         obj,
         observedGeneration=1,
         phase="Cancelled",
-        frozenPlan=a_frozen_plan(),
+        frozenPlan=a_frozen_plan(policy=policy),
         intentHash=DIGEST,
-        effectivePolicy={"epoch": 1, "policy": a_policy_snapshot(), "updatedAt": MOMENT},
-        policyTransition={"epoch": 2, "policy": a_policy_snapshot(), "startedAt": MOMENT},
+        effectivePolicy={"epoch": 1, "policy": policy, "updatedAt": MOMENT},
+        policyTransition={"epoch": 2, "policy": policy, "startedAt": MOMENT},
         approval={
             "planHash": DIGEST,
             "valid": True,
@@ -286,6 +294,8 @@ def a_full_rollout() -> dict[str, Any]:
             "cancellationPending": False,
             "cancelled": True,
         },
+        expectedWaves=3,
+        downDevices=[{"name": "spare", "holdsBack": ["switch-1"]}],
         counts=dict.fromkeys(counts, 1),
         targets=[a_target_status(transferPercent=50, abortTimerEndsAt=LATER)],
         recoveries=[a_recovery_status(settledAt=LATER)],

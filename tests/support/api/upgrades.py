@@ -237,7 +237,7 @@ def a_full_upgrade() -> dict[str, Any]:
         requireNetworkEvidence=True,
         strategy="PrepareOnly",
         rollbackOnFailure=True,
-        maintenanceWindow={"notBefore": MOMENT, "notAfter": LATER},
+        maintenanceWindow={"notBefore": MOMENT, "notAfter": LATER, "repeat": "Daily", "timeZone": "Europe/Berlin"},
         resumePolicy="Retry",
         maxRetries=3,
         installTimeoutSeconds=3600,

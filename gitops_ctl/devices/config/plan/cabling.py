@@ -54,10 +54,13 @@ class _Sighting(NamedTuple):
     is_out_of_band: bool
 
 
-def build_cabling(devices: Mapping[NamespacedName, DeviceState], hostnames: Mapping[NamespacedName, str]) -> "Cabling":
+def build_cabling(
+    devices: Mapping[NamespacedName, DeviceState], hostnames: Mapping[NamespacedName, str], *, remembers: bool = False
+) -> "Cabling":
     """Return the graph of the cables between these devices, from their CDP and LLDP neighbors.
 
-    `hostnames` has the name that a device announces, as an object name, if that is known.
+    `hostnames` has the name that a device announces, as an object name, if that is known. If it `remembers`, a device
+    that is down keeps the cables that it had.
     """
     return _build_once(
         frozenset(
@@ -67,7 +70,7 @@ def build_cabling(devices: Mapping[NamespacedName, DeviceState], hostnames: Mapp
                 item.aliases,
                 item.labels.get(REDUNDANCY_DOMAIN, ""),
                 item.labels.get(INDEPENDENT_SITE, ""),
-                item.neighbors,
+                item.neighbors if remembers or not item.is_remembered else None,
                 item.out_of_band,
                 item.gateways,
             )
@@ -76,7 +79,7 @@ def build_cabling(devices: Mapping[NamespacedName, DeviceState], hostnames: Mapp
     )
 
 
-@lru_cache(maxsize=1)
+@lru_cache(maxsize=2)
 def _build_once(places: frozenset[_Place]) -> "Cabling":
     """Build the cabling, or return the last one. A large change is planned once a second, and cables hardly change."""
     return Cabling({place.key: place for place in places})
@@ -89,6 +92,7 @@ class Cabling:
 
     Attributes:
         pairs: the devices that are kept apart for a shared address or name.
+        borders: the devices with a cable to a switch or router that is not managed.
     """
 
     def __init__(self, devices: Mapping[NamespacedName, _Place]) -> None:
@@ -101,6 +105,7 @@ class Cabling:
         }
         read = (key for key, item in devices.items() if item.neighbors is not None and item.gateways is not None)
         self._known = set(filter(self.count_neighbors, read))
+        self.borders = {item.device for item in certain if not item.is_out_of_band and item.peers.isdisjoint(devices)}
         self._host_uplinks = _group_host_uplinks(sightings)
 
         # The other end of a cable usually settles who a neighbor is. Otherwise each candidate counts as cabled.
@@ -149,6 +154,23 @@ class Cabling:
         if self._cuts_host(members, busy):
             return False
         return not any(_cuts_network(links, members, busy) for links in (self._paths, self._managed_paths))
+
+    def is_partner(self, device: NamespacedName, down: NamespacedName) -> bool:
+        """Return True if `device` stands in for `down`, so that losing both cuts off more than losing either.
+
+        A cable between them does not make it so: an access switch that is off is no partner of the switch above it.
+        """
+        if any(down in members for members in self._partners.get(device, ())):
+            return True
+        if self._list_domains([device]) & self._list_domains([down]) or self._cuts_host({device}, {down}):
+            return True
+        if down in self._devices and self._devices[down].neighbors is None and self._has_lone_gateway(device):
+            return self.get_site(device) == self.get_site(down)  # it may be the other gateway
+        return any(_backs_up(links, device, down) for links in (self._paths, self._managed_paths))
+
+    def _has_lone_gateway(self, device: NamespacedName) -> bool:
+        """Return True if the device has an HSRP or VRRP address, and no partner is known."""
+        return device in self._devices and bool(self._devices[device].gateways) and not self.has_partner(device)
 
     def _is_tied(self, device: NamespacedName, busy: Set[NamespacedName]) -> bool:
         """Return True if the device is cabled to a busy one, or in a pair with it."""
@@ -252,6 +274,12 @@ def _cuts_network(links: _Links, members: Set[NamespacedName], busy: Set[Namespa
         return True
     parts = _count_parts(links, neighbors, down)
     return parts > 1 and parts > _count_parts(links, neighbors, members)
+
+
+def _backs_up(links: _Links, device: NamespacedName, down: NamespacedName) -> bool:
+    """Return True if two neighbors of `down` can reach each other without it, but only through `device`."""
+    others = set(links.get(down, ())) - {device}
+    return len(others) > 1 and _count_parts(links, others, {down, device}) > _count_parts(links, others, {down})
 
 
 def _count_parts(links: _Links, nodes: Collection[NamespacedName], down: Set[NamespacedName]) -> int:

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import Final, TypeVar
 
+from gitops_ctl.api.cisco.fields import DEFAULT_MAX_TARGETS, MAX_TARGETS
 from gitops_ctl.core.name_formats import is_dns_label, is_printable, is_subdomain
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.policy.model import FleetPolicy, Protection, RiskGroup, WorkloadDrain
@@ -10,7 +11,6 @@ from gitops_ctl.devices.model.selector import Selector, check_key, parse_selecto
 from gitops_ctl.devices.model.strict_json import MalformedError, StrictReader, decode_object, pointer_to
 
 MAX_KEYS: Final = 16
-MAX_TARGETS: Final = 100
 MAX_RESERVATIONS: Final = 256
 MIN_LEDGER_BYTES: Final = 4096
 MAX_LEDGER_BYTES: Final = 262144
@@ -54,7 +54,9 @@ def read_policy(text: str) -> FleetPolicy:
         domain_transfers=transfers,
         domain_unavailable=unavailable,
         health_freshness_s=reader.read_int("healthFreshnessSeconds", 30, 3600),
-        max_campaign_targets=_read_limit(reader, "maxCampaignTargets", 1, MAX_TARGETS),
+        max_campaign_targets=reader.read_int(
+            "maxCampaignTargets", 1, MAX_TARGETS, default=DEFAULT_MAX_TARGETS, zero=DEFAULT_MAX_TARGETS
+        ),
         max_active_reservations=_read_limit(reader, "maxActiveReservations", 1, MAX_RESERVATIONS),
         max_ledger_bytes=_read_limit(reader, "maxLedgerBytes", MIN_LEDGER_BYTES, MAX_LEDGER_BYTES),
         ledger_name=_read_ledger_name(reader),

@@ -16,6 +16,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import order_fields, sha256_json
 from gitops_ctl.devices.model.receipt import source_identity_hash, validate_receipt
+from gitops_ctl.devices.model.reload_window import parse_reload_window
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED
@@ -265,10 +266,8 @@ def _validate_reference(
 def _build_activations(
     rollout: FrozenRollout, approval: JsonObject, prepared: Mapping[str, Upgrade]
 ) -> Mapping[str, Activation]:
-    opens = get_time(approval, "notBefore")
-    closes = get_time(approval, "notAfter")
-    assert opens is not None
-    assert closes is not None
+    window = parse_reload_window(approval)
+    assert window is not None
     hashed = authorization_hash(approval, campaign_uid=rollout.uid)
     return {
         uid: Activation(
@@ -276,8 +275,7 @@ def _build_activations(
             prepared_uid=prepared[uid].uid,
             receipt_hash=get_str(prepared[uid].receipt or {}, "receiptHash"),
             authorization_hash=hashed,
-            not_before=opens,
-            not_after=closes,
+            window=window,
         )
         for uid in rollout.by_device
     }

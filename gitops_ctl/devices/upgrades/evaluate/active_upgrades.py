@@ -106,20 +106,20 @@ class RolloutStage:
             return StageWait(RolloutProgress(phase, targets, message, reason, approved=True))
         if not self.activations or self.has_begun:
             return None
-        window = next(iter(self.activations.values()))
-        if now < window.not_before:
-            message = f"prepared; the activation window opens at {to_rfc3339(window.not_before)}"
+        start, end = next(iter(self.activations.values())).window.find_period(now)
+        if now < start:
+            message = f"prepared; the activation window opens at {to_rfc3339(start)}"
             targets = _mark_blocked(rollout, before, RolloutBlockReason.WINDOW_NOT_OPEN, message)
             progress = RolloutProgress(
                 RolloutPhase.PAUSED, targets, message, RolloutBlockReason.WINDOW_NOT_OPEN, approved=True
             )
-            return StageWait(progress, until=min(window.not_before, now + timedelta(seconds=WINDOW_POLL_S)))
+            return StageWait(progress, until=min(start, now + timedelta(seconds=WINDOW_POLL_S)))
         if not any(
             item.phase is TargetPhase.SUCCEEDED or item.reason == RolloutBlockReason.WINDOW_NOT_OPEN
             for item in before.values()
         ):
             return None
-        message = f"the activation window is open until {to_rfc3339(window.not_after)}"
+        message = f"the activation window is open until {to_rfc3339(end)}"
         targets = _mark_blocked(rollout, before, AUTHORIZED, message)
         return StageWait(RolloutProgress(RolloutPhase.EXECUTING, targets, message, approved=True), requeue=True)
 

@@ -17,7 +17,7 @@ from gitops_ctl.devices.model.health import HealthProblem, evaluate_member
 from gitops_ctl.devices.model.ledger.codec import Reservation, ReservationState
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.node import DeviceNode
-from gitops_ctl.devices.model.upgrade import Upgrade, find_retained
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_retained
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.eligibility import check_allowed
 from gitops_ctl.devices.upgrades.drain.model import format_name
@@ -27,7 +27,7 @@ from gitops_ctl.devices.upgrades.ledger.budgets import (
     EffectivePolicy,
     Fleet,
     ReserveRequest,
-    effective_policy,
+    build_rollout_policy,
     merge_members,
 )
 from gitops_ctl.devices.upgrades.ledger.lock import LockClaim
@@ -144,10 +144,16 @@ def validate_target(inputs: TargetInputs, *, initial: FrozenRollout, target: Fro
         target=target,
         device=inputs.device,
         node=inputs.node,
-        policy=effective_policy(rollout.effective.policy, record.policy, epoch=rollout.effective.number),
+        policy=build_rollout_policy(rollout, record.policy, reloads=_is_reload_next(inputs, rollout, target)),
         fleet=fleet,
         account=service_account_username(rollout.namespace, record.policy.network_management_account),
     )
+
+
+def _is_reload_next(inputs: TargetInputs, rollout: FrozenRollout, target: FrozenTarget) -> bool:
+    """Return False while a target of a PrepareOnly plan has yet to get its image."""
+    is_prepared = any(upgrade.name == target.child_name and upgrade.is_released for upgrade in inputs.upgrades)
+    return is_prepared or rollout.plan.strategy != PREPARE_ONLY
 
 
 def validate_admission(inputs: TargetInputs, *, initial: FrozenRollout, target: FrozenTarget) -> ValidTarget | Blocker:

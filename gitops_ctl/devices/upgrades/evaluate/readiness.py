@@ -9,9 +9,9 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import get_list
 from gitops_ctl.devices.model.device import Device, Preflight
+from gitops_ctl.devices.model.reload_window import find_bounds
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
@@ -38,7 +38,7 @@ def list_changed_targets(rollout: FrozenRollout, devices: Mapping[str, Device | 
 
 def describe_outdated(rollout: FrozenRollout, devices: Mapping[str, Device | None], *, now: datetime) -> str:
     """Say why a plan that has not started can no longer do what it shows. Return "" if it can."""
-    end = get_time(rollout.plan.activation_window, "notAfter")
+    _, end = find_bounds(rollout.plan.activation_window, now)
     if end is not None and end <= now:
         return "the time for its reloads has passed"
     if changed := list_changed_targets(rollout, devices):

@@ -15,6 +15,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objec
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME, CanaryResume
+from gitops_ctl.devices.upgrades.plan.spec import PlanSpec
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 
 MESSAGE_LIMIT: Final = 512
@@ -59,8 +60,6 @@ class TargetPhase(enum.StrEnum):
     CANCELLED = "Cancelled"
 
 
-BLOCKING_PHASES: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
-"""While an upgrade is in one of these, no other target is admitted."""
 _PROGRESSING: Final = frozenset({RolloutPhase.EXECUTING, RolloutPhase.SOAKING, RolloutPhase.CANCELLING})
 _COUNTED: Final = {
     TargetPhase.PLANNED: "planned",
@@ -162,6 +161,11 @@ def build_target_progress(
     # After a recovery, nothing reads the timer any more.
     timer = "" if upgrade.recovery else get_str(upgrade.status, "abortTimerEndsAt")
     return replace(progress, leaf_name=upgrade.name, leaf_uid=upgrade.uid, abort_timer_ends_at=timer)
+
+
+def get_blocking_phases(plan: PlanSpec) -> set[TargetPhase]:
+    """Return the phases of an upgrade in which no other target is admitted. In waves, a soak holds only its own place."""
+    return {TargetPhase.BLOCKED} if plan.is_in_waves else {TargetPhase.BLOCKED, TargetPhase.SOAKING}
 
 
 def initial_progress(target: FrozenTarget) -> TargetProgress:

@@ -18,6 +18,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.node import DeviceNode
+from gitops_ctl.devices.model.reload_window import ReloadWindow
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade, list_accepted_restarts
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
@@ -74,19 +75,15 @@ class Activation:
     prepared_uid: str
     receipt_hash: str
     authorization_hash: str
-    not_before: datetime
-    not_after: datetime
+    window: ReloadWindow
 
     def check_window(self, now: datetime) -> Blocker | None:
         """Return a blocker unless the window is open at `now`."""
-        if now < self.not_before:
-            return Blocker(
-                RolloutBlockReason.WINDOW_NOT_OPEN, f"the activation window opens at {to_rfc3339(self.not_before)}"
-            )
-        if now >= self.not_after:
-            return Blocker(
-                RolloutBlockReason.WINDOW_CLOSED, f"the activation window closed at {to_rfc3339(self.not_after)}"
-            )
+        start, end = self.window.find_period(now)
+        if now < start:
+            return Blocker(RolloutBlockReason.WINDOW_NOT_OPEN, f"the activation window opens at {to_rfc3339(start)}")
+        if now >= end:
+            return Blocker(RolloutBlockReason.WINDOW_CLOSED, f"the activation window closed at {to_rfc3339(end)}")
         return None
 
 
@@ -197,10 +194,7 @@ class UpgradePlan:
     def _window(self) -> JsonObject:
         if self.activation is None:
             return get_object(self.rollout.plan.obj, "maintenanceWindow")
-        return {
-            "notBefore": to_rfc3339(self.activation.not_before),
-            "notAfter": to_rfc3339(self.activation.not_after),
-        }
+        return self.activation.window.to_json()
 
     def diff(self, obj: JsonObject) -> str:
         """List the fields in which a stored upgrade differs from this plan, or return ""."""

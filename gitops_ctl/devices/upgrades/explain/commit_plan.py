@@ -7,6 +7,7 @@ from datetime import datetime
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.names import DEVICE_KIND, GROUP, POLICY_KEY
 from gitops_ctl.devices.upgrades.explain.preview import apply_defaults, format_forecast, preview_rollout
@@ -14,6 +15,7 @@ from gitops_ctl.devices.upgrades.explain.preview_inputs import load_from_documen
 from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
 from gitops_ctl.devices.upgrades.explain.standing import is_from_command
 from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanMembership
+from gitops_ctl.devices.upgrades.plan.outlook_text import describe_untried
 from gitops_ctl.devices.upgrades.plan.spec import parse_plan
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, ROLLOUT
@@ -60,9 +62,11 @@ def _preview_named(rollout: JsonObject, now: datetime) -> ObjectPlan:
     plan = parse_plan(get_object(apply_defaults(rollout, now=now), "spec", "plan"))
     names = [str(name) for name in get_list(plan.obj, "targets", "devices")]
     canaries = [name for cohort in plan.canaries for name in cohort.devices]
+    others = [name for name in names if name not in canaries and name not in plan.untried]
     lines = (
         f"Canaries: {format_list(canaries)}",
-        f"Then: {format_list([name for name in names if name not in canaries]) or 'no other switch'}",
+        f"Then: {format_list(others) or 'no other switch'}",
+        *describe_untried(plan),
         *describe_settings(plan, count=len(names), limit=plan.unavailable),
     )
     namespace = get_str(rollout, "metadata", "namespace")
@@ -79,6 +83,8 @@ def _describe_step(spec: JsonObject) -> Iterator[str]:
         restarts = get_objects(spec, "approval", "acceptedRestarts")
         if names := [f"{get_str(item, 'application')} on {get_str(item, 'device')}" for item in restarts]:
             yield f"These hosted applications restart: {format_list(names)}"
+        if down := get_strings(get_object(spec, "approval"), "acceptedDown"):
+            yield f"These switches may be down: {format_list(down, limit=len(down))}"
 
 
 def _format_waves(devices: tuple[DeviceForecast, ...]) -> Iterator[str]:

@@ -124,8 +124,8 @@ def format_forecast(rollout: JsonObject, forecast: PlanForecast) -> Iterator[str
 
 def _describe_order(plan: JsonObject, forecast: PlanForecast) -> str:
     waves = Counter(device.wave for device in forecast.devices if device.membership is PlanMembership.IN)
-    total = waves[0] + waves[1]
-    rest = f", then {waves[1]} more" if waves[1] else ""
+    total = waves.total()
+    rest = f", then {total - waves[0]} more" if total > waves[0] else ""
     pause = " after a resume" if rest and plan.get("pauseAfterCanary", True) else ""
     what = f"{get_str(plan, 'targetVersion')} by {get_str(plan, 'strategy')}"
     return f"{pluralize(total, 'device')} to {what}: {pluralize(waves[0], 'canary')} first{rest}{pause}."

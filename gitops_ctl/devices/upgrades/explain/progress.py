@@ -12,6 +12,7 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
+from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
 
 KIND: Final = "IOSXESoftwareRollout"
 HEALTH_WAIT: Final = "PostMutationHealthGate"
@@ -171,7 +172,7 @@ def group_by_wave(devices: Iterable[DeviceUpgradeProgress]) -> dict[int, tuple[D
 
 def wave_name(number: int) -> str:
     """Return the display name of a wave."""
-    return "canaries" if number == 0 else f"wave {number}"
+    return {CANARY_WAVE: "canaries", LAST_WAVE: "last, untried"}.get(number, f"wave {number}")
 
 
 def format_wave(number: int, devices: Sequence[DeviceUpgradeProgress]) -> str:

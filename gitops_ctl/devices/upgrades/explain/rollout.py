@@ -16,8 +16,9 @@ from gitops_ctl.devices.upgrades.evaluate.authorization import NOT_FROM_GIT
 from gitops_ctl.devices.upgrades.evaluate.control import get_effective_control, has_acknowledged
 from gitops_ctl.devices.upgrades.evaluate.readiness import PLAN_OUTDATED
 from gitops_ctl.devices.upgrades.evaluate.status import (
-    BLOCKING_PHASES,
     TargetPhase,
+    TargetProgress,
+    get_blocking_phases,
     get_recorded_fence,
     parse_target_progress,
 )
@@ -26,6 +27,7 @@ from gitops_ctl.devices.upgrades.explain.standing import is_from_command
 from gitops_ctl.devices.upgrades.explain.target import NEXT_RECONCILE, explain_target, is_attested
 from gitops_ctl.devices.upgrades.plan.epochs import BeginEpoch, FenceRollout, PublishEpoch
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.waves import LAST_WAVE
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED
 
@@ -301,7 +303,8 @@ def _explain_targets(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[
     progress_by_uid = parse_target_progress(inputs.rollout)
     admitted = [item for item in progress_by_uid.values() if item.leaf_name and item.reason != REARM_BLOCKED]
     lost = [item for item in progress_by_uid.values() if item.reason == HISTORY_LOST]
-    stopping = next((item.device_name for item in (*admitted, *lost) if item.phase in BLOCKING_PHASES), "")
+    phases = get_blocking_phases(rollout.plan)
+    stopping = next((item.device_name for item in (*admitted, *lost) if item.phase in phases), "")
     waits = _describe_canary_wait(rollout, {uid: item.phase for uid, item in progress_by_uid.items()})
     for target in rollout.targets:
         progress = progress_by_uid.get(target.device_uid)
@@ -309,8 +312,15 @@ def _explain_targets(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[
         unmet = None
         if phase is not TargetPhase.SUCCEEDED:
             held_back = waits if target.wave > 0 else ""
+            if target.wave == LAST_WAVE and _has_earlier_work(rollout, progress_by_uid):
+                held_back = waits or "it is untried, and goes after all others"
             unmet = explain_target(inputs, rollout, target, progress=progress, stopping=stopping, waits=held_back)
         yield TargetExplanation(target.device_name, target.wave, phase.value, unmet)
+
+
+def _has_earlier_work(rollout: FrozenRollout, progress: Mapping[str, TargetProgress]) -> bool:
+    succeeded = {uid for uid, item in progress.items() if item.phase is TargetPhase.SUCCEEDED}
+    return any(target.wave < LAST_WAVE and target.device_uid not in succeeded for target in rollout.targets)
 
 
 def _describe_canary_wait(rollout: FrozenRollout, phases: Mapping[str, TargetPhase]) -> str:

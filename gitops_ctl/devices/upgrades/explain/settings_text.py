@@ -1,30 +1,29 @@
 """Describes the settings of a plan to the person who approves it. No I/O."""
 
-import math
 from collections.abc import Iterator
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.duration import format_duration, format_estimate
-from gitops_ctl.core.json_fields import get_time
+from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.json_value import get_bool, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.model.reload_window import parse_reload_window
 from gitops_ctl.devices.upgrades.plan.spec import PlanSpec
 
 NPE_SOURCE: Final = "npe-image"
 """The name of the source tells the approver, who has no file, that the image lacks payload encryption."""
-_RELOAD_S: Final = 900
-"""An assumption, only for the warning about a short window."""
 
 
 def describe_settings(plan: PlanSpec, *, count: int, limit: int) -> Iterator[str]:
     """Yield how a plan upgrades its `count` switches, of which the fleet policy lets `limit` be down."""
-    start = get_time(plan.activation_window, "notBefore")
-    end = get_time(plan.activation_window, "notAfter")
+    window = parse_reload_window(plan.activation_window)
     at_once = min(plan.unavailable, limit)
 
     yield from _describe_image(plan)
-    if start and end:
-        yield f"The image goes out after the approval. Reloads start between {_format_time(start)} and {_format_time(end)}."
+    if window:
+        start, end = map(_format_time, (window.not_before, window.not_after))
+        yield f"The image goes out after the approval. Reloads start between {start} and {end}."
+        if window.is_daily:
+            yield f"The window repeats each day until all are done, by the clock of {window.zone or 'UTC'}."
     elif plan.strategy == "Reload":
         yield "Each switch reloads as soon as it has the image."
     else:
@@ -36,16 +35,11 @@ def describe_settings(plan: PlanSpec, *, count: int, limit: int) -> Iterator[str
 
     limited = f" The fleet policy does not allow {plan.unavailable}." if at_once < plan.unavailable else ""
     yield f"Switches down at a time: at most {at_once}.{limited}"
-    if at_once > 1 and get_bool(plan.obj, "budgets", "keepRedundantApart"):
-        yield "Switches that back each other up never reload together."
+    if at_once > 1 and plan.is_in_waves:
+        yield "After the canaries, the waves double up to that number."
+    if at_once > 1 and plan.keeps_redundant_apart:
+        yield "A switch never reloads together with its redundant partner, or with one on the way to it."
     yield from _describe_checks(plan, count)
-
-    needed_s = math.ceil(count / at_once) * (_RELOAD_S + plan.effective_wave_soak_s)
-    if start and end and needed_s > (end - start).total_seconds():
-        yield (
-            f"warning: at {format_estimate(_RELOAD_S)} for a reload, this takes {format_estimate(needed_s)}. "
-            "A switch that has not started in time keeps its version."
-        )
 
 
 def _describe_image(plan: PlanSpec) -> Iterator[str]:

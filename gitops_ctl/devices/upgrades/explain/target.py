@@ -8,10 +8,10 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.claim_gate import VERIFIED_BY_HAND
+from gitops_ctl.devices.model.reload_window import find_bounds
 from gitops_ctl.devices.model.upgrade import ACTIVATION_PHASES, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.model import DRAINING, OUTSIDE_WINDOW, RECOVERING, TIMED_OUT
@@ -201,9 +201,7 @@ def _explain_running(inputs: ExplainInputs, rollout: FrozenRollout, upgrade: Upg
 
 def _explain_window(now: datetime, upgrade: Upgrade) -> UnmetCondition | None:
     """Return why the upgrade's window is not open, or None. An activation has the window of its approval."""
-    window = get_object(upgrade.spec, "maintenanceWindow")
-    begins = get_time(window, "notBefore")
-    ends = get_time(window, "notAfter")
+    begins, ends = find_bounds(get_object(upgrade.spec, "maintenanceWindow"), now)
     if begins is not None and now < begins:
         left = int((begins - now).total_seconds())
         return UnmetCondition("MaintenanceWindowNotOpen", f"the window opens at {to_rfc3339(begins)}, in {left} s")

@@ -16,6 +16,7 @@ from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.ledger.codec import Ledger, decode_ledger, encode_ledger
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
+from gitops_ctl.devices.model.policy.local_default import is_default_policy
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerIdentity, LedgerRef
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord
 from gitops_ctl.kube.client import KubeClient
@@ -52,6 +53,7 @@ def parse_policy_record(obj: JsonObject) -> PolicyRecord:
         uid=get_str(obj, "metadata", "uid"),
         resource_version=get_str(obj, "metadata", "resourceVersion"),
         ledger_uid=get_str(annotations, names.LEDGER_UID),
+        is_default=is_default_policy(obj),
     )
 
 

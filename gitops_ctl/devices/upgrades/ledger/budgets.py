@@ -11,12 +11,14 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.name_formats import is_lock_id
 from gitops_ctl.devices.model.budgets import FLEET, Occupant, list_scopes
 from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, ReservationState, encode_ledger
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicySnapshot
 
 
@@ -37,6 +39,7 @@ class EffectivePolicy:
         domains: limits by topology key, for each key that has any budget.
         risk_groups: limits by group name.
         max_ledger_bytes: the policy's limit, not the absolute one.
+        accepted_down: devices that do not count while they are unavailable.
     """
 
     uid: str
@@ -47,6 +50,7 @@ class EffectivePolicy:
     risk_groups: Mapping[str, BudgetLimits]
     max_reservations: int
     max_ledger_bytes: int
+    accepted_down: Collection[NamespacedName] = ()
 
 
 def effective_policy(snapshot: PolicySnapshot, policy: FleetPolicy, *, epoch: int) -> EffectivePolicy:
@@ -60,6 +64,22 @@ def effective_policy(snapshot: PolicySnapshot, policy: FleetPolicy, *, epoch: in
         risk_groups={g.name: BudgetLimits(g.max_concurrent_transfers, g.max_unavailable) for g in policy.risk_groups},
         max_reservations=snapshot.max_reservations,
         max_ledger_bytes=snapshot.max_ledger_bytes,
+    )
+
+
+def build_rollout_policy(rollout: FrozenRollout, policy: FleetPolicy, *, reloads: bool) -> EffectivePolicy:
+    """Return the limits for a rollout's next upgrade. One that only copies the image does not `reload`.
+
+    The default fleet policy yields to a plan that goes in waves. A copy then waits for no device that is down.
+    """
+    limits = effective_policy(rollout.effective.policy, policy, epoch=rollout.effective.number)
+    if not rollout.effective.policy.yields_to_plan:
+        return limits
+    return dataclasses.replace(
+        limits,
+        fleet=BudgetLimits(rollout.plan.transfers, rollout.plan.unavailable if reloads else None),
+        domains=dict.fromkeys(limits.domains, BudgetLimits()),
+        accepted_down=rollout.accepted_down,
     )
 
 
@@ -110,10 +130,10 @@ def merge_members(members: Iterable[FleetMember]) -> Fleet:
 
 
 def _ambiguous_chassis(first: FleetMember, second: FleetMember) -> Blocker:
-    uids = " and ".join(sorted({first.device_uid, second.device_uid}))
+    names = " and ".join(sorted({str(first.key), str(second.key)}))
     return Blocker(
         RolloutBlockReason.FLEET_AMBIGUOUS,
-        f"chassis {first.physical_id} is claimed twice with different data (device UID {uids})",
+        f"chassis {first.physical_id} is claimed twice with different data, by {names}",
         holders=(first.physical_id,),
     )
 
@@ -214,11 +234,7 @@ def _is_same_request(existing: Reservation, requested: Reservation) -> bool:
 
 
 def _already_reserved(existing: Reservation, requested: Reservation) -> Blocker:
-    what = (
-        f"chassis {requested.physical_id}"
-        if existing.physical_id == requested.physical_id
-        else f"reservation {requested.id}"
-    )
+    what = "the device" if existing.physical_id == requested.physical_id else f"reservation {requested.id}"
     return Blocker(
         RolloutBlockReason.ALREADY_RESERVED,
         f"{what} is reserved by {format_holder(existing)} (rollout {existing.campaign_uid}, {existing.state}, "
@@ -237,13 +253,12 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
     if member is None or (member.device_uid, member.node_uid) != (record.device_uid, record.node_uid):
         return Blocker(
             RolloutBlockReason.TARGET_UNAVAILABLE,
-            f"chassis {record.physical_id} is not in the fleet as device {record.device_uid} on Node {record.node_uid}",
+            f"the device of upgrade {format_holder(record)} is no longer in the fleet with its chassis and its Node",
         )
     if member.unavailable:
         return Blocker(
             RolloutBlockReason.TARGET_UNAVAILABLE,
-            f"chassis {record.physical_id} is unavailable: unhealthy, in maintenance, or its evidence is missing "
-            "or stale",
+            f"{member.key.name} is unavailable: unhealthy, in maintenance, or its evidence is missing or stale",
         )
     requested = dict(record.domains)
     live = dict(member.domains)
@@ -286,11 +301,12 @@ def _list_exhausted(
     """
     record = request.record
     unlimited = BudgetLimits()
+    exclude = {*exclude, *(member.physical_id for member in fleet.unavailable if member.key in policy.accepted_down)}
     records = [item for item in ledger.reservations if item.physical_id not in exclude]
     reserved = [_to_occupant(item, fleet) for item in records]
     own = [held for held, item in zip(reserved, records, strict=True) if item.campaign_uid == record.campaign_uid]
     unavailable = [
-        Occupant(member.physical_id, f"chassis {member.physical_id}", dict(member.domains), member.groups)
+        Occupant(member.physical_id, member.key.name, dict(member.domains), member.groups)
         for member in fleet.unavailable
         if member.physical_id not in exclude
     ] + reserved

@@ -114,7 +114,8 @@ def decide_epoch(
         return fence
     if transition is not None:
         return _check_transition(transition, effective, frozen)
-    if current.semantic_hash != effective.policy.semantic_hash:
+    is_taken_over = effective.policy.yields_to_plan and not current.yields_to_plan
+    if is_taken_over or current.semantic_hash != effective.policy.semantic_hash:
         return _begin_next(current, effective, frozen)
     same = current.resource_version == effective.policy.resource_version
     return KeepEpoch() if same else RecordVersion(replace(effective.policy, resource_version=current.resource_version))
@@ -129,7 +130,7 @@ def _read_snapshot(observed: ObservedFleetPolicy, frozen: PolicySnapshot) -> Pol
     if observed.record is None:
         message = f"the policy {frozen.namespace}/{frozen.name} cannot be read: {observed.message}"
         return FenceRollout(FenceReason.POLICY_UNAVAILABLE, message)
-    return build_snapshot(observed.record)
+    return build_snapshot(observed.record, in_waves=frozen.yields_to_plan)
 
 
 def _begin_next(current: PolicySnapshot, effective: Epoch, frozen: PolicySnapshot) -> EpochDecision:
@@ -161,6 +162,7 @@ def merge_strictest(current: PolicySnapshot, others: Iterable[PolicySnapshot]) -
         freshness_s=least(lambda snapshot: snapshot.freshness_s),
         max_reservations=least(lambda snapshot: snapshot.max_reservations),
         max_ledger_bytes=least(lambda snapshot: snapshot.max_ledger_bytes),
+        yields_to_plan=all(snapshot.yields_to_plan for snapshot in compared),
         domains=tuple(_merge_domain(column) for column in columns),
     )
 

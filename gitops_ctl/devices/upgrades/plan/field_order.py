@@ -136,14 +136,15 @@ _PLAN: Final = (
     _pointer("rollbackOnFailure"),
     *_plain("installTimeoutSeconds", "rebootTimeoutSeconds"),
     _pointer("maintenanceWindow", _object(_WINDOW)),
-    _pointer("activationWindow", _object(_WINDOW)),
+    _pointer("activationWindow", _object((*_WINDOW, *_plain("repeat", "timeZone")))),
     _Field("canaries", _list_of(_plain("name", "devices"))),
+    *_plain("untried"),
     _pointer("pauseAfterCanary"),
     _required_object(
         "budgets",
         *_plain("maxConcurrentTransfers", "maxUnavailable"),
         _Field("domains", _list_of(_BUDGET)),
-        *_plain("keepRedundantApart"),
+        *_plain("keepRedundantApart", "inWaves"),
     ),
     _required_object("workloads", *_plain("policy"), _pointer("drain", _object(_DRAIN))),
     _required_object(

@@ -35,6 +35,11 @@ class FleetScan:
     membership_hash: str
 
     @property
+    def down(self) -> list[FleetMember]:
+        """The members that do not answer."""
+        return [member for member in self.members if member.is_down]
+
+    @property
     def digest(self) -> str:
         """A hash of what affects planning in the scan: the risk groups' members, and the malformed devices."""
         problems = [[item.device, item.check] for item in self.problems]

@@ -113,7 +113,7 @@ def plan_forecast(
         intent_hash=_compute_intent_hash(inputs, draft),
         frozen=frozen if isinstance(frozen, FrozenPlan) else None,
         unseen=unseen,
-        snapshot=build_snapshot(inputs.policy),
+        snapshot=build_snapshot(inputs.policy, in_waves=draft.plan.is_in_waves),
     )
 
 

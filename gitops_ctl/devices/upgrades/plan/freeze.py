@@ -9,17 +9,19 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.api.cisco.fields import MAX_PLAN_BYTES
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.encoding import sha256_text
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.model.reload_window import parse_reload_window
 from gitops_ctl.devices.model.strict_json import MalformedError
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.drain.eligibility import check_allowed
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan
-from gitops_ctl.devices.upgrades.plan.hashing import MAX_PLAN_BYTES, hash_and_size, intent_hash, plan_hash_input
+from gitops_ctl.devices.upgrades.plan.hashing import hash_and_size, intent_hash, plan_hash_input
 from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
 from gitops_ctl.devices.upgrades.plan.selection import Selection, select_devices
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord, PolicySnapshot, build_snapshot
@@ -161,9 +163,8 @@ def draft_plan(inputs: FreezeInput, *, observed: bool = True, secrets: bool = Tr
     except MalformedError as error:
         return PlanProblem(PlanReason.SELECTOR_INVALID, f"plan{error.pointer}: {error.message}")
     policy = inputs.policy.policy
-    selection = select_devices(
-        inputs.devices, plan=plan, namespace=inputs.namespace, policy_cap=policy.max_campaign_targets
-    )
+    cap = inputs.policy.get_max_targets(in_waves=plan.is_in_waves)
+    selection = select_devices(inputs.devices, plan=plan, namespace=inputs.namespace, policy_cap=cap)
     sources = freeze_sources(
         plan,
         required_keys=frozenset(policy.required_keys),
@@ -232,6 +233,8 @@ def _check_plan(inputs: FreezeInput, plan: PlanSpec) -> Iterator[PlanProblem]:
         )
     if plan.drain is not None and (message := check_allowed(plan.drain, inputs.policy.policy.drain)):
         yield PlanProblem(PlanReason.WORKLOAD_POLICY_UNSUPPORTED, message)
+    if (window := parse_reload_window(plan.activation_window)) and (message := window.find_problem()):
+        yield PlanProblem(PlanReason.WINDOW_INVALID, f"activationWindow: {message}")
     yield from _check_budgets(plan, inputs.policy.policy)
 
 
@@ -289,7 +292,7 @@ def _build_frozen_plan(
 ) -> FrozenPlan | FreezeProblem:
     meta = get_object(inputs.rollout, "metadata")
     policy = inputs.policy.policy
-    snapshot = build_snapshot(inputs.policy)
+    snapshot = build_snapshot(inputs.policy, in_waves=plan.is_in_waves)
     generation = get_int(meta, "generation")
     membership = inputs.fleet.membership_hash if policy.risk_groups else ""
     try:

@@ -1,9 +1,12 @@
 """Typed view of a rollout whose plan is frozen."""
 
+import math
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
 
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import reservation_id
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
@@ -64,6 +67,33 @@ class FrozenRollout:
     def freshness_s(self) -> int:
         """Maximum evidence age in seconds: the lower of the epoch's and the plan's."""
         return min(self.effective.policy.freshness_s, self.plan.max_age_s)
+
+    @property
+    def at_once(self) -> int:
+        """The most devices that the plan and the fleet policy let be down at a time."""
+        policy = self.effective.policy
+        return self.plan.unavailable if policy.yields_to_plan else min(self.plan.unavailable, policy.unavailable)
+
+    @property
+    def expected_waves(self) -> int:
+        """The manager's forecast from the cabling, or else one from `at_once` alone."""
+        return get_int(self.obj, "status", "expectedWaves") or math.ceil(len(self.targets) / self.at_once)
+
+    @property
+    def accepted_down(self) -> frozenset[NamespacedName]:
+        """The devices that the approval accepts as down."""
+        names = get_strings(get_object(self.obj, "spec", "approval"), "acceptedDown")
+        parts = (name.rpartition("/") for name in names)
+        return frozenset(NamespacedName(namespace or self.namespace, name) for namespace, _, name in parts)
+
+    @property
+    def down_devices(self) -> dict[str, tuple[str, ...]]:
+        """The devices that the status lists as down, each with the targets that it holds back."""
+        entries = get_objects(self.obj, "status", "downDevices")
+        return {get_str(entry, "name"): get_strings(entry, "holdsBack") for entry in entries}
+
+    def get_key(self, target: FrozenTarget) -> NamespacedName:
+        return NamespacedName(self.namespace, target.device_name)
 
     def evidence_limits(self, policy: FleetPolicy) -> EvidenceLimits:
         """Return the maximum evidence ages. The policy and epoch limit the fleet; the plan also limits targets."""

@@ -12,9 +12,6 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objec
 from gitops_ctl.devices.model.encoding import compact_json, order_fields, sha256_json, sorted_map
 from gitops_ctl.devices.upgrades.plan.field_order import order_intent, order_plan
 
-MAX_PLAN_BYTES: Final = 262144
-"""Limit for the encoded hash input."""
-
 SNAPSHOT_FIELDS: Final = (
     "name",
     "namespace",
@@ -32,6 +29,7 @@ SNAPSHOT_FIELDS: Final = (
     "ledgerUID",
     "maxActiveReservations",
     "maxLedgerSizeBytes",
+    "yieldsToPlan",
 )
 DOMAIN_FIELDS: Final = ("topologyKey", "maxConcurrentTransfers", "maxUnavailable")
 TARGET_FIELDS: Final = (

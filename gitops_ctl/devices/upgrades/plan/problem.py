@@ -16,6 +16,7 @@ class PlanReason(enum.StrEnum):
     NO_TARGETS = "NoTargets"
     TOO_MANY_TARGETS = "TooManyTargets"
     BUDGET_KEY_UNKNOWN = "BudgetKeyUnknown"
+    WINDOW_INVALID = "WindowInvalid"
     CANARIES_INVALID = "CanariesInvalid"
     SOURCES_INVALID = "SourcesInvalid"
     SOURCE_SECRET_INVALID = "SourceSecretInvalid"  # noqa: S105  a reason

@@ -3,11 +3,13 @@
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
+from gitops_ctl.api.cisco.fields import MAX_TARGETS
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.names import COHORT
 from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
-from gitops_ctl.devices.upgrades.plan.spec import MAX_TARGETS, PlanSpec
+from gitops_ctl.devices.upgrades.plan.spec import PlanSpec
+from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE, MAIN_WAVE
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,15 +19,19 @@ class Selection:
     Attributes:
         canaries: the cohort of each device that is upgraded first, by device name. All others follow in a second wave.
         problems: what makes the selection invalid, in the order of the checks.
+        untried: the names of the devices that go after that wave.
     """
 
     devices: tuple[Device, ...]
     canaries: Mapping[str, str]
     problems: tuple[PlanProblem, ...]
+    untried: tuple[str, ...] = ()
 
     def get_wave(self, device: Device) -> int:
-        """Return 0 for a canary and 1 for any other device."""
-        return 0 if device.name in self.canaries else 1
+        """Return the wave of a selected device."""
+        if device.name in self.canaries:
+            return CANARY_WAVE
+        return LAST_WAVE if device.name in self.untried else MAIN_WAVE
 
 
 def target_cap(plan_cap: int, policy_cap: int) -> int:
@@ -48,9 +54,8 @@ def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str,
         *_check_count(selected, target_cap(plan.max_targets, policy_cap)),
     )
     canaries = {name: canary.name for canary in plan.canaries for name in canary.devices}
-    return Selection(
-        tuple(selected), canaries, (*problems, *(() if problems else _check_canaries(selected, plan, namespace)))
-    )
+    problems = problems or tuple(_check_canaries(selected, plan, namespace))
+    return Selection(tuple(selected), canaries, problems, plan.untried)
 
 
 def _select_named(selected: list[Device], name: str, namespace: str) -> Selection:
@@ -113,9 +118,11 @@ def _check_canaries(selected: list[Device], plan: PlanSpec, namespace: str) -> I
                 yield problem(f"canary {canary.name} lists it, but the selector does not match it", name)
             elif cohorts[name] != canary.name:
                 yield problem(f"canary {canary.name} lists it, but its cohort is {cohorts[name] or 'none'}", name)
-    uncovered = sorted(
-        {cohort for cohort in cohorts.values() if cohort} - {canary.name for canary in plan.canaries if canary.devices}
-    )
+    for name in plan.untried:
+        if name in named or name not in cohorts:
+            yield problem("untried lists it, but it is a canary or no target", name)
+    to_try = {cohort for name, cohort in cohorts.items() if cohort and name not in plan.untried}
+    uncovered = sorted(to_try - {canary.name for canary in plan.canaries if canary.devices})
     if uncovered:
         yield problem(f"no canary for cohort {format_list(uncovered)}")
 

@@ -6,13 +6,17 @@ A snapshot is published in the rollout's status and is part of the plan hash, so
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
+from gitops_ctl.api.cisco.fields import DEFAULT_MAX_TARGETS, MAX_TARGETS
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_objects, get_str
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, semantic_hash, structural_hash
 
 
 @dataclass(frozen=True, slots=True)
 class PolicyRecord:
-    """The fleet policy and the identity of its ConfigMap. `ledger_uid` is "" until a reservation ledger is bound."""
+    """The fleet policy and the identity of its ConfigMap. `ledger_uid` is "" until a reservation ledger is bound.
+
+    It `is_default` if it came with the installation, and no administrator has taken it over.
+    """
 
     policy: FleetPolicy
     name: str
@@ -20,6 +24,17 @@ class PolicyRecord:
     uid: str
     resource_version: str
     ledger_uid: str
+    is_default: bool = False
+
+    def get_max_targets(self, *, in_waves: bool) -> int:
+        """Return the most devices of one rollout."""
+        return MAX_TARGETS if in_waves and self.yields else self.policy.max_campaign_targets
+
+    @property
+    def yields(self) -> bool:
+        """True if it is the default policy, and nobody has edited its limits for upgrades."""
+        limits = (self.policy.max_concurrent_transfers, self.policy.max_campaign_targets)
+        return self.is_default and limits == (1, DEFAULT_MAX_TARGETS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +55,10 @@ class SnapshotDomain:
 
 @dataclass(frozen=True, slots=True)
 class PolicySnapshot:
-    """The fleet policy's identity and limits as a rollout records them. `max_targets` is the policy's, not a plan's."""
+    """The fleet policy's identity and limits as a rollout records them. `max_targets` is the policy's, not a plan's.
+
+    If it `yields_to_plan`, the plan's limits on transfers and unavailable devices replace these.
+    """
 
     name: str
     namespace: str
@@ -58,6 +76,7 @@ class PolicySnapshot:
     ledger_uid: str
     max_reservations: int
     max_ledger_bytes: int
+    yields_to_plan: bool = False
 
     def to_json(self) -> JsonObject:
         """Return the snapshot as stored in the rollout's status. The plan hash depends on the order of the keys."""
@@ -78,11 +97,15 @@ class PolicySnapshot:
             "ledgerUID": self.ledger_uid,
             "maxActiveReservations": self.max_reservations,
             "maxLedgerSizeBytes": self.max_ledger_bytes,
+            **({"yieldsToPlan": True} if self.yields_to_plan else {}),
         }
 
 
-def build_snapshot(record: PolicyRecord) -> PolicySnapshot:
-    """Copy the identity and limits of the fleet policy and its reservation ledger, and compute the policy's hashes."""
+def build_snapshot(record: PolicyRecord, *, in_waves: bool = False) -> PolicySnapshot:
+    """Copy the identity and limits of the fleet policy and its reservation ledger, and compute the policy's hashes.
+
+    For a plan that goes `in_waves`, the default policy yields.
+    """
     policy = record.policy
     return PolicySnapshot(
         name=record.name,
@@ -91,7 +114,7 @@ def build_snapshot(record: PolicyRecord) -> PolicySnapshot:
         resource_version=record.resource_version,
         semantic_hash=semantic_hash(policy),
         structural_hash=structural_hash(policy),
-        max_targets=policy.max_campaign_targets,
+        max_targets=record.get_max_targets(in_waves=in_waves),
         transfers=policy.max_concurrent_transfers,
         unavailable=policy.max_unavailable,
         domains=tuple(
@@ -104,6 +127,7 @@ def build_snapshot(record: PolicyRecord) -> PolicySnapshot:
         ledger_uid=record.ledger_uid,
         max_reservations=policy.max_active_reservations,
         max_ledger_bytes=policy.max_ledger_bytes,
+        yields_to_plan=in_waves and record.yields,
     )
 
 
@@ -126,6 +150,7 @@ def parse_snapshot(obj: JsonObject) -> PolicySnapshot:
         ledger_uid=get_str(obj, "ledgerUID"),
         max_reservations=get_int(obj, "maxActiveReservations"),
         max_ledger_bytes=get_int(obj, "maxLedgerSizeBytes"),
+        yields_to_plan=get_bool(obj, "yieldsToPlan"),
     )
 
 

@@ -6,6 +6,7 @@ The CRD validates all bounds. Defaults are applied here, so that a plan from a f
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.api.cisco.fields import DEFAULT_MAX_TARGETS
 from gitops_ctl.api.cisco.placeholders import UNSPECIFIED
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
@@ -15,7 +16,6 @@ from gitops_ctl.devices.model.policy.model import WorkloadDrain
 DRAIN: Final = "Drain"
 NO_REBOOT: Final = "NoReboot"
 """The strategy that asks a device to activate a version for its next boot, without a reload."""
-MAX_TARGETS: Final = 100
 DEFAULT_AGE_S: Final = 300
 DEFAULT_CANARY_SOAK_S: Final = 600
 DEFAULT_WAVE_SOAK_S: Final = 300
@@ -116,7 +116,16 @@ class PlanSpec:
 
     @property
     def keeps_redundant_apart(self) -> bool:
-        return get_bool(self.obj, "budgets", "keepRedundantApart")
+        return self.is_in_waves or get_bool(self.obj, "budgets", "keepRedundantApart")
+
+    @property
+    def is_in_waves(self) -> bool:
+        return get_bool(self.obj, "budgets", "inWaves")
+
+    @property
+    def untried(self) -> tuple[str, ...]:
+        """The names of the targets that go last, without a canary."""
+        return get_strings(self.obj, "untried")
 
     @property
     def has_network_gate(self) -> bool:
@@ -149,7 +158,7 @@ def parse_plan(obj: JsonObject) -> PlanSpec:
         selector=parse_selector(get_object(targets, "selector"), "/targets/selector"),
         allow_all=get_bool(targets, "allowAll"),
         device=device,
-        max_targets=get_int(targets, "maxTargets", default=MAX_TARGETS),
+        max_targets=get_int(targets, "maxTargets", default=DEFAULT_MAX_TARGETS),
         sha256=get_str(image, "sha256"),
         image_family="" if device and family == UNSPECIFIED else family,
         sources=tuple(_parse_source(item) for item in get_objects(image, "sources")),

@@ -164,6 +164,8 @@ def _build_approval(inputs: RolloutProposalInputs) -> JsonObject:
     ]
     if restarts:
         approval["acceptedRestarts"] = restarts
+    if down := inputs.rollout.down_devices:
+        approval["acceptedDown"] = list(down)
     return approval
 
 

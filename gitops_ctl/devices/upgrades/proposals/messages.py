@@ -18,12 +18,15 @@ from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.model.network_gate import NetworkRules
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, is_stored_image
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
+from gitops_ctl.devices.upgrades.plan.outlook_text import describe_outlook
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.plan.warnings import rollout_warnings
+from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
 
 _NO_CHECK: Final = "not run yet"
 _BAD: Final = frozenset({"Fail", "Unknown"})
 _MAX_NAMES = 10
+_MAX_TARGET_LINES: Final = 100
 _WINDOW_NOTE = (
     "no upgrade or activation starts outside it, but started work may continue after it ends: installation, "
     "reboot, commit, and a rollback within the reboot timeout"
@@ -43,7 +46,7 @@ def approval_text(
     family = rollout.plan.image_family or "not declared"
     lines = [
         f"Approve rollout {name}: {rollout.plan.target_version} on {len(rollout.targets)} devices",
-        "Nothing starts until this is merged. Devices then start one by one, within the budgets, canaries first.",
+        "Nothing starts until this is merged. Devices then start within the budgets, canaries first.",
         f"Plan hash: {rollout.plan_hash}",
         f"Image: sha256 {rollout.plan.sha256}, family {family}, strategy {rollout.plan.strategy}",
         f"Policy: {rollout.frozen.namespace}/{rollout.frozen.name}, epoch {rollout.effective.number}",
@@ -55,10 +58,7 @@ def approval_text(
             if preflights[device].hosted_apps
         ),
         "Targets in start order: wave, device, running version -> target, source, preflight",
-        *(
-            _format_target(rollout, target, preflights.get(target.device_name))
-            for target in sort_targets(rollout.targets)
-        ),
+        *_list_targets(rollout, preflights),
         (
             f"By hand: add `approval: {{planHash: {rollout.plan_hash}}}` to the rollout's spec, in a commit signed "
             "by someone with the verb approve; `gitops-ctl rollout approve` prepares it."
@@ -124,12 +124,25 @@ def sort_targets(targets: Sequence[FrozenTarget]) -> Sequence[FrozenTarget]:
     return sorted(targets, key=lambda target: (target.wave, target.device_name))
 
 
-def _format_target(rollout: FrozenRollout, target: FrozenTarget, preflight: Preflight | None) -> str:
+def _list_targets(rollout: FrozenRollout, preflights: Mapping[str, Preflight]) -> Iterator[str]:
+    """Yield a line for each target. In a large plan, those that are alike share one, so that a pull request has all."""
+    size = 1 if len(rollout.targets) <= _MAX_TARGET_LINES else _MAX_NAMES
+    groups: dict[tuple[str, str, str], list[str]] = defaultdict(list)
+    for target in sort_targets(rollout.targets):
+        wave = {CANARY_WAVE: "canary", LAST_WAVE: "last, untried"}.get(target.wave, f"wave {target.wave}")
+        details = _format_details(rollout, target, preflights.get(target.device_name))
+        groups[wave, details, target.device_name if size == 1 else ""].append(target.device_name)
+
+    for (wave, details, _), names in groups.items():
+        for first in range(0, len(names), size):
+            yield f"{wave}: {', '.join(names[first : first + size])} {details}"
+
+
+def _format_details(rollout: FrozenRollout, target: FrozenTarget, preflight: Preflight | None) -> str:
     running = (preflight.running_version if preflight is not None else "") or "unknown"
     url = target.source.url
     source = f"{target.source.name} ({target.source.local_path or _redact_url(url)})" if url else target.source.name
-    wave = "canary" if target.wave == 0 else f"wave {target.wave}"
-    return f"{wave}: {target.device_name} {running} -> {rollout.plan.target_version}, source {source}, preflight {format_preflight(preflight)}"
+    return f"{running} -> {rollout.plan.target_version}, source {source}, preflight {format_preflight(preflight)}"
 
 
 def format_preflight(preflight: Preflight | None) -> str:
@@ -165,6 +178,8 @@ def summarize_plan(rollout: FrozenRollout, allowed: Mapping[str, Sequence[str]])
     """
     yield from _describe_budgets(rollout)
     yield from _describe_timing(rollout)
+    if rollout.plan.is_in_waves or rollout.plan.untried:
+        yield from describe_outlook(rollout)
     yield from _describe_gates(rollout)
     yield from _describe_comparison(rollout)
     yield from _describe_risk_groups(rollout)
@@ -178,21 +193,17 @@ def summarize_plan(rollout: FrozenRollout, allowed: Mapping[str, Sequence[str]])
 def _describe_budgets(rollout: FrozenRollout) -> Iterator[str]:
     plan = rollout.plan
     policy = rollout.effective.policy
-    transfers = min(plan.transfers, policy.transfers)
-    unavailable = min(plan.unavailable, policy.unavailable)
-    yield f"Budgets of this rollout: at most {_format_limits(transfers, unavailable)} at a time"
-    yield (
-        f"Budgets of all rollouts in the fleet: at most {_format_limits(policy.transfers, policy.unavailable)}, "
-        "including unhealthy devices"
-    )
-    if get_bool(plan.obj, "budgets", "keepRedundantApart"):
+    fleet = (plan.transfers, plan.unavailable) if policy.yields_to_plan else (policy.transfers, policy.unavailable)
+    yield f"Budgets of this rollout: at most {_format_limits(min(plan.transfers, fleet[0]), rollout.at_once)} at a time"
+    yield f"Budgets of all rollouts in the fleet: at most {_format_limits(*fleet)}, including unhealthy devices"
+    if plan.keeps_redundant_apart:
         yield "Devices that are cabled to each other or back each other up are not reloaded together"
     for domain in plan.domains:
         yield (
             f"Budget of this rollout in each {domain.key}: "
             f"{_format_limits(domain.transfers or None, domain.unavailable or None)}"
         )
-    for limit in policy.domains:
+    for limit in () if policy.yields_to_plan else policy.domains:
         yield f"Budget of all rollouts in each {limit.key}: {_format_limits(limit.transfers, limit.unavailable)}"
 
 
@@ -227,8 +238,9 @@ def _describe_timing(rollout: FrozenRollout) -> Iterator[str]:
     else:
         yield "Maintenance window: none; the first device is changed right after the approval"
     if reloads:
+        again = ", and at the same hours each day until all are done" if "repeat" in reloads else ""
         yield (
-            f"Reloads: from {get_str(reloads, 'notBefore')} until {get_str(reloads, 'notAfter')}; "
+            f"Reloads: from {get_str(reloads, 'notBefore')} until {get_str(reloads, 'notAfter')}{again}; "
             "this approval covers them"
         )
     yield (

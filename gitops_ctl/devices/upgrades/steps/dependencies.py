@@ -1,6 +1,6 @@
 """Dependencies of the rollout steps, and uncached reads of a target's inputs."""
 
-from collections.abc import Awaitable, Callable, Mapping, Set
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 
 from gitops_ctl.core.clock import Clock
@@ -22,6 +22,7 @@ from gitops_ctl.devices.upgrades.plan.freeze import is_history_lost
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.plan.waves import ReloadCabling, UnknownCabling
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT, UPGRADE
@@ -40,7 +41,7 @@ class StepDependencies:
         secrets: reads the metadata and `allowed*` keys of a rollout's source Secrets, uncached.
         get_cached_device: only for display, or for values that are read again before they are acted on.
         is_held_by_writes: returns True while the cabling keeps a device apart from a configuration write.
-        may_join: returns True if the cabling lets a device be down together with some others.
+        read_cabling: returns what the cabling means for reloads.
         ledger_size: the last observed size of the ledger.
     """
 
@@ -51,7 +52,7 @@ class StepDependencies:
     secrets: Callable[[FrozenRollout], Awaitable[Mapping[str, SourceSecret]]]
     get_cached_device: Callable[[NamespacedName], Device | None]
     is_held_by_writes: Callable[[NamespacedName], bool] = lambda _device: False
-    may_join: Callable[[NamespacedName, Set[NamespacedName]], bool] = lambda _device, _busy: False
+    read_cabling: Callable[[], ReloadCabling] = UnknownCabling
     ledger_size: LedgerSize = field(default_factory=LedgerSize)
 
     @property
@@ -74,6 +75,11 @@ class StepDependencies:
         """Read the policy ConfigMap that the plan was frozen with."""
         obj = await self.client.find(CONFIG_MAP.path(initial.frozen.namespace, initial.frozen.name))
         return observe_policy(obj)
+
+    async def read_fleet(self, rollout: FrozenRollout) -> FleetScan | None:
+        """Scan the fleet under the live policy. Return None if that is unusable, or the informers have not synced."""
+        live = (await self.read_policy(rollout)).record
+        return None if live is None else self.fleet(live.policy, rollout.evidence_limits(live.policy))
 
     async def read_upgrade(self, namespace: str, name: str) -> Upgrade | None:
         """Read an upgrade, if it exists."""

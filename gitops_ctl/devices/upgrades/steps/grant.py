@@ -44,7 +44,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
-from gitops_ctl.devices.upgrades.steps.spacing import check_spacing, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_reloading
 from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
@@ -264,14 +264,18 @@ class _GrantContext:
         A granted upgrade of a device that the plan keeps apart from this one blocks too.
         """
         upgrade = checked.upgrade
+        valid = checked.valid
         if self.rollout.plan.keeps_redundant_apart and upgrade.strategy != PREPARE_ONLY:
             waiting = (ReservationState.RESERVED, ReservationState.BOUND)
             granted = await list_reloading(
                 self.deps, (item for item in ledger.reservations if item.state not in waiting)
             )
-            if blocker := check_spacing(self.deps, NamespacedName(upgrade.namespace, upgrade.device_name), granted):
+            cabling = self.deps.read_cabling()
+            device = NamespacedName(upgrade.namespace, upgrade.device_name)
+            if blocker := check_spacing(cabling, device, granted):
                 return blocker
-        valid = checked.valid
+            if self.rollout.plan.is_in_waves and (blocker := check_partners(cabling, device, valid.fleet.unavailable)):
+                return blocker
         return await check_unavailable_budget(self.deps, ledger, valid.policy, valid.fleet, checked.upgrade)
 
     async def grant_in_status(self) -> GrantResult | Blocker:

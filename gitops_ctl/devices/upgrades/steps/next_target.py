@@ -1,37 +1,55 @@
 """Picks the next target of a rollout and admits it."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Set
 from dataclasses import replace
-from typing import Final
+from datetime import datetime, timedelta
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
 from gitops_ctl.devices.upgrades.evaluate.status import (
-    BLOCKING_PHASES,
     RolloutPhase,
     RolloutProgress,
     TargetPhase,
     TargetProgress,
     build_target_progress,
+    get_blocking_phases,
 )
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.plan.waves import LAST_WAVE, ReloadCabling, UnknownCabling, compute_wave_size
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
-from gitops_ctl.devices.upgrades.steps.spacing import check_spacing, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_reloading
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, TargetStepResult, TargetSteps
 
 _ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
+_IN_PROGRESS: Final = _ACTIVE_PHASES | {TargetPhase.SOAKING}
+_CLOSING_MARGIN: Final = timedelta(minutes=2)
+
+
+class _Spacing(NamedTuple):
+    """The devices that the next target may have to stay apart from."""
+
+    cabling: ReloadCabling
+    reloading: Set[NamespacedName]
+    unavailable: Sequence[FleetMember]
+
+    def check(self, device: NamespacedName) -> Blocker | None:
+        blocker = check_spacing(self.cabling, device, self.reloading)
+        return blocker or check_partners(self.cabling, device, self.unavailable)
 
 
 async def admit_next(
     steps: TargetSteps, upgrades: Mapping[str, Upgrade], results: dict[str, TargetStepResult]
 ) -> RolloutProgress | Blocker:
-    """Admit the first eligible target in name order, unless an upgrade is soaking or blocked.
+    """Admit the first eligible target, unless an upgrade is blocked, or soaks in a plan that does not go in waves.
 
     Args:
         upgrades: the rollout's upgrades, by name.
@@ -42,10 +60,19 @@ async def admit_next(
     """
     rollout = steps.rollout
     budgets = BudgetPrecheck()
-    if message := _describe_stop(upgrades, results):
+    if message := _describe_stop(rollout, upgrades, results):
         return _build_progress(rollout, results, message)
 
     waiting = _list_waiting(rollout, results)
+    if waiting and (opens := _find_next_opening(steps)):
+        return _wait_for_window(rollout, results, opens)
+    if waiting and _is_wave_full(rollout, results, waiting[0].wave):
+        return _build_progress(rollout, results, "")
+
+    cabling = steps.deps.read_cabling() if rollout.plan.keeps_redundant_apart else UnknownCabling()
+    if rollout.plan.is_in_waves:
+        waiting.sort(key=lambda target: cabling.rank(rollout.get_key(target)))
+
     wait_message = ""
     # Such a device may be about to reload without a reservation, so no budget counts it (ADR 0017).
     lost = [target for target in waiting if _has_lost_journal(steps, target)]
@@ -53,9 +80,9 @@ async def admit_next(
         waiting = lost
         wait_message = f"waiting for {lost[0].device_name}: {HISTORY_LOST}"
 
-    reloading = await _list_kept_apart(steps)
+    spacing = await _read_spacing(steps, cabling)
     for target in waiting:
-        outcome = await _try_to_admit(steps, target, reloading, budgets)
+        outcome = await _try_to_admit(steps, target, spacing, budgets)
         upgrade = upgrades.get(steps.stage.upgrade_name(target))
         if not isinstance(outcome, Blocker):
             reason = "ReservationGranted" if upgrade is None else "PolicyEpochRearmed"
@@ -75,21 +102,61 @@ async def admit_next(
 
 
 async def _try_to_admit(
-    steps: TargetSteps, target: FrozenTarget, reloading: set[NamespacedName], budgets: BudgetPrecheck
+    steps: TargetSteps, target: FrozenTarget, spacing: _Spacing, budgets: BudgetPrecheck
 ) -> AdmittedTarget | Blocker:
     """Admit a target, unless it must stay apart from a reloading device or its budget is still used up."""
-    device = NamespacedName(steps.rollout.namespace, target.device_name)
-    if blocker := check_spacing(steps.deps, device, reloading):
+    if blocker := spacing.check(steps.rollout.get_key(target)):
         return blocker
     if blocker := _recheck_budget(steps, target, budgets):
         return blocker
     return await admit(steps.deps, steps.rollout, target, activation=steps.stage.activation(target), budgets=budgets)
 
 
-def _describe_stop(upgrades: Mapping[str, Upgrade], results: Mapping[str, TargetStepResult]) -> str:
+def _find_next_opening(steps: TargetSteps) -> datetime | None:
+    """Return when a repeating window opens again, if it is closed or about to close. Otherwise return None.
+
+    A device that is admitted in the last moment would miss the window, and stay locked for the day.
+    """
+    activation = next(iter(steps.stage.activations.values()), None)
+    if activation is None or not activation.window.is_daily:
+        return None
+
+    window = activation.window
+    now = steps.deps.clock.wall()
+    margin = min(_CLOSING_MARGIN, (window.not_after - window.not_before) / 10)
+    start, _ = window.find_period(now + margin)
+    return start if start > now else None
+
+
+def _wait_for_window(
+    rollout: FrozenRollout, results: Mapping[str, TargetStepResult], opens: datetime
+) -> RolloutProgress:
+    reason = RolloutBlockReason.WINDOW_NOT_OPEN
+    message = f"the activation window opens again at {to_rfc3339(opens)}"
+    progress = _build_progress(rollout, results, message, reason)
+    if _count(results, _IN_PROGRESS):
+        return progress
+    return RolloutProgress(RolloutPhase.PAUSED, progress.targets, message, reason, approved=True)
+
+
+def _is_wave_full(rollout: FrozenRollout, results: Mapping[str, TargetStepResult], wave: int) -> bool:
+    if not rollout.plan.is_in_waves and wave != LAST_WAVE:
+        return False
+    size = compute_wave_size(wave, limit=rollout.at_once, successes=_count(results, {TargetPhase.SUCCEEDED}))
+    return _count(results, _IN_PROGRESS) >= size
+
+
+def _count(results: Mapping[str, TargetStepResult], phases: Set[TargetPhase]) -> int:
+    return sum(result.progress.phase in phases for result in results.values())
+
+
+def _describe_stop(
+    rollout: FrozenRollout, upgrades: Mapping[str, Upgrade], results: Mapping[str, TargetStepResult]
+) -> str:
     """Name a device that soaks, is blocked, or still lacks something after its reload. "" if there is none."""
+    phases = get_blocking_phases(rollout.plan)
     for result in results.values():
-        if result.progress.phase in BLOCKING_PHASES:
+        if result.progress.phase in phases:
             return f"waiting for {result.progress.device_name}: {result.progress.reason}"
     for upgrade in upgrades.values():
         if upgrade.comparison.blocks_commit:
@@ -97,13 +164,15 @@ def _describe_stop(upgrades: Mapping[str, Upgrade], results: Mapping[str, Target
     return ""
 
 
-async def _list_kept_apart(steps: TargetSteps) -> set[NamespacedName]:
-    """Return the reserved devices that the cabling may keep the next target apart from."""
+async def _read_spacing(steps: TargetSteps, cabling: ReloadCabling) -> _Spacing:
+    """Return what the cabling may keep the next target apart from. A copy is kept apart from nothing."""
     plan = steps.rollout.plan
     if not plan.keeps_redundant_apart or (plan.strategy == PREPARE_ONLY and not steps.stage.activations):
-        return set()
+        return _Spacing(cabling, set(), ())
     ledger = await steps.deps.ledger(steps.rollout).read()
-    return await list_reloading(steps.deps, ledger.reservations)
+    fleet = await steps.deps.read_fleet(steps.rollout) if plan.is_in_waves else None
+    unavailable = [member for member in fleet.members if member.unavailable] if fleet else []
+    return _Spacing(cabling, await list_reloading(steps.deps, ledger.reservations), unavailable)
 
 
 def merge_waiting(
@@ -136,11 +205,11 @@ def _build_progress(
     return RolloutProgress(phase, targets, message, approved=True)
 
 
-def _list_waiting(rollout: FrozenRollout, results: Mapping[str, TargetStepResult]) -> Sequence[FrozenTarget]:
-    """Return the targets that await admission. Until all canaries have succeeded, only canaries are included."""
+def _list_waiting(rollout: FrozenRollout, results: Mapping[str, TargetStepResult]) -> list[FrozenTarget]:
+    """Return the targets that await admission, of the first wave that has not succeeded."""
     both = list(zip(rollout.targets, merge_waiting(rollout, results), strict=True))
-    done = all(item.phase is TargetPhase.SUCCEEDED for target, item in both if target.wave == 0)
-    return [target for target, item in both if item.phase is TargetPhase.WAITING and (target.wave == 0 or done)]
+    wave = min((target.wave for target, item in both if item.phase is not TargetPhase.SUCCEEDED), default=0)
+    return [target for target, item in both if item.phase is TargetPhase.WAITING and target.wave == wave]
 
 
 def _get_device(steps: TargetSteps, target: FrozenTarget) -> Device | None:

@@ -150,7 +150,7 @@ def _select_for_reread(
         plan = parse_plan(get_object(rollout, "spec", "plan"))
     except MalformedError:
         return ()
-    cap = bound.record.policy.max_campaign_targets
+    cap = bound.record.get_max_targets(in_waves=plan.is_in_waves)
     selection = select_devices(devices, plan=plan, namespace=namespace, policy_cap=cap)
     return () if selection.problems else selection.devices
 

@@ -17,13 +17,14 @@ from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.budgets import (
     EffectivePolicy,
     Fleet,
-    effective_policy,
+    build_rollout_policy,
     merge_members,
     recount_unavailable,
 )
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners
 from gitops_ctl.kube.resources import UPGRADE
 
 
@@ -86,7 +87,12 @@ async def _describe_over_budget(deps: StepDependencies, rollout: FrozenRollout, 
     fleet = None if live is None else deps.fleet(live.policy, rollout.evidence_limits(live.policy))
     if live is None or fleet is None:
         return upgrade.over_budget
-    policy = effective_policy(rollout.effective.policy, live.policy, epoch=rollout.effective.number)
+
+    device = NamespacedName(upgrade.namespace, upgrade.device_name)
+    if rollout.plan.is_in_waves and (partner := check_partners(deps.read_cabling(), device, fleet.down)):
+        return partner.message
+
+    policy = build_rollout_policy(rollout, live.policy, reloads=True)
     ledger = await deps.ledger(rollout).read()
     blocker = await check_unavailable_budget(deps, ledger, policy, merge_members(fleet.members), upgrade)
     return "" if blocker is None else blocker.message

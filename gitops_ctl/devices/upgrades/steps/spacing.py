@@ -5,13 +5,18 @@ It is applied again in the ledger's compare-and-swap for the grant, which decide
 """
 
 from collections.abc import Iterable, Set
+from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Reservation
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
+from gitops_ctl.devices.upgrades.plan.waves import ReloadCabling
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+
+_KEPT_APART: Final = "neighbors, redundant pairs, switches on the way to another, and those with unknown cabling"
 
 
 async def list_reloading(deps: StepDependencies, reservations: Iterable[Reservation]) -> set[NamespacedName]:
@@ -24,10 +29,20 @@ async def list_reloading(deps: StepDependencies, reservations: Iterable[Reservat
     return devices
 
 
-def check_spacing(deps: StepDependencies, device: NamespacedName, reloading: Set[NamespacedName]) -> Blocker | None:
+def check_spacing(cabling: ReloadCabling, device: NamespacedName, reloading: Set[NamespacedName]) -> Blocker | None:
     """Return a blocker if `device` is not among the `reloading` devices and must not join them, else None."""
-    if not reloading or device in reloading or deps.may_join(device, reloading):
+    if not reloading or device in reloading or cabling.may_reload(device, reloading):
         return None
     names = format_list(sorted(other.name for other in reloading))
-    message = f"waiting for {names}: neighbors, redundant pairs and devices with unknown cabling are kept apart"
+    message = f"waiting for {names}: {_KEPT_APART} are kept apart"
     return Blocker(RolloutBlockReason.UNAVAILABLE_BUDGET, message, scope="cabling")
+
+
+def check_partners(cabling: ReloadCabling, device: NamespacedName, members: Iterable[FleetMember]) -> Blocker | None:
+    """Return a blocker if a redundant partner of `device` is unavailable, whether or not the approval accepts that."""
+    partners = cabling.list_partners(device, (member.key for member in members if member.unavailable))
+    if not partners:
+        return None
+    names = tuple(partner.name for partner in partners)
+    message = f"waiting for {format_list(names)}: a redundant partner of {device.name} is unavailable"
+    return Blocker(RolloutBlockReason.UNAVAILABLE_BUDGET, message, scope="cabling", holders=names)

@@ -21,6 +21,7 @@ from gitops_ctl.devices.model.certificate import find_provisioning_problem
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.projection import find_label_conflicts, identity_labels
+from gitops_ctl.devices.model.reload_window import parse_reload_window
 from gitops_ctl.devices.model.strict_json import MalformedError
 from gitops_ctl.devices.model.worker_revision import get_device_secrets
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -65,6 +66,8 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
     for index, source in enumerate(parsed.sources):
         if problem := find_digest_problem(parsed, source):
             yield ObjectDiagnostic(ErrorCode.RULE, problem, f"{_PLAN}/image/sources/{index}")
+    if (window := parse_reload_window(parsed.activation_window)) and (problem := window.find_problem()):
+        yield ObjectDiagnostic(ErrorCode.RULE, problem, f"{_PLAN}/activationWindow")
     for warning in plan_warnings(parsed, policy_freshness_s=STRICTEST_FRESHNESS_S):
         field = "strategy" if warning.reason is WarningReason.MAY_RELOAD else "health"
         yield ObjectDiagnostic(ErrorCode.RULE, str(warning), f"{_PLAN}/{field}", severity="warning")

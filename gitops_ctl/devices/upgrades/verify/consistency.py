@@ -11,6 +11,7 @@ from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.identity import activation_child_name, canonical_identity
 from gitops_ctl.devices.model.network_gate import sample_hash
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_risk_groups, matches_fleet, parse_policy
+from gitops_ctl.devices.model.policy.local_default import is_default_policy
 from gitops_ctl.devices.upgrades.evaluate.activation import authorization_hash
 from gitops_ctl.devices.upgrades.plan.hashing import membership_hash, order_snapshot
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord, build_snapshot
@@ -88,12 +89,13 @@ def _build_record(obj: JsonObject, policy: FleetPolicy) -> PolicyRecord:
         uid=get_str(obj, "metadata", "uid"),
         resource_version=get_str(obj, "metadata", "resourceVersion"),
         ledger_uid=get_str(obj, "metadata", "annotations", names.LEDGER_UID),
+        is_default=is_default_policy(obj),
     )
 
 
 def _compare_policy(rollout: JsonObject, frozen: JsonObject, record: PolicyRecord) -> Iterator[HashCheck]:
     published = order_snapshot(get_object(frozen, "policy"))
-    live = build_snapshot(record).to_json()
+    live = build_snapshot(record, in_waves="yieldsToPlan" in published).to_json()
     if published.get("resourceVersion") != record.resource_version:
         stored = str(published.get("resourceVersion"))
         now = record.resource_version

@@ -9,6 +9,7 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.devices.access.journal.records import INSTALL_ABORT, INSTALL_COMMIT, list_claim_times
+from gitops_ctl.devices.model.reload_window import find_bounds
 from gitops_ctl.devices.model.upgrade import INSTALL_S, Upgrade
 from gitops_ctl.devices.upgrades.worker.status import CLAIM_BLOCKED
 
@@ -127,9 +128,7 @@ def get_reboot_timeout_s(upgrade: Upgrade) -> int:
 
 def find_window_problem(upgrade: Upgrade, now: datetime) -> tuple[str, bool]:
     """Return why the maintenance window is closed (empty if open or unset), and whether that is final."""
-    window = get_object(upgrade.spec, "maintenanceWindow")
-    start = get_time(window, "notBefore")
-    end = get_time(window, "notAfter")
+    start, end = find_bounds(get_object(upgrade.spec, "maintenanceWindow"), now)
     if start is not None and now < start:
         return f"the maintenance window opens at {start.isoformat()}", False
     if end is not None and now >= end:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_str
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
 from gitops_ctl.devices.access.operational.network_sample import (
@@ -39,7 +39,7 @@ from gitops_ctl.devices.worker.network.rollout_requests import (
     get_sample_requirements,
 )
 
-OPTIONAL_FIELDS = ("unknownReason", "otherHosts")
+OPTIONAL_FIELDS = ("unknownReason", "otherHosts", "lastNeighbors")
 """Fields that a sample may omit. The patch clears them, so that no old value remains."""
 _ADDRESSING_MAX_AGE_S = 900.0
 """The interfaces of a stack are a long reply, so their configuration is not read for each sample."""
@@ -148,7 +148,13 @@ class NetworkSampler:
             requirements.neighbors,
         )
         sample = build_sample(reading, collector=collector, run=run)
+        if not (sample["complete"] or sample.get("neighbors")) and (last := self._list_last_neighbors(device)):
+            sample = {**sample, "lastNeighbors": last}
         return {**sample, "addressing": self._addressing} if self._addressing else sample
+
+    def _list_last_neighbors(self, device: Device) -> list[JsonValue]:
+        previous = self._latest or (device.health.network if device.health is not None else None) or {}
+        return list(get_list(previous, "neighbors") or get_list(previous, "lastNeighbors"))
 
     async def _read(
         self, credentials: DeviceCredentials, declared: str, requirements: SampleRequirements

@@ -10,7 +10,7 @@ import io
 import json
 import random
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache, partial
 from pathlib import Path
@@ -118,9 +118,12 @@ class CampusSystem:
         errors: the entries of that log that report a bug.
     """
 
+    options = _OPTIONS
+    build_loop = VirtualLoop
+
     def __init__(self, home: Path, checkout: Path, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
         self.checkout = checkout
-        self.loop = VirtualLoop()
+        self.loop = self.build_loop()
         self.transcript: list[str] = []
         self.errors: list[Any] = []
         self.network = CampusNetwork(_VirtualClock(self.loop))
@@ -205,7 +208,7 @@ class CampusSystem:
                 require_leader=lambda: None,
                 allow_file=True,
                 git=_LocalGit(),
-                devices=_OPTIONS,
+                devices=self.options,
             )
             async with controllers.syncs:
                 await asyncio.gather(events.run(), run_controllers(controllers, until=()))
@@ -295,10 +298,10 @@ def _install_product() -> Snapshot:
 
 
 @contextlib.contextmanager
-def open_campus_system(home: Path, seed: int) -> Iterator[CampusSystem]:
+def open_campus_system(home: Path, seed: int, build: Callable[..., Any] = CampusSystem) -> Iterator[Any]:
     """Yield the system of a new user with an empty checkout. `onboard` starts its manager and worker."""
     with pytest.MonkeyPatch.context() as monkeypatch:
-        system = CampusSystem(home, become_new_user(home, monkeypatch), seed, monkeypatch)
+        system = build(home, become_new_user(home, monkeypatch), seed, monkeypatch)
         system.replace_surroundings()
         wrapper = structlog.make_filtering_bound_logger("info")
         with configured_logs(processors=[system.record_log], wrapper_class=wrapper), contextlib.closing(system):

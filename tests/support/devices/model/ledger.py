@@ -5,6 +5,7 @@ import hashlib
 from collections.abc import Mapping
 from typing import Any
 
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Ledger, ReleaseFence, Reservation, ReservationState
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
@@ -63,6 +64,7 @@ def a_member(device: str = "edge-1", *, zone: str = "a", unavailable: bool = Fal
         domains=domains(zone),
         groups=(),
         unavailable=unavailable,
+        key=NamespacedName("prod", device),
     )
     return dataclasses.replace(member, **changes)
 

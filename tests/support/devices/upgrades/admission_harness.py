@@ -157,6 +157,7 @@ class AdmissionHarness:
         self.clock = JumpingClock()
         self.clock.wall_offset = NOW - self.clock.wall()
         self.faults, self.unseen = Faults(), False
+        self.cabling: Any = None
         self._held: HeldBack | None = None
         self.memo, self.secrets = FleetScanner(), dict[str, SourceSecret]()
         self._ids = itertools.count(1)
@@ -305,9 +306,10 @@ class AdmissionHarness:
         async def secrets(_rollout: FrozenRollout) -> Mapping[str, SourceSecret]:
             return self.secrets
 
-        return StepDependencies(
+        steps = StepDependencies(
             client, self.clock, lambda: f"{next(self._ids):032x}", self._fleet, secrets, self._seen_device
         )
+        return steps if self.cabling is None else replace(steps, read_cabling=lambda: self.cabling)
 
     def _seen_device(self, key: NamespacedName) -> Device | None:
         obj = self.api.store.get(DEVICES, (key.namespace, key.name))

@@ -67,6 +67,12 @@ class PipelineHarness:
         self.harness.put(ROLLOUTS, obj)
         self.control = GitBlock(declared=control, introduced=by("control")) if git else GitBlock()
 
+    def approve(self, **fields: Any) -> None:
+        """Write an approval with these fields into the object, and into Git."""
+        approval = {"planHash": self.status["frozenPlan"]["hash"], **fields}
+        self.harness.change(ROLLOUTS, "spring", "spec", "approval", to=approval)
+        self.approval = GitBlock(declared=approval, introduced=by("approve"))
+
     async def upgrade(self, name: str, phase: str = "Succeeded") -> None:
         """From its admission to the end of its upgrade."""
         self.harness.acknowledge(name)

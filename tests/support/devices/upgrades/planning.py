@@ -24,6 +24,7 @@ REGION, ZONE = "topology.kubernetes.io/region", "topology.kubernetes.io/zone"
 SITE, CACHE = "topology.cisco.vk/site", "distribution.cisco.vk/cache-domain"
 REDUNDANCY = "operations.cisco.vk/redundancy-domain"
 COHORT, FAMILY = "operations.cisco.vk/qualification-cohort", "operations.cisco.vk/image-family"
+MANAGED = "topology.cisco.vk/managed"
 PROJECTED = (REGION, ZONE, SITE)
 
 POLICY = {
@@ -51,13 +52,17 @@ def ago(seconds):
     return to_rfc3339(NOW - timedelta(seconds=seconds))
 
 
-def policy_map(**changed):
-    """The ConfigMap of the policy; a field of None is left out."""
+def policy_map(*, is_default=False, **changed):
+    """The ConfigMap of the policy; a field of None is left out. The default one has the chart's limits and mark."""
+    if is_default:
+        limits = {"globalMaxConcurrentTransfers": 1, "globalMaxUnavailable": 1, "domainMaxUnavailable": {MANAGED: 1}}
+        changed = {**limits, "requiredTopologyKeys": [*POLICY["requiredTopologyKeys"], MANAGED], **changed}
     policy = {name: value for name, value in {**POLICY, **changed}.items() if value is not None}
     annotations = {
         "topology.cisco.vk/managed-policy": "true",
         "topology.cisco.vk/admission-policy-prefix": "gitops-ctl",
         "topology.cisco.vk/ledger-uid": "ledger-uid",
+        **({"helm.sh/resource-policy": "keep"} if is_default else {}),
     }
     return {
         "apiVersion": "v1",

@@ -93,7 +93,9 @@ def test_a_device_is_reloaded_only_beside_one_that_is_known_to_be_apart(busy, is
         clock = LoopClock()
         async with direct_client(ApiServer(now=clock.wall), component="manager", clock=clock) as client:
             controller = build_controller(client, inventory)
-            return controller.may_join(NamespacedName("a", "access-1"), {NamespacedName("a", busy)})
+            return controller.read_reload_rules().may_reload(
+                NamespacedName("a", "access-1"), {NamespacedName("a", busy)}
+            )
 
     assert run_virtually(ask()) is may_join
 

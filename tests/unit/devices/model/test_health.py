@@ -8,6 +8,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.encoding import compact_json
@@ -396,6 +397,7 @@ def test_a_healthy_device_is_an_available_member_with_its_budget_domains_and_gro
         domains=((CACHE, "cache-1"), (names.ZONE, "zone-a")),
         groups=("a", "b"),
         unavailable=False,
+        key=NamespacedName("prod", "switch-1"),
     )
 
 

@@ -225,7 +225,7 @@ NUMBERS = {
     "globalMaxConcurrentTransfers": (1, 100),
     "globalMaxUnavailable": (1, 100),
     "healthFreshnessSeconds": (30, 3600),
-    "maxCampaignTargets": (1, 100),
+    "maxCampaignTargets": (1, 500),
     "maxActiveReservations": (1, 256),
     "maxLedgerBytes": (4096, 262144),
 }

@@ -38,7 +38,7 @@ def test_an_exact_approval_authorises_each_target():
     assert set(result.activations) == set(upgrades)
     one = result.activations["edge-1-uid"]
     assert (one.prepared_uid, one.receipt_hash) == ("edge-1-leaf", upgrades["edge-1-uid"].receipt["receiptHash"])
-    assert one.not_after == NOW + timedelta(seconds=3600)
+    assert one.window.not_after == NOW + timedelta(seconds=3600)
     assert len({activation.authorization_hash for activation in result.activations.values()}) == 1
 
 

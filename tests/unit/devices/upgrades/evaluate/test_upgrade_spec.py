@@ -8,6 +8,7 @@ import pytest
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
+from gitops_ctl.devices.model.reload_window import ReloadWindow
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation, UpgradePlan, control_to_json
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
@@ -33,8 +34,7 @@ ACTIVATION = Activation(
     prepared_uid="prepared-uid",
     receipt_hash=f"sha256:{'1' * 64}",
     authorization_hash=f"sha256:{'2' * 64}",
-    not_before=NOW,
-    not_after=NOW + timedelta(hours=2),
+    window=ReloadWindow(NOW, NOW + timedelta(hours=2)),
 )
 SFTP = FrozenSource("south", 5, "sftp://images.example.net/cat9k.bin", "a" * 64, "images", "secret-uid")
 
@@ -135,7 +135,7 @@ def test_the_control_of_an_upgrade_leaves_out_what_is_false() -> None:
 
 async def test_an_activation_outside_of_its_window_is_not_admitted() -> None:
     harness = AdmissionHarness(1)
-    late = dataclasses.replace(ACTIVATION, not_before=NOW - timedelta(hours=2), not_after=NOW)
+    late = dataclasses.replace(ACTIVATION, window=ReloadWindow(NOW - timedelta(hours=2), NOW))
     async with harness.client() as client:
         response = await admit(harness.ports(client), harness.get_frozen_rollout(), harness.target(), activation=late)
 

@@ -94,7 +94,7 @@ def test_rule_3_another_request_under_the_same_id_is_refused(change) -> None:
 
 
 def test_rule_4_two_members_with_one_chassis_and_other_facts_block_everything() -> None:
-    fleet = merge_members([a_member(), a_member("edge-2"), a_member("edge-2", device_uid="impostor")])
+    fleet = merge_members([a_member(), a_member("edge-2"), a_member("impostor", physical_id="chassis-edge-2")])
 
     refusal = refused(_ask(fleet=fleet), RolloutBlockReason.FLEET_AMBIGUOUS)
     assert "chassis-edge-2" in refusal.message
@@ -162,7 +162,7 @@ def test_rule_9_unhealthy_members_and_reservations_count_together_once_each() ->
 
     policy = a_policy(fleet=BudgetLimits(9, 3), domains={REGION: BudgetLimits(transfers=9)})
     refusal = refused(_ask(ledger=ledger, fleet=fleet, policy=policy), RolloutBlockReason.UNAVAILABLE_BUDGET)
-    assert refusal.message.startswith("3 of 3 unavailable in the fleet: chassis chassis-edge-3, lab/spring-edge-2-")
+    assert refusal.message.startswith("3 of 3 unavailable in the fleet: edge-3, lab/spring-edge-2-")
     done(_ask(ledger=ledger, fleet=fleet, policy=dataclasses.replace(policy, fleet=BudgetLimits(9, 4))))
 
 
@@ -213,7 +213,7 @@ def test_rule_13_the_zone_counts_only_what_is_in_it() -> None:
     policy = a_policy(domains={REGION: BudgetLimits(transfers=9), ZONE: BudgetLimits(unavailable=1)})
 
     refusal = refused(_ask(fleet=fleet, policy=policy), RolloutBlockReason.UNAVAILABLE_BUDGET)
-    assert refusal.message == "1 of 1 unavailable in zone a: chassis chassis-edge-3"
+    assert refusal.message == "1 of 1 unavailable in zone a: edge-3"
     assert refusal.scope == "zone a"
 
 

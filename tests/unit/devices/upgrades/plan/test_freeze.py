@@ -421,7 +421,7 @@ def test_a_plan_that_is_too_large_is_refused_with_both_numbers():
     ]
     result = freeze(given(plan=rollout(sources=sources)))
     assert refused(result) == [PlanReason.PLAN_TOO_LARGE]
-    assert "the limit is 262144" in result.message
+    assert "the limit is 655360" in result.message
 
 
 def test_a_badly_formed_device_of_another_namespace_is_named_before_anything_is_admitted():

@@ -40,9 +40,9 @@ def said(problems):
 
 @pytest.mark.parametrize(
     ("plan", "policy", "cap"),
-    [(100, 100, 100), (7, 100, 7), (100, 3, 3), (0, 0, 100), (100, 0, 100), (5, 9, 5)],
+    [(100, 100, 100), (7, 100, 7), (100, 3, 3), (0, 0, 500), (100, 0, 100), (5, 9, 5)],
 )
-def test_the_cap_is_the_smaller_one_and_never_above_a_hundred(plan, policy, cap):
+def test_the_cap_is_the_smaller_one_and_never_above_the_maximum(plan, policy, cap):
     assert target_cap(plan, policy) == cap
 
 

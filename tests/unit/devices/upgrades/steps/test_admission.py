@@ -465,7 +465,7 @@ async def test_an_unhealthy_device_elsewhere_only_counts() -> None:
     harness.change(DEVICES, "edge-3", "status", "phase", to="Error")
 
     refusal = refused(await admitting(harness), RolloutBlockReason.UNAVAILABLE_BUDGET)
-    assert "chassis foc-edge-3-uid" in refusal.message
+    assert "edge-3" in refusal.holders
 
 
 async def test_a_second_device_object_with_the_same_chassis_stops_the_admission(harness: AdmissionHarness) -> None:

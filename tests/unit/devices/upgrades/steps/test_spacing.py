@@ -1,6 +1,7 @@
 """Redundant devices are not reloaded together, and nothing starts while a reloaded one lacks something."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -18,9 +19,9 @@ def build_rollout(*, apart=True, **plan):
         budgets=budgets, canaries=[{"name": "c9300", "devices": [*sorted(PAIR), "edge-3"]}], **plan
     )
     ports = rollout.harness.ports
-    rollout.harness.ports = lambda client: replace(
-        ports(client), may_join=lambda device, busy: not PAIR.issubset(key.name for key in (device, *busy))
-    )
+    cabling = SimpleNamespace(may_reload=lambda device, busy: not PAIR.issubset(key.name for key in (device, *busy)))
+    cabling.list_partners = lambda _device, _down: []
+    rollout.harness.ports = lambda client: replace(ports(client), read_cabling=lambda: cabling)
     return rollout
 
 

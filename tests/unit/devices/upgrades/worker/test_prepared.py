@@ -5,6 +5,7 @@ import asyncio
 import pytest
 
 from gitops_ctl.devices.model.receipt import validate_receipt
+from gitops_ctl.devices.model.reload_window import ReloadWindow
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation
 from gitops_ctl.devices.upgrades.worker.reconciler import find_queue_head
@@ -31,8 +32,7 @@ def activate(harness, *, receipt_hash=""):
         prepared_uid=result["metadata"]["uid"],
         receipt_hash=receipt_hash or result["status"]["preparedReceipt"]["receiptHash"],
         authorization_hash=f"sha256:{'7' * 64}",
-        not_before=NOW,
-        not_after=NOW.replace(hour=23),
+        window=ReloadWindow(NOW, NOW.replace(hour=23)),
     )
     plan = harness.plan(activation=activation)
     obj = plan.to_manifest()

@@ -1,0 +1,41 @@
+"""Reports what the fleet means for a plan that goes in waves: the devices that are down, and the number of waves."""
+
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.api.cisco.fields import MAX_TARGETS
+from gitops_ctl.core.json_value import JsonValue
+from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.waves import count_waves
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+
+_MAX_HELD_BACK: Final = 16
+
+
+async def build_outlook(
+    deps: StepDependencies, rollout: FrozenRollout, before: Mapping[str, TargetProgress]
+) -> dict[str, JsonValue]:
+    """Return `status.downDevices`, and until the approval `status.expectedWaves`. `before` is the stored progress."""
+    fleet = await deps.read_fleet(rollout) if rollout.plan.is_in_waves else None
+    if fleet is None:
+        return {}
+
+    reloading = {uid for uid, progress in before.items() if progress.phase is TargetPhase.RUNNING}
+    down = [member.key for member in fleet.down if member.device_uid not in reloading][:MAX_TARGETS]
+    if rollout.approved and not down:
+        return {"downDevices": None}
+
+    cabling = deps.read_cabling()
+    keys = [rollout.get_key(target) for target in rollout.targets]
+    entries: list[JsonValue] = []
+    for device in down:
+        held_back = [key.name for key in keys if cabling.list_partners(key, [device])][:_MAX_HELD_BACK]
+        name = device.name if device.namespace == rollout.namespace else str(device)
+        entries.append({"name": name, **({"holdsBack": list(held_back)} if held_back else {})})
+
+    outlook: dict[str, JsonValue] = {"downDevices": entries or None}
+    if not rollout.approved:
+        waves = tuple((rollout.get_key(target), target.wave) for target in rollout.targets)
+        outlook["expectedWaves"] = count_waves(waves, cabling, limit=rollout.at_once)
+    return outlook
