@@ -17831,12 +17831,15 @@ spec:
                     properties:
                       read:
                         description: 'What to return: the entries of a period, matching lines, all entries with their content,
-                          or more of an answer.'
+                          or more of an answer.
+
+                          `Import` has the worker take a part of a restored history from the Secret `gitops-ctl-history-import`.'
                         enum:
                         - Changes
                         - Search
                         - Branch
                         - Part
+                        - Import
                         type: string
                       devices:
                         description: The devices to answer for. Empty means all devices of the worker.

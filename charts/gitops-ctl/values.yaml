@@ -12,6 +12,22 @@ replicas: 1
 # Above 1, all replicas are active and split the GitSources and the devices. Use about four shards for each replica.
 shards: 1
 
+# The namespace of your switches, or a list of several. It turns devices on as on a server: it sets `managedTopology` to
+# run their workers, keep their history, and run a node worker only during an upgrade. It creates a missing namespace
+# and a missing fleet policy. `managedTopology.options` override these defaults.
+devices: ""
+
+# For the Pods of all workers: those of devices, network controllers and Talos clusters. Use it if only some machines
+# reach the management network. The values at the end of this file are for the manager alone.
+workerPods:
+  nodeSelector: {}
+  tolerations: []
+  # The workers' own app.kubernetes.io labels cannot be replaced.
+  labels: {}
+  priorityClassName: ""
+  # Without it, device workers have no requests or limits, which a ResourceQuota may refuse.
+  resources: {}
+
 # Namespaces that have their own GitSources and Syncs. In each, the manager may impersonate only the listed
 # ServiceAccounts and read only the listed Secrets and ConfigMaps. These ServiceAccounts are also the ones that may
 # write authorizing annotations.
@@ -29,6 +45,7 @@ workers: []
 #    machines: [{name: cp-1, config: cp-1-machineconfig}]
 #    serviceProbe: auto
 
+# Of the cluster workers, unless `workerPods.resources` is set.
 workerResources:
   requests:
     cpu: 50m
@@ -64,7 +81,7 @@ scheduling:
   # Namespace of snapshots, credentials and NodeFeatures. Changing it migrates nothing: the NodeFeatures in the old
   # namespace are removed first.
   workerNamespace: gpustack-system
-  # Set to false if the namespace is created elsewhere.
+  # Helm leaves an existing namespace alone. Set this to false if `helm template` must do so too.
   createNamespace: true
   # Extra manager flags, without the leading dashes. See `gitops-ctl manager --help`.
   options: {}
@@ -188,6 +205,7 @@ resources:
 cache:
   sizeLimit: 4Gi
 
+# For the manager's Pods. See `workerPods` for the workers.
 nodeSelector: {}
 tolerations: []
 affinity: {}

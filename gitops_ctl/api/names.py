@@ -67,6 +67,9 @@ ANNOTATION_FIRST_UID: Final = f"{GROUP}/first-uid"
 ANNOTATION_RESTORED_AT: Final = f"{GROUP}/restored-at"
 """On a restored NetworkControllerConfig, until its Sync first applies it: the time of the backup."""
 
+HISTORY_IMPORT_SECRET: Final = "gitops-ctl-history-import"  # noqa: S105  a name
+"""Carries the history from `restore` to the network worker, one part at a time."""
+
 HISTORY_SECRET: Final = "gitops-ctl-history"  # noqa: S105  a name
 """In a namespace with devices: the credentials for the remote of the configuration history."""
 HISTORY_LOCAL: Final = "local"

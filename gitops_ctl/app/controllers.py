@@ -8,6 +8,7 @@ from typing import Any
 
 import msgspec
 
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.app.delivery_monitor import DeliveryMonitor
 from gitops_ctl.app.lifecycle import Runnable
@@ -81,6 +82,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     network: NetworkOptions | None = None,
     render: RenderOptions | None = None,
     held: HeldShards | None = None,
+    system_namespace: str = SYSTEM_NAMESPACE,
 ) -> Controllers:
     """Build the manager's controllers, connected through the accepted revisions of the GitSource controller.
 
@@ -98,6 +100,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         network: options for network controllers; None disables them.
         render: options for Syncs that render.
         held: the shards of this replica, if the manager is sharded.
+        system_namespace: the one that the manager runs in.
     """
     # whole: one list of the controllers and what they share
     register_domains(scheduling)
@@ -134,7 +137,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
             get_delivery=get_delivery,
         ),
     )
-    syncs = _build_syncs(shared, rendering)
+    syncs = _build_syncs(shared, rendering, system_namespace)
     jobs = {"devices.config": devices, "network_controllers": network, "clusters.scheduling": scheduling}
     disabled = [package for package, settings in jobs.items() if settings is None]
     deliveries = DeliveryMonitor(shared, documents, sources=sources.informer, syncs=syncs.informer, disabled=disabled)
@@ -165,7 +168,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     return Controllers(sources, syncs, proposals, checks, domains, http, rendering, deliveries)
 
 
-def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering) -> SyncController:
+def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering, system_namespace: str) -> SyncController:
     options = SyncOptions(
         emit=shared.build_emitter("Sync"),
         require_leader=shared.require_leader,
@@ -173,6 +176,7 @@ def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering) -> Syn
         render=rendering,
         forget_render=rendering.forget,
         list_changes=shared.reader.list_changes,
+        system_namespace=system_namespace,
         namespace=shared.namespace,
         timing=shared.timing,
     )

@@ -178,6 +178,7 @@ def _build_history(settings: DeviceWorkerSettings, reader: SecretReader, clock: 
         pack=store.pack,
         list_outdated=store.list_outdated,
         rename=store.rename,
+        import_pack=store.import_branches,
         answer=partial(queries.answer_query, store, clock=clock),
         update_index=partial(search.update_index, store),
         push=push,

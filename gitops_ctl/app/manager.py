@@ -93,6 +93,7 @@ async def run_manager(settings: ManagerSettings) -> int:
             rollouts=settings.rollouts,
             network=settings.network,
             render=settings.render,
+            system_namespace=settings.namespace,
             held=leader.held if isinstance(leader, ShardCoordinator) else None,
             git=MeasuredGit(transport, metrics, client.clock),
         )

@@ -28,8 +28,8 @@ def history_option(function: _FunctionT) -> _FunctionT:
     """Add the option `--history`, which says where the devices' running configurations are kept, to a command."""
     help_text = (
         "Keep every running configuration of the devices in Git, on the worker's volume. With a URL, also push it "
-        f"there, with the credentials in the Secret {HISTORY_SECRET}. Default: `local` for a new `up` or server, and `off` "
-        "in a cluster."
+        f"there, with the credentials in the Secret {HISTORY_SECRET}. Default: `local` for a new `up` or server, and with "
+        "the chart value `devices`; otherwise `off`."
     )
     return click.option("--history", metavar="local|URL|off", default="", callback=_validate, help=help_text)(function)
 

@@ -37,6 +37,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "commit": (".commit.command:commit", "Resolve, check and show edited data, and sign a commit."),
     "completion": (".commands.completion:completion", "Print a shell completion script."),
     "consent": (".commands.consent:consent", "Agree to a risky change that waits, for you to sign."),
+    "credentials": (".commands.credentials:credentials", "List the passwords and keys that an uninstall leaves."),
     "demo": ("gitops_ctl.lab.demo.command:demo", "Run a demo on this machine."),
     "device": (".device.command:device_group", "Replace, retire, rename or group a switch, or change its login."),
     "transcript": (".commands.transcript:transcript", "Print the last failed transaction of a device."),
@@ -119,7 +120,17 @@ SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Decide who may change what": ("review", "forge", "trust", "verify", "recover"),
     "Upgrade switch software": ("upgrade", "rollout"),
     "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni", "topology"),
-    "Operate": ("backup", "restore", "reconcile", "suspend", "proposal", "notify-test", "manager", "worker"),
+    "Operate": (
+        "backup",
+        "restore",
+        "credentials",
+        "reconcile",
+        "suspend",
+        "proposal",
+        "notify-test",
+        "manager",
+        "worker",
+    ),
     "Set up your tools": ("schema", "completion", "version"),
 }
 

@@ -9,6 +9,7 @@ FIELD_MANAGER: Final = "gitops-ctl-network"
 
 ANNOTATION_CONTROLLER_NAME: Final = f"{CISCO_GROUP}/network-controller-name"
 ANNOTATION_CONTROLLER_UID: Final = f"{CISCO_GROUP}/network-controller-uid"
+ANNOTATION_POD_SETTINGS: Final = "gitops-ctl.dev/pod-settings"
 """With the name, it marks a worker object. An owner reference would let a foreground deletion remove the worker early."""
 
 WORKER_LABELS: Final = {

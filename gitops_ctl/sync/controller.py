@@ -14,6 +14,7 @@ from typing import Self
 
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.predicates import reconcile_triggers, strip_managed_fields
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import SyncHolds
@@ -51,6 +52,7 @@ class SyncOptions:
         draw: returns a number in [0, 1), for jitter.
         render, forget_render: render a Sync that has `spec.render`, and drop the output of a deleted one.
         list_changes: lets a Sync keep its desired state across commits that do not touch its path.
+        system_namespace: that of the manager, which is never pruned.
     """
 
     workers: int = 4
@@ -63,6 +65,7 @@ class SyncOptions:
     render: RenderLoader = refuse_render
     forget_render: Callable[[NamespacedName], None] = lambda _key: None
     list_changes: ChangeLister | None = None
+    system_namespace: str = SYSTEM_NAMESPACE
 
 
 class SyncController(ManagedController):
@@ -130,6 +133,7 @@ class SyncController(ManagedController):
             are_in_one_cluster=self.clusters.are_same,
             render=self._options.render,
             list_changes=self._options.list_changes,
+            system_namespace=self._options.system_namespace,
         )
         self._deps = SyncDependencies(
             client=self._client,

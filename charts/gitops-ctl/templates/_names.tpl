@@ -54,7 +54,7 @@ gitops-ctl-manager
 
 {{- /* A warning if device workers run without quarantine, and nobody chose that. */}}
 {{- define "gitops-ctl.quarantineWarning" -}}
-{{- $topology := .Values.managedTopology }}
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 {{- if and $topology.enabled (not (kindIs "bool" $topology.quarantine)) (not (include "gitops-ctl.quarantine" .)) -}}
 Quarantine is off, because `auto` turns it on only when Helm sees a new installation. Set managedTopology.quarantine to true or false.
 {{- end }}

@@ -1,3 +1,4 @@
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 {{- if .Values.admission.enabled }}
 {{- $live := dig "data" dict (lookup "v1" "ConfigMap" .Release.Namespace "gitops-ctl-admission") }}
 {{- $tenants := list }}
@@ -32,10 +33,10 @@ data:
     {{- range .Values.admission.restorers }}
     {{ . }}
     {{- end }}
-  {{- if .Values.managedTopology.enabled }}
+  {{- if $topology.enabled }}
   # ServiceAccount names of the device workers. They are the same in every device namespace and in the fleet policy.
-  appHosting: {{ .Values.managedTopology.workerAccounts.appHosting | quote }}
-  networkManagement: {{ .Values.managedTopology.workerAccounts.networkManagement | quote }}
+  appHosting: {{ $topology.workerAccounts.appHosting | quote }}
+  networkManagement: {{ $topology.workerAccounts.networkManagement | quote }}
   {{- end }}
   {{- /* An install adopts the kept ConfigMap and must overwrite the workers of the previous release. */}}
   {{- if or .Values.workers (and .Release.IsInstall (hasKey $live "workers")) }}

@@ -1,5 +1,5 @@
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 {{- if .Values.admission.enabled }}
-{{- $topology := .Values.managedTopology }}
 {{- /* The namespaces in which the chart has objects. */}}
 {{- $namespaces := list .Release.Namespace .Values.scheduling.workerNamespace }}
 {{- range concat (.Values.tenants | default list) (.Values.workers | default list) }}

@@ -1,3 +1,4 @@
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -94,22 +95,25 @@ spec:
             {{- range $controllers }}
             - --controller-namespace={{ . }}
             {{- end }}
-            {{- if .Values.managedTopology.enabled }}
+            {{- if $topology.enabled }}
             - --managed-topology
-            - --fleet-policy={{ .Values.managedTopology.fleetPolicy }}
+            - --fleet-policy={{ $topology.fleetPolicy }}
             {{- if include "gitops-ctl.quarantine" . }}
             - --worker-quarantine
             {{- end }}
             {{- end }}
-            {{- if or .Values.managedTopology.enabled $controllers }}
+            {{- if or $topology.enabled $controllers }}
             - --worker-image={{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
             - --worker-fs-group={{ include "gitops-ctl.user" . | default "0" }}
+            {{- with include "gitops-ctl.workerPods" . | fromJson }}
+            - {{ printf "--worker-pod=%s" (toJson .) | quote }}
+            {{- end }}
             {{- range .Values.imagePullSecrets }}
             - --worker-pull-secret={{ .name }}
             {{- end }}
             {{- end }}
-            {{- if .Values.managedTopology.enabled }}
-            {{- range $name, $value := .Values.managedTopology.options }}
+            {{- if $topology.enabled }}
+            {{- range $name, $value := $topology.options }}
             {{- if kindIs "bool" $value }}
             {{- if $value }}
             - --{{ $name }}
@@ -140,7 +144,7 @@ spec:
             - name: GITOPS_CTL_RENDER_PLUGINS
               value: /plugins
             {{- end }}
-            {{- with (.Values.managedTopology | default dict).drivers }}
+            {{- with $topology.drivers }}
             - name: GITOPS_CTL_DRIVERS
               value: {{ join "," . | quote }}
             {{- end }}

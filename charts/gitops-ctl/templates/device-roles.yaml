@@ -1,4 +1,5 @@
-{{- if .Values.managedTopology.enabled }}
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
+{{- if $topology.enabled }}
 {{- $labels := include "gitops-ctl.labels" . }}
 {{- /* Groups, resources and verbs of each role. "rw" is the set of verbs that applying manifests requires. */}}
 {{- $rw := list "get" "list" "watch" "update" "patch" }}
@@ -15,10 +16,10 @@
   "gitops-ctl-rollout-activator" (list (merge (dict "verbs" (append $rw "activate")) $rollouts))
   "gitops-ctl-rollout-recoverer" (list (merge (dict "verbs" (append $rw "recover")) $rollouts))
   "gitops-ctl-topology-policy-admin" (list (dict
-    "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list .Values.managedTopology.fleetPolicy)
+    "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list $topology.fleetPolicy)
     "verbs" (list "get" "update" "patch" "topology")))
   "gitops-ctl-topology-ledger-breakglass" (list (dict
-    "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list .Values.managedTopology.ledger)
+    "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list $topology.ledger)
     "verbs" (list "get" "update" "patch" "delete" "manage-ledger")))
 }}
 # Roles for applying device manifests. The chart does not bind them: bind each in a namespace to the ServiceAccount of

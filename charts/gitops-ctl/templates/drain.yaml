@@ -1,4 +1,4 @@
-{{- $topology := .Values.managedTopology }}
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 {{- if and $topology.enabled $topology.drainNamespaces }}
 {{- range $topology.drainNamespaces }}
 ---

@@ -1,4 +1,4 @@
-{{- $topology := .Values.managedTopology }}
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 {{- if $topology.enabled }}
 {{- if not .Values.admission.enabled }}
 {{- fail "managedTopology.enabled needs admission.enabled: without the policies the workers could write what decides about devices" }}
@@ -49,7 +49,7 @@ data:
       "globalMaxUnavailable": 1,
       "domainMaxConcurrentTransfers": {"topology.cisco.vk/managed": 1},
       "domainMaxUnavailable": {"topology.cisco.vk/managed": 1},
-      "healthFreshnessSeconds": 300,
+      "healthFreshnessSeconds": {{ if $topology.hasServerPolicy }}3600{{ else }}300{{ end }},
       "ledgerName": {{ toJson $topology.ledger }}
     }
 {{- end }}
@@ -281,6 +281,9 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
     namespace: {{ .Release.Namespace | quote }}
+{{- end }}
+{{- range without (include "gitops-ctl.deviceNamespaces" . | fromJsonArray) .Values.scheduling.workerNamespace }}
+{{- include "gitops-ctl.namespace" (list $root .) }}
 {{- end }}
 {{- range $topology.namespaces }}
 ---

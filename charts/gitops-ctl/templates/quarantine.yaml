@@ -1,4 +1,4 @@
-{{- $topology := .Values.managedTopology }}
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 {{- if and $topology.enabled $topology.namespaces (include "gitops-ctl.quarantine" .) }}
 {{- $root := . }}
 # Quarantine: the manager watches who is bound to the workers' ServiceAccounts, and who runs as them.

@@ -1,15 +1,8 @@
+{{- $topology := include "gitops-ctl.topology" . | fromJson }}
 # Topology-aware scheduling. Snapshots, credentials and NodeFeatures are all in one namespace, and these roles allow
 # reading no Secret outside it. Node Feature Discovery and Kueue are installed separately, before or after this chart.
 {{- if .Values.scheduling.createNamespace }}
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: {{ .Values.scheduling.workerNamespace | quote }}
-  labels:
-    {{- include "gitops-ctl.labels" . | nindent 4 }}
-  annotations:
-    # Other objects in this namespace outlive this release.
-    helm.sh/resource-policy: keep
+{{- include "gitops-ctl.namespace" (list . .Values.scheduling.workerNamespace) }}
 {{- end }}
 ---
 # The namespace that a TopologySource may reference. It has the same value as the manager's flag.
@@ -139,7 +132,7 @@ subjects:
   {{- toYaml $subjects | nindent 2 }}
 {{- end }}
 {{- with get $options "model-namespaces" }}
-{{- $reserved := concat (list $.Release.Namespace $.Values.scheduling.workerNamespace) $.Values.managedTopology.namespaces (include "gitops-ctl.controllerNamespaces" $ | fromJsonArray) }}
+{{- $reserved := concat (list $.Release.Namespace $.Values.scheduling.workerNamespace) $topology.namespaces (include "gitops-ctl.controllerNamespaces" $ | fromJsonArray) }}
 {{- range $.Values.workers }}
 {{- $reserved = append $reserved .namespace }}
 {{- end }}

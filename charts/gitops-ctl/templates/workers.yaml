@@ -1,3 +1,4 @@
+{{- $pods := include "gitops-ctl.workerPods" . | fromJson }}
 {{- range .Values.workers }}
 {{- $worker := . }}
 ---
@@ -70,7 +71,21 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: gitops-ctl-worker
+        {{- with $pods.labels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
+      {{- with pick $pods "nodeSelector" "tolerations" "priorityClassName" }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}
+      {{- if $pods.tolerations }}
+      # A wide toleration would also cover the taint that keeps Pods off the Nodes of switches.
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions: [{key: type, operator: NotIn, values: [virtual-kubelet]}]
+      {{- end }}
       serviceAccountName: gitops-ctl-worker
       automountServiceAccountToken: true
       enableServiceLinks: false
@@ -135,7 +150,7 @@ spec:
             capabilities:
               drop: [ALL]
           resources:
-            {{- toYaml $.Values.workerResources | nindent 12 }}
+            {{- toYaml ($pods.resources | default $.Values.workerResources) | nindent 12 }}
           volumeMounts:
             - name: tmp
               mountPath: /tmp

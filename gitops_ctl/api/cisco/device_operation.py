@@ -44,8 +44,9 @@ OperationPhase = Literal["Pending", "Running", "Succeeded", "Failed"]
 class HistoryQuery(Model):
     """A query of the configuration history of one or more devices. The result is encoded, for gitops-ctl to read."""
 
-    read: Literal["Changes", "Search", "Branch", "Part"]
-    """What to return: the entries of a period, matching lines, all entries with their content, or more of an answer."""
+    read: Literal["Changes", "Search", "Branch", "Part", "Import"]
+    """What to return: the entries of a period, matching lines, all entries with their content, or more of an answer.
+    `Import` has the worker take a part of a restored history from the Secret `gitops-ctl-history-import`."""
     devices: Annotated[tuple[DnsName, ...], Field(max_length=MAX_HISTORY_DEVICES)] = ()
     """The devices to answer for. Empty means all devices of the worker."""
     since: Timestamp | None = None

@@ -41,10 +41,11 @@ from gitops_ctl.workflows.backup.archive import (
     write_file,
 )
 from gitops_ctl.workflows.backup.collect import collect_backup
+from gitops_ctl.workflows.backup.history_upload import upload_history
 from gitops_ctl.workflows.backup.model import Backup, format_name
 from gitops_ctl.workflows.backup.move import require_movable, stop_installation
-from gitops_ctl.workflows.backup.plan import has_other_content, list_notes
-from gitops_ctl.workflows.backup.progress import wait_until_compared
+from gitops_ctl.workflows.backup.plan import has_other_content, list_notes, relocate_backup
+from gitops_ctl.workflows.backup.progress import OpenItem, wait_until_compared
 from gitops_ctl.workflows.backup.restore import RestorePlan, apply_restore, plan_restore
 from gitops_ctl.workflows.backup.rotation import MIB, add_to_series
 
@@ -215,6 +216,11 @@ class _RestoreRequest:
     wait_s: int
     system: SystemDirectory | None = None
 
+    @property
+    def is_history_sent(self) -> bool:
+        """True if the history goes through the API server, because the worker's volume is not on this machine."""
+        return self.system is None and bool(self.backup.history)
+
 
 @click.command(cls=RestoreCommand)
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
@@ -319,8 +325,10 @@ def _describe_plan(backup: Backup, plan: RestorePlan, *, server: str) -> Iterato
 
 async def _restore(config: ClusterConfig, request: _RestoreRequest) -> int:
     async with connect(config) as client:
+        request = replace(request, backup=relocate_backup(request.backup, await client.fetch_system_namespace()))
         if (plan := await plan_restore(client, request.backup, digest=request.digest)) is None:
-            echo(f"This file has been restored into {config.host} already, so nothing is written.")
+            rest = "only its history is sent again" if request.is_history_sent else "nothing is written"
+            echo(f"This file has been restored into {config.host} already, so {rest}.")
         else:
             echo(*_describe_plan(request.backup, plan, server=config.host))
             echo(*_describe_restored_history(request.backup, request.system))
@@ -330,10 +338,23 @@ async def _restore(config: ClusterConfig, request: _RestoreRequest) -> int:
         if request.dry_run:
             return 0
         items = await wait_until_compared(client, timeout_s=request.wait_s)
+        if request.is_history_sent:
+            items = [*items, *await _send_history(client, request)]
     for item in items:
         echo(f"{item.name}: {item.reason}: {item.message}".removesuffix(": "))
     echo("The rest is Ready. Next: `gitops-ctl status`." if items else "Everything is Ready.")
     return _EXIT_WAITING if items else 0
+
+
+async def _send_history(client: KubeClient, request: _RestoreRequest) -> list[OpenItem]:
+    """Send the history to the network workers, and return what is left open."""
+    try:
+        await upload_history(client, request.backup.history, timeout_s=request.wait_s)
+    except GitopsError as error:
+        message = "; ".join(filter(None, (error.message, error.hint, "then run this restore again")))
+        return [OpenItem("The history", "not restored", message, needs_person=True)]
+    echo(f"The network worker has the history of {count_devices(request.backup)} devices.")
+    return []
 
 
 async def _confirm_and_apply(client: KubeClient, request: _RestoreRequest, plan: RestorePlan) -> None:
@@ -360,12 +381,12 @@ async def _confirm_and_apply(client: KubeClient, request: _RestoreRequest, plan:
 def _describe_restored_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
     """Yield lines that say whether a backup's configuration history is restored; none if it has no history.
 
-    It is restored only into a `system` on this machine.
+    Without a `system` on this machine, it is sent to the workers.
     """
     if not (count := count_devices(backup)):
         return
     if system is None:
-        yield f"The history of {count} devices is not restored, because the worker's volume is not here; {_ELSEWHERE}."
+        yield f"The history of {count} devices is sent to the network worker at the end, which must have the history on."
         return
     yield f"The history of {count} devices is restored. Entries that this system has already are kept."
     if (state := system.state()) and state.history in ("", HISTORY_OFF_OPTION):

@@ -197,7 +197,12 @@ def uninstall(*, purge: bool, dry_run: bool, yes: bool) -> None:
     _show_steps(steps, with_content=False)
     if not dry_run:
         _run_steps(steps, confirmed=yes)
-        echo(f"The server is removed.{f' Its data is kept in {SERVER_DIRECTORY}.' * SERVER_DIRECTORY.exists()}")
+        echo("The server is removed.")
+        if SERVER_DIRECTORY.exists():
+            echo(
+                f"Its data is kept in {SERVER_DIRECTORY}, with the devices' passwords, the forge's token and its keys. "
+                "`sudo gitops-ctl server uninstall --purge` deletes them."
+            )
 
 
 def _show_steps(steps: Sequence[InstallationStep], *, with_content: bool) -> None:

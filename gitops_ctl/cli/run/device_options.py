@@ -11,11 +11,13 @@ from dataclasses import dataclass
 from typing import Any, Final, TypeVar
 
 import click
+import msgspec
 
 from gitops_ctl.cli.history_option import history_option, history_sessions_option
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.devices.drivers.registry import DRIVERS, list_driver_paths
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.kube.worker_pod import WorkerPodSettings
 
 R = TypeVar("R")
 _DEFAULTS: Final = ManagedTopologyOptions()
@@ -52,6 +54,13 @@ def _parse_worker_counts(_context: click.Context, _option: click.Parameter, text
             raise click.BadParameter(f"namespace {match[1]} is given twice")
         counts[match[1]] = int(match[2])
     return counts
+
+
+def _parse_pod_settings(_context: click.Context, _option: click.Parameter, text: str) -> WorkerPodSettings:
+    try:
+        return msgspec.json.decode(text or "{}", type=WorkerPodSettings)
+    except msgspec.DecodeError as error:
+        raise click.BadParameter(str(error)) from None
 
 
 def _access_option(plane: str, what: str) -> Callable[[Any], Any]:
@@ -121,6 +130,13 @@ _FLAGS: Final = (
         help="fsGroup of the workers. 0 leaves it to the platform, as OpenShift requires.",
     ),
     click.option(
+        "--worker-pod",
+        metavar="JSON",
+        default="",
+        callback=_parse_pod_settings,
+        help="nodeSelector, tolerations, labels, priorityClassName and resources of the workers' Pods.",
+    ),
+    click.option(
         "--worker-quarantine",
         is_flag=True,
         help="Replace a worker's ServiceAccount at once if it has a foreign binding, token or Pod.",
@@ -165,6 +181,7 @@ class _DeviceFlags:
     worker_pull_secret: tuple[str, ...]
     worker_storage_class: str
     worker_fs_group: int
+    worker_pod: WorkerPodSettings
     worker_quarantine: bool
     image_source_allow: tuple[str, ...]
     image_source_ca: str
@@ -196,6 +213,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             worker_pull_secrets=flags.worker_pull_secret,
             worker_storage_class=flags.worker_storage_class,
             worker_fs_group=flags.worker_fs_group,
+            worker_pod=flags.worker_pod,
             quarantine=flags.worker_quarantine,
             image_source_allow=flags.image_source_allow,
             image_source_ca=flags.image_source_ca,

@@ -23,6 +23,7 @@ from gitops_ctl.core.system.process import make_replica_identity
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
+from gitops_ctl.kube.worker_pod import WorkerPodSettings
 from gitops_ctl.network_controllers.options import NetworkOptions
 
 R = TypeVar("R")
@@ -43,6 +44,7 @@ def network_options(function: Callable[..., R]) -> Callable[..., R]:
         worker_image: str,
         worker_pull_secret: tuple[str, ...],
         worker_fs_group: int,
+        worker_pod: WorkerPodSettings,
         **others: object,
     ) -> R:
         if invalid := [name for name in controller_namespace if not is_dns_label(name)]:
@@ -54,12 +56,14 @@ def network_options(function: Callable[..., R]) -> Callable[..., R]:
             worker_image=worker_image,
             worker_pull_secrets=worker_pull_secret,
             worker_fs_group=worker_fs_group,
+            worker_pod=worker_pod,
         )
         return function(
             network=options if controller_namespace else None,
             worker_image=worker_image,
             worker_pull_secret=worker_pull_secret,
             worker_fs_group=worker_fs_group,
+            worker_pod=worker_pod,
             **others,
         )
 

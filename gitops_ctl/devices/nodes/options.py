@@ -7,6 +7,7 @@ from typing import Final
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS, DEFAULT_POLICY_NAME
+from gitops_ctl.kube.worker_pod import WorkerPodSettings
 
 MAX_NETWORK_WORKERS: Final = 16
 
@@ -33,6 +34,7 @@ class ManagedTopologyOptions:
         worker_pull_secrets: image pull Secrets, in each worker's namespace.
         worker_storage_class: for new journal volumes; empty uses the cluster default.
         worker_fs_group: group that owns the workers' volumes; 0 if the platform assigns it, as OpenShift does.
+        worker_pod: where the workers run, and their labels and resources.
         quarantine: audit the workers' accounts, and replace an exposed one at once.
         image_source_allow: non-public networks that image sources may be in.
         image_source_ca: ConfigMap, in each worker's namespace, with further CAs of image servers.
@@ -54,6 +56,7 @@ class ManagedTopologyOptions:
     worker_pull_secrets: tuple[str, ...] = ()
     worker_storage_class: str = ""
     worker_fs_group: int = 65532
+    worker_pod: WorkerPodSettings = field(default_factory=WorkerPodSettings, hash=False)
     quarantine: bool = False
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""

@@ -5,11 +5,15 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Final
 
+import msgspec
+
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.names import RBAC_GROUP
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.kube.merge_patch import apply_merge_patch
 from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING, SERVICE_ACCOUNT
-from gitops_ctl.kube.worker_pod import ADDRESS_ARGS, GRACE_PERIOD_S, build_probes
+from gitops_ctl.kube.worker_pod import ADDRESS_ARGS, GRACE_PERIOD_S, WorkerPodSettings, build_probes
 from gitops_ctl.network_controllers import names
 from gitops_ctl.network_controllers.model import ControllerIdentity, WorkerBinding, WorkerObject, render_bootstrap
 from gitops_ctl.network_controllers.options import NetworkOptions
@@ -119,8 +123,16 @@ def _build_deployment_spec(worker: DesiredWorker, options: NetworkOptions) -> Js
         "replicas": 0 if worker.spec.paused else 1,
         "strategy": {"type": "Recreate"},  # two workers of one endpoint must never overlap
         "selector": {"matchLabels": marks["labels"]},
-        "template": {"metadata": marks, "spec": pod},
+        "template": _apply_settings({"metadata": marks, "spec": pod}, options.worker_pod),
     }
+
+
+def _apply_settings(template: JsonObject, settings: WorkerPodSettings) -> JsonObject:
+    """Return the Pod template with the administrator's settings and their digest, if there are any."""
+    if settings == WorkerPodSettings():
+        return template
+    annotations = {names.ANNOTATION_POD_SETTINGS: digest(msgspec.to_builtins(settings))}
+    return apply_merge_patch(settings.apply(template), {"metadata": {"annotations": annotations}})
 
 
 def _build_container(binding: WorkerBinding, image: str) -> JsonObject:

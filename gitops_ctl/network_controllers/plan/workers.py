@@ -5,11 +5,15 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.ids import is_terminating
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object
-from gitops_ctl.kube.merge_patch import covers
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.kube.merge_patch import apply_merge_patch, covers
 from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING
 from gitops_ctl.network_controllers.model import ControllerIdentity, LiveObjects, WorkerAction, WorkerObject
-from gitops_ctl.network_controllers.names import ANNOTATION_CONTROLLER_NAME, ANNOTATION_CONTROLLER_UID
+from gitops_ctl.network_controllers.names import (
+    ANNOTATION_CONTROLLER_NAME,
+    ANNOTATION_CONTROLLER_UID,
+    ANNOTATION_POD_SETTINGS,
+)
 from gitops_ctl.network_controllers.plan.manifests import list_worker_objects
 
 _IMMUTABLE_FIELDS: Final = {
@@ -92,13 +96,34 @@ def _plan_object(target: WorkerObject, manifest: JsonObject | None, live: JsonOb
     ):
         return WorkerAction("delete", target, live)
     stored = get_object(live, "metadata")
-    if covers(live, manifest) and not stored.get("ownerReferences"):
+    if _is_current(live, manifest) and not stored.get("ownerReferences"):
         return None
     marks = {
         name: {**get_object(stored, name), **get_object(manifest, "metadata", name)}
         for name in ("labels", "annotations")
     }
     return WorkerAction("replace", target, {**live, **manifest, "metadata": {**stored, **marks, "ownerReferences": []}})
+
+
+def _is_current(live: JsonObject, manifest: JsonObject) -> bool:
+    """Return True if an object has what its manifest says.
+
+    The administrator's settings of a Pod are compared by their digest. That also notices a removed one, and the server
+    rewrites some, such as a `cpu` of 0.5.
+    """
+    found, wanted = (
+        get_str(obj, "spec", "template", "metadata", "annotations", ANNOTATION_POD_SETTINGS) for obj in (live, manifest)
+    )
+    if found != wanted:
+        return False
+    if wanted:
+        containers = get_objects(manifest, "spec", "template", "spec", "containers")
+        pod: JsonObject = {
+            "tolerations": None,
+            "containers": [apply_merge_patch(container, {"resources": None}) for container in containers],
+        }
+        manifest = apply_merge_patch(manifest, {"spec": {"template": {"spec": pod}}})
+    return covers(live, manifest)
 
 
 def _count_ready_replicas(deployment: JsonObject) -> int:

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, SYSTEM_NAMESPACE
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
@@ -74,7 +74,9 @@ class DesiredStateIndex:
         are_in_one_cluster: Callable[[Sync, Sync], Awaitable[bool]],
         render: RenderLoader = refuse_render,
         list_changes: ChangeLister | None = None,
+        system_namespace: str = SYSTEM_NAMESPACE,
     ) -> None:
+        self.system_namespace = system_namespace
         self.revisions = revisions
         self.cluster_uid = cluster_uid
         self._load = load

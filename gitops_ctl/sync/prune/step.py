@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, ObjectId
@@ -134,6 +133,7 @@ async def _build_prune_inputs(
 ) -> PruneInputs:
     sync = context.sync
     is_local = get_kubeconfig_secret(context.sync) is None
+    own_namespaces = {context.index.system_namespace, sync.metadata.namespace}
     return PruneInputs(
         context.index.get_owner(sync),
         context.observe,
@@ -144,7 +144,7 @@ async def _build_prune_inputs(
         get_plural=context.discovery.get_plural,
         in_doubt=await context.index.find_in_doubt(sync, candidates=candidates, discovery=context.discovery),
         suspend_reason=limits.suspend_reason or context.closed_window,
-        protected=PROTECTED_NAMESPACES | ({SYSTEM_NAMESPACE, sync.metadata.namespace} if is_local else set()),
+        protected=PROTECTED_NAMESPACES | (own_namespaces if is_local else set()),
         honours_markers="ForeignKeepMarks" not in limits.spec.skipped,
     )
 

@@ -22,7 +22,7 @@ from gitops_ctl.api.names import (
     WORKER_KEY_SECRET,
 )
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.ids import is_terminating
+from gitops_ctl.core.ids import get_namespace, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, GrantReason
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY, LEDGER_UID
@@ -53,6 +53,28 @@ class RestoreStep:
     action: Action
     saved: JsonObject
     live: JsonObject | None
+
+
+def relocate_backup(backup: Backup, namespace: str) -> Backup:
+    """Return the backup for an installation whose manager runs in `namespace`.
+
+    The objects of the manager's old namespace move there, and bindings name the new manager. The backup is returned
+    unchanged if Git names the old namespace, since a restore cannot change Git.
+    """
+    old = backup.namespace
+    inside = [obj for obj in backup.objects if get_namespace(obj) == old]
+    if namespace == old or any(obj["kind"] in OWN_RESOURCES or get_label(obj, LABEL_OWNER) for obj in inside):
+        return backup
+
+    def move(item: JsonObject) -> JsonObject:
+        return {**item, "namespace": namespace} if item.get("namespace") == old else item
+
+    objects = []
+    for obj in backup.objects:
+        subjects = {"subjects": list(map(move, get_objects(obj, "subjects")))} if "subjects" in obj else {}
+        if (obj["kind"], get_str(obj, "metadata", "name")) != ("Namespace", old):
+            objects.append({**obj, "metadata": move(obj["metadata"]), **subjects})
+    return msgspec.structs.replace(backup, namespace=namespace, objects=objects)
 
 
 def list_restored(backup: Backup) -> list[JsonObject]:

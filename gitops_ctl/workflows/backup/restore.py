@@ -113,8 +113,10 @@ async def _require_installation(
     if await list_objects(client, OWN_RESOURCES["GitSource"]) is None:
         raise _refuse("gitops-ctl is not installed here", f"install the chart, or run {command}")
     if installation.namespace != backup.namespace:
-        message = f"the manager ran in the namespace {backup.namespace}, and here it runs in {installation.namespace}"
-        raise _refuse(message, f"install it into {backup.namespace}")
+        message = (
+            f"Git has objects for the manager's namespace {backup.namespace}, which is {installation.namespace} here"
+        )
+        raise _refuse(message, f"install it into {backup.namespace}, or take them out of Git and back up again")
     for kind, namespaces in backup.workers.items():
         for namespace in namespaces:
             if await client.find(ROLE.path(namespace, WORKER_ROLES[kind])) is None:

@@ -88,6 +88,7 @@ async def compare_checkout(client: KubeClient, settings: DiffOptions) -> Checkou
         recorded=lambda other: load_recorded_ids(client, other, owner=index.get_owner(other)),
         are_in_one_cluster=clusters.are_same,
         render=_build_render_loader(settings, audit),
+        system_namespace=await client.fetch_system_namespace(),
     )
     index: DesiredStateIndex = build_index(syncs=SyncLister.from_syncs(syncs))
     inventory_owner = OwningSync(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, index.get_owner(sync))

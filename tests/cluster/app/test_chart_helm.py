@@ -55,6 +55,7 @@ class Site:
 
     def __init__(self, plane, helm, directory):
         self.plane, self.api, self.directory, self._helm = plane, PlainApi(plane), directory, helm
+        self.namespace = SYSTEM
         self.chart = directory / "chart"
         shutil.copytree(CHART, self.chart)
         (directory / "schemas").mkdir()
@@ -67,18 +68,18 @@ class Site:
         assert done.returncode == 0, done.stderr
 
     def helm(self, verb, *arguments):
-        self.run(self._helm, verb, "gitops-ctl", *arguments, "--namespace", SYSTEM)
+        self.run(self._helm, verb, "gitops-ctl", *arguments, "--namespace", self.namespace)
 
     def install(self, *arguments):
         self.helm("upgrade", self.chart, "--install", "--create-namespace", *arguments)
 
-    def bootstrap(self):
+    def bootstrap(self, *options):
         keys = make_keys(self.directory, (PLATFORM, ADMIN))
         repo, policy = RepoBuilder(self.directory / "repo"), policy_text(keys, people=(PLATFORM, ADMIN))
         files = {POLICY_PATH: policy, "site/base.yaml": config_map("base")}
         root = repo.commit(files, author=f"{ADMIN} <{ADMIN}@example.net>", signer=keys[ADMIN])
         expected = ("--expect-commit", root, "--expect-digest", digest_bytes(policy.encode()), "--yes")
-        arguments = ("bootstrap", repo.url, "--allow-file-url", "-n", "team-a", "--path", "site", *expected)
+        arguments = ("bootstrap", repo.url, "--allow-file-url", "-n", "team-a", "--path", "site", *expected, *options)
         done = asyncio.run(run_cli(*arguments, kubeconfig=self.plane.kubeconfig))
         assert done.code == 0, done.err
 
@@ -176,3 +177,36 @@ def test_on_openshift_the_platform_assigns_the_user(helm):
     argv = (helm, "template", CHART, "--api-versions=security.openshift.io/v1", "--show-only=templates/deployment.yaml")
     deployment = yaml.safe_load(subprocess.run(argv, capture_output=True, check=True).stdout)
     assert set(deployment["spec"]["template"]["spec"]["securityContext"]) == {"runAsNonRoot", "seccompProfile"}
+
+
+def test_in_another_namespace_commands_find_the_manager_and_the_uninstall_names_what_it_leaves(site):
+    kubectl = site.plane.kubectl
+    site.namespace = "platform-gitops"
+    site.run(kubectl, "create", "namespace", "gpustack-system")
+    site.run(kubectl, "create", "namespace", "campus")
+    site.install("--set", "devices={network,campus}")
+    site.install("--reuse-values")
+    site.bootstrap("--grant")
+
+    # Only the missing namespace belongs to the release.
+    for name, is_created in (("network", True), ("campus", False), ("gpustack-system", False)):
+        assert ("annotations" in site.api.get(f"/api/v1/namespaces/{name}").body["metadata"]) is is_created
+    assert site.api.get(f"/api/v1/namespaces/{SYSTEM}").status == 404
+    block_until(lambda: site.may_consent(BOOTSTRAPPED) and not site.may_consent("person"), timeout_s=20)
+    bindings = site.api.get("/apis/rbac.authorization.k8s.io/v1/namespaces/team-a/rolebindings").body["items"]
+    subjects = [subject for binding in bindings for subject in binding["subjects"]]
+    assert {item["namespace"] for item in subjects if item["name"] == "gitops-ctl-manager"} == {site.namespace}
+
+    create = (kubectl, "-n", "team-a", "create", "secret", "generic", "--from-literal=password=planted")
+    site.run(*create, "written", "--field-manager=gitops-ctl-bootstrap")
+    site.run(*create, "shared")
+    site.run(*create, "unrelated")
+    reference = '{"spec": {"credentialsSecretRef": {"name": "shared"}}}'
+    site.run(kubectl, "-n", "team-a", "patch", "gitsource", "main", "--type=merge", "-p", reference)
+    script = asyncio.run(run_cli("credentials", kubeconfig=site.plane.kubeconfig)).out
+    assert [word in script for word in ("shared", "unrelated", "planted")] == [True, False, False]
+
+    site.helm("uninstall")
+    site.run("sh", "-ec", f'kubectl() {{ "{kubectl}" "$@"; }}\n{script}')
+    left = {secret["metadata"]["name"] for secret in site.api.get("/api/v1/secrets").body["items"]}
+    assert left == {"shared", "unrelated"}

@@ -179,6 +179,7 @@ def test_every_flag_can_be_set_by_a_value() -> None:
         "worker-image",
         "worker-pull-secret",
         "worker-fs-group",
+        "worker-pod",
         "worker-quarantine",
     }
 

@@ -50,9 +50,13 @@ _POLL_S: Final = 0.1
 _START_S: Final = 15.0
 """A worker that runs takes a request at once."""
 _TURN_ON: Final = (
-    "turn it on with `gitops-ctl down && gitops-ctl up --history local`, or on a server with "
-    "`sudo gitops-ctl server install --history local`"
+    "turn it on with `gitops-ctl down && gitops-ctl up --history local`, on a server with "
+    "`sudo gitops-ctl server install --history local`, or with the chart value managedTopology.options.history=local"
 )
+
+
+class WorkerSilent(BlockedError):
+    """The network worker did not answer in time."""
 
 
 class HistoryReader:
@@ -105,7 +109,7 @@ class HistoryReader:
         Returns it, and the reasons why it may be incomplete. With `refresh`, the worker first reads the device.
         """
         query = HistoryQuery(read="Branch", devices=(name,), refresh=refresh)
-        answers = [await self._ask_worker(namespace, name, query) for namespace in await self._list_namespaces()]
+        answers = [await self.ask_worker(namespace, name, query) for namespace in await self._list_namespaces()]
         repository = HistoryRepository(scratch)
         await asyncio.to_thread(repository.import_branches, *(answer.pack for answer in answers if answer.pack))
         return repository, tuple(gap for answer in answers for gap in answer.gaps)
@@ -146,11 +150,11 @@ class HistoryReader:
         """
         answers = []
         for namespace in await self._list_namespaces():
-            answers.append(first := await self._ask_worker(namespace, "history", query))
+            answers.append(first := await self.ask_worker(namespace, "history", query))
             for share in (WorkerShare(number + 1, first.workers) for number in range(first.workers)):
                 if not share.has("history"):
                     name = next(filter(share.has, map("history-{}".format, itertools.count())))
-                    answers.append(await self._ask_worker(namespace, name, query))
+                    answers.append(await self.ask_worker(namespace, name, query))
         return answers
 
     async def _list_namespaces(self) -> list[str]:
@@ -163,7 +167,8 @@ class HistoryReader:
             raise NotFound("there is no device yet", hint="start with `gitops-ctl onboard`")
         return sorted(set(listed.items))
 
-    async def _ask_worker(self, namespace: str, device: str, query: HistoryQuery) -> HistoryAnswer:
+    async def ask_worker(self, namespace: str, device: str, query: HistoryQuery) -> HistoryAnswer:
+        """Send a query to the network worker that has the device of this name, and return its whole answer."""
         user = get_str(await fetch_user_info(self._require_client()), "username")
         outputs = [await self._run_operation(NamespacedName(namespace, device), user, query)]
         digest, count = parse_header(outputs[0])
@@ -192,7 +197,7 @@ class HistoryReader:
         while not (status := view_as(DeviceOperation, operation).status).completion_time:
             limit_s = RUN_WITHIN_S if status.phase else _START_S
             if client.clock.boot_s() - started_s >= limit_s:
-                raise BlockedError(
+                raise WorkerSilent(
                     f"the network worker did not answer in {limit_s:g} s", hint="see `gitops-ctl doctor`"
                 )
             await client.clock.sleep(_POLL_S)

@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import DeviceSessions
-from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, StateOrigin
+from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, HistoryPack, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
@@ -74,6 +74,7 @@ class HistoryDependencies:
         pack: see `HistoryRepository.pack`.
         list_outdated: see `HistoryRepository.list_outdated`.
         rename: see `HistoryRepository.rename`.
+        import_pack: see `HistoryRepository.import_branches`.
         update_index: see `history.search.update_index`.
         push: sends a device's entries to the remote, if there is one.
         netconf: a client for subscriptions to changes, so that they never take the sessions of reads and writes.
@@ -87,6 +88,7 @@ class HistoryDependencies:
     pack: Callable[[], Iterator[NamespacedName]] | None = None
     list_outdated: Callable[[], set[str]] = set
     rename: Callable[[NamespacedName, NamespacedName, datetime], None] | None = None
+    import_pack: Callable[[HistoryPack], None] | None = None
     answer: HistoryAnswerer | None = None
     update_index: Callable[[NamespacedName], None] | None = None
 

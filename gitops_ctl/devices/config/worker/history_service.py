@@ -6,9 +6,12 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.cisco.device_operation import HistoryQuery
-from gitops_ctl.core.errors import NotFound
+from gitops_ctl.api.names import HISTORY_IMPORT_SECRET
+from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.history.transfer import parse_header, split_answer
+from gitops_ctl.core.name_formats import is_subdomain
+from gitops_ctl.devices.config.history.model import HistoryAnswer
+from gitops_ctl.devices.config.history.transfer import join_parts, parse_header, split_answer
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryAnswerer
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 
@@ -36,6 +39,7 @@ class HistoryService:
         self._history = deps.history
         self._lock = asyncio.Lock()
         self._unsent: dict[str, list[str]] = {}
+        self._received: dict[int, str] = {}
 
     async def answer(self, query: HistoryQuery) -> str:
         """Answer a history query, and return the first of the text parts that the answer is split into.
@@ -46,6 +50,9 @@ class HistoryService:
             if query.part >= len(parts := self._unsent.get(query.answer or "", [])):
                 raise NotFound("the network worker no longer has the rest of its answer")
             return parts[query.part]
+        if query.read == "Import":
+            async with self._lock:
+                return split_answer(HistoryAnswer(searched=await self._import_part()))[0]
         current = await self._list_devices()
         worker = self._worker
         names = sorted(name for name in current if name in (query.devices or [name]))
@@ -69,3 +76,27 @@ class HistoryService:
         if len(parts) > 1:
             self._unsent = dict([*self._unsent.items(), (parse_header(parts[0])[0], parts)][-_KEPT_ANSWERS:])
         return parts[0]
+
+    async def _import_part(self) -> tuple[NamespacedName, ...]:
+        """Take a part of a restored history, and return the devices whose entries are stored now that it is the last.
+
+        The part comes from a Secret, because whoever may ask about the history must not be able to add to it.
+        """
+        worker = self._worker
+        secret = await worker.secrets.read(HISTORY_IMPORT_SECRET)
+        if secret is None or not secret.data.get("number", b"").isdigit():
+            raise NotFound(f"the Secret {HISTORY_IMPORT_SECRET} has no part of a history")
+        part = secret.data.get("part", b"").decode(errors="replace")
+        header = parse_header(part)
+        self._received = {number: old for number, old in self._received.items() if parse_header(old) == header}
+        self._received[int(secret.data["number"])] = part
+        if len(self._received) < header[1]:
+            return ()
+
+        pack = join_parts([text for _, text in sorted(self._received.items())]).pack
+        devices = tuple(device for device, _ in pack.tips) if pack else ()
+        is_own = all(key.namespace == worker.namespace and is_subdomain(key.name) for key in devices)
+        if not (pack and is_own and self._history and self._history.import_pack):
+            raise BlockedError(f"the Secret {HISTORY_IMPORT_SECRET} has no history of this namespace")
+        await asyncio.to_thread(self._history.import_pack, pack)
+        return devices

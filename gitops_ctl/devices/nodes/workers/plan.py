@@ -9,7 +9,14 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.api.names import ENV_DRIVERS, HISTORY_LOCAL, HISTORY_OFF_OPTION, HISTORY_SECRET, RBAC_GROUP
+from gitops_ctl.api.names import (
+    ENV_DRIVERS,
+    HISTORY_IMPORT_SECRET,
+    HISTORY_LOCAL,
+    HISTORY_OFF_OPTION,
+    HISTORY_SECRET,
+    RBAC_GROUP,
+)
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import sha256_json
@@ -173,8 +180,7 @@ def _plane_objects(
     workers = {ACCOUNT_WORKERS: str(len(shares))} if len(shares) > 1 else {}
     stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch, **workers}}
     yield build(SERVICE_ACCOUNT, account, {"metadata": stamp, "automountServiceAccountToken": True})
-    pushes_history = plane is Plane.NETWORK and options.history not in ("", HISTORY_LOCAL, HISTORY_OFF_OPTION)
-    secrets = sorted({*tenant.secrets, *([HISTORY_SECRET] if pushes_history else [])})
+    secrets = sorted({*tenant.secrets, *_list_history_secrets(plane, options)})
     has_secrets = exists and bool(secrets)
     rule = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"], "resourceNames": secrets}
     yield build(ROLE, f"{account}-secrets", {"rules": [rule]}, keep=has_secrets)
@@ -193,6 +199,12 @@ def _plane_objects(
             # The journal outlives its worker, its plane and its last device. Only an administrator deletes it.
             yield build(PERSISTENT_VOLUME_CLAIM, f"{name}-journal", {"spec": _build_claim_spec(options)})
         yield build(DEPLOYMENT, name, {"spec": _build_deployment_spec(tenant, plane, options, share)}, keep=has_worker)
+
+
+def _list_history_secrets(plane: Plane, options: ManagedTopologyOptions) -> tuple[str, ...]:
+    if plane is not Plane.NETWORK or options.history in ("", HISTORY_OFF_OPTION):
+        return ()
+    return (HISTORY_IMPORT_SECRET,) if options.history == HISTORY_LOCAL else (HISTORY_IMPORT_SECRET, HISTORY_SECRET)
 
 
 def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> Iterable[DesiredObject]:
@@ -345,7 +357,7 @@ def pod_template(
     # A block volume is mounted as root, so the journal is writable only through a group.
     group = {"fsGroup": options.worker_fs_group} if options.worker_fs_group else {}
     annotations = {"annotations": {names.WORKER_TEMPLATE_DIGEST: digest}} if digest else {}
-    return {
+    template: JsonObject = {
         "metadata": {"labels": pod_labels(tenant.accounts[plane], plane, share), **annotations},
         "spec": {
             "serviceAccountName": tenant.accounts[plane],
@@ -356,6 +368,7 @@ def pod_template(
             "volumes": volumes,
         },
     }
+    return options.worker_pod.apply(template)
 
 
 def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> Iterable[str]:

@@ -256,6 +256,7 @@ class ConfigRig:
                         pack=self.history.pack,
                         list_outdated=self.history.list_outdated,
                         rename=self.history.rename,
+                        import_pack=self.history.import_branches,
                         answer=partial(answer_query, self.history),
                         push=push,
                         netconf=this,

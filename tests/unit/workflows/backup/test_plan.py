@@ -12,7 +12,7 @@ from gitops_ctl.devices.model.policy.local_default import build_local_policy
 from gitops_ctl.server.managed_topology import load_topology_objects
 from gitops_ctl.workflows.backup.model import get_label, get_path
 from gitops_ctl.workflows.backup.move import require_movable
-from gitops_ctl.workflows.backup.plan import build_manifest, build_status, list_restored, plan_steps
+from gitops_ctl.workflows.backup.plan import build_manifest, build_status, list_restored, plan_steps, relocate_backup
 from tests.support.cluster.backups import a_backup, a_uid, an_object
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_full_config, an_outcome
 
@@ -120,3 +120,20 @@ def test_a_site_is_not_moved_with_a_gap_or_during_a_rollout():
     for backup in (a_backup(gaps=["a key"]), a_backup(an_object("IOSXESoftwareRollout", status={"phase": "Paused"}))):
         with pytest.raises(Refused):
             require_movable(backup)
+
+
+def test_a_backup_moves_to_the_namespace_of_the_new_manager_unless_git_names_the_old_one():
+    old = a_backup().namespace
+    manager = {"kind": "ServiceAccount", "name": "gitops-ctl-manager", "namespace": old}
+    sync = {**manager, "name": "gitops-ctl-sync", "namespace": "campus"}
+    binding = an_object("RoleBinding", subjects=[manager, sync])
+    policy = an_object("ConfigMap", metadata={"namespace": old})
+    namespace = {"kind": "Namespace", "metadata": {"name": old}}
+
+    moved = relocate_backup(a_backup(namespace, binding, policy), "platform")
+    assert moved.namespace == "platform"
+    assert [obj["metadata"]["namespace"] for obj in moved.objects] == ["campus", "platform"]
+    assert moved.objects[0]["subjects"] == [{**manager, "namespace": "platform"}, sync]
+
+    from_git = a_backup(binding, an_object("ConfigMap", metadata={"namespace": old, **FROM_GIT}))
+    assert relocate_backup(from_git, "platform") == from_git
