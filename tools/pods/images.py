@@ -21,7 +21,7 @@ from tools.pods.components import SANDBOX_IMAGE
 
 CURRENT_IMAGE = "localhost/gitops-ctl:current"
 RELEASED_IMAGE = "localhost/gitops-ctl:released"
-RELEASE = "1b339986"
+RELEASE = "b8f181e3c"
 """The commit that the upgrade test starts from."""
 
 _SUITE = "bookworm"
