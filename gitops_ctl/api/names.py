@@ -232,6 +232,11 @@ CILIUM_DEFAULT_RELEASE: Final = "cilium"
 ANNOTATION_SAMPLE_ROUTING: Final = f"{CONFIG_GROUP}/sample-routing"
 """With `true` on a CiscoDevice, its network samples always have its routing neighbors."""
 
+ANNOTATION_NODE: Final = f"{GROUP}/node"
+"""On a CiscoDevice: when it has a Node. The default is `Always`."""
+NODE_ALWAYS: Final = "Always"
+NODE_WHEN_NEEDED: Final = "WhenNeeded"
+
 ANNOTATION_SITE: Final = f"{CONFIG_GROUP}/site"
 """On a CiscoDevice: its site in the list that `onboard` read. It is only shown."""
 

@@ -451,7 +451,8 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               nodeIdentity:
-                description: Binding between the device and its Node. Immutable once set.
+                description: Binding between the device and its Node. It never changes, and is cleared when the Node is removed
+                  or released.
                 properties:
                   nodeName:
                     description: Name of the Node.
@@ -1813,8 +1814,9 @@ spec:
             x-kubernetes-validations:
             - message: a sample is accepted only where there is one
               rule: '!has(self.healthObservation) || !has(self.healthObservation.acceptedNetwork) || has(self.healthObservation.network)'
-            - message: nodeIdentity must not change or go away once it is set
-              rule: '!has(oldSelf.nodeIdentity) || (has(self.nodeIdentity) && self.nodeIdentity == oldSelf.nodeIdentity)'
+            - message: nodeIdentity must not change, or go away while a rollout has locked the device
+              rule: '!has(oldSelf.nodeIdentity) || (has(self.nodeIdentity) ? self.nodeIdentity == oldSelf.nodeIdentity : !has(oldSelf.topologyLock)
+                && !has(self.topologyLock))'
             - message: retired must not change or go away once it is set
               rule: '!has(oldSelf.retired) || (has(self.retired) && self.retired == oldSelf.retired)'
             - message: a new lock is Active

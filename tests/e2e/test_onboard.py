@@ -49,6 +49,7 @@ def test_a_cluster_compares_the_devices_of_two_runs_and_keeps_its_root(kubeconfi
         first = switches.add("sw1")
         assert read_differences(checkout.run(*script, *cluster, "-u", server.username, first)) == {"sw1": 0}
         root = run_git("rev-parse", "main", directory=remote)
+        assert run_git("grep", "-l", "gitops-ctl.dev/node: WhenNeeded", "main", directory=remote).count("sw1") == 1
 
         router = f"r1=127.0.0.1:{server.add(SimulatedRouter('r1')).port}"
         switches.by_name["sw1"].edit("<hostname>by-hand</hostname>")

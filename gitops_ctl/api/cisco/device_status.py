@@ -42,7 +42,7 @@ CheckName = Literal[
 
 
 class NodeIdentity(CiscoModel):
-    """Binding between the device and its Node. Immutable once set."""
+    """Binding between the device and its Node. It never changes, and is cleared when the Node is removed or released."""
 
     node_name: NodeName
     """Name of the Node."""
@@ -400,7 +400,11 @@ class DeviceStatus(CiscoModel):
     """Network as Code status of cisco-virtual-kubelet, preserved unchanged."""
 
     cel_transitions: ClassVar[tuple[TransitionRule, ...]] = (
-        write_once("nodeIdentity"),
+        TransitionRule(
+            "!has(oldSelf.nodeIdentity) || (has(self.nodeIdentity) ? self.nodeIdentity == oldSelf.nodeIdentity : "
+            "!has(oldSelf.topologyLock) && !has(self.topologyLock))",
+            "nodeIdentity must not change, or go away while a rollout has locked the device",
+        ),
         write_once("retired"),
         *_LOCK_RULES,
     )

@@ -32,7 +32,7 @@ from gitops_ctl.workflows.onboarding.repository import open_draft
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _CONTROLLER_OPTIONS: Final = ("controller_type", "project", "ca_file", "login_domain", "owns")
 _SWITCH_OPTIONS: Final = (
-    *("files", "netbox", "netbox_filter", "port", "groups", "image"),
+    *("files", "netbox", "netbox_filter", "port", "groups", "image", "nodes"),
     *("private_key", "known_hosts", "allow_ssh_sha1", "jump_host", "jump_private_key"),
 )
 
@@ -56,6 +56,7 @@ class _OnboardOptions:
     context: str | None
     url: str
     image: str
+    nodes: str | None
     git_access: GitAccess
     controller_type: str
     project: Path | None
@@ -119,6 +120,11 @@ class _OnboardOptions:
 @click.option("--context", help="Context in that kubeconfig.")
 @click.option("--url", default="", help="Where the cluster reads the repository. The commit is pushed there.")
 @click.option("--image", default="", help="Install gitops-ctl from this image if the cluster does not have it.")
+@click.option(
+    "--nodes",
+    type=click.Choice(["always", "when-needed"]),
+    help="When each new switch is a Node. Default in a cluster: when-needed, for upgrades and app hosting.",
+)
 @git_options
 @output_option
 @group_options("options", _OnboardOptions)
@@ -212,6 +218,7 @@ def _build_request(options: _OnboardOptions) -> OnboardRequest:
         list_files=options.files,
         port=options.port,
         groups=options.groups,
+        nodes=options.nodes,
         access=options.access,
         setup=setup,
     )

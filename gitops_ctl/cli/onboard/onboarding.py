@@ -61,6 +61,7 @@ class OnboardRequest:
     access: AccessOptions
     setup: SetupRequest
     groups: tuple[str, ...] = ()
+    nodes: str | None = None
 
 
 class Onboarding:
@@ -83,6 +84,8 @@ class Onboarding:
             repository, inventory=self.layout.inventory, configs=self.layout.configs, key=options.key
         )
         self._setup = SystemSetup(repository, options, system, self.layout)
+        # The local system has no workloads that Nodes could disturb.
+        self._has_lasting_nodes = request.nodes == "always" if request.nodes else system.local is not None
         self._released: list[str] = []
         report = partial(report_problems, base=repository.checkout)
         self._editor = DraftEditor(repository, report, show=lambda lines: echo(*lines, err=True))
@@ -181,7 +184,11 @@ class Onboarding:
         """
         self._released = stop_enforcing(self._repository, devices)
         self._editor.write_device_files(
-            self.layout, devices, sync=build_sync(self._setup.tenant), groups=self._request.groups
+            self.layout,
+            devices,
+            sync=build_sync(self._setup.tenant),
+            groups=self._request.groups,
+            has_lasting_nodes=self._has_lasting_nodes,
         )
         ignore_inventories(self._repository, self._request.list_files)
         return self._repository.list_changes()

@@ -23,6 +23,7 @@ from gitops_ctl.core.json_fields import (
 )
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
+from gitops_ctl.devices.model.node import is_node_optional
 
 MAINTENANCE_PHASES: Final = frozenset({"Acknowledged", "Active"})
 """Session phases in which budgets count the device as unavailable."""
@@ -42,7 +43,7 @@ class DeviceCondition(Record, frozen=True):
 
 
 class NodeIdentity(Record, frozen=True):
-    """The Node and chassis that the device is bound to. Written once."""
+    """The Node and chassis that the device is bound to."""
 
     node_name: str
     node_uid: str
@@ -255,6 +256,12 @@ class Device(Struct, frozen=True):
     spec: JsonObject
     status: JsonObject
     handoff: HandoffPhase = HandoffPhase.NONE
+    is_node_optional: bool = False
+
+    @property
+    def awaits_node(self) -> bool:
+        """True if the device is in order, and gets its Node as soon as a rollout exists."""
+        return self.is_node_optional and self.node_identity is None and self.phase == "Ready"
 
     @property
     def owning_sync(self) -> NamespacedName | None:
@@ -313,6 +320,7 @@ def decode_device(obj: JsonObject) -> Device:
         spec=spec,
         status=status,
         handoff=get_handoff_phase(obj),
+        is_node_optional=is_node_optional(obj),
     )
 
 

@@ -22,6 +22,7 @@ from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_risk_group
 from gitops_ctl.devices.model.projection import ProjectionProblem, projected_labels
 
 DEFAULT_OBSERVATION_AGE_S: Final = 300
+NODE_PENDING: Final = "NodePending"
 _IOSXE: Final = DRIVER_BY_CONFIG_KIND["IOSXEConfig"]
 _CONDITION_FIELDS: Final = ("type", "status", "observedGeneration", "lastTransitionTime", "reason", "message")
 
@@ -278,6 +279,9 @@ def evaluate_health(device: Device, node: DeviceNode | None, policy: FleetPolicy
 def _check_well_formed(device: Device, node: DeviceNode | None, policy: FleetPolicy) -> Iterator[HealthProblem]:
     name = f"{device.namespace}/{device.name}"
     bound = device.node_identity
+    if device.awaits_node:
+        yield HealthProblem(NODE_PENDING, f"CiscoDevice {name} has no Node yet")
+        return
     if bound is None or not bound.physical_identity or not device.uid:
         yield HealthProblem("IdentityMissing", f"CiscoDevice {name} has no recorded identity")
         return

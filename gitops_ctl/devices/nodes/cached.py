@@ -20,6 +20,7 @@ from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.model.lease import get_holder
+from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 from gitops_ctl.kube.runtime.cache import Cache
@@ -88,6 +89,7 @@ class CachedDevice(NamedTuple):
         is_deleted: it only waits for its finalizers.
         secrets: the Secrets that it refers to.
         app_node: the Node that is bound to it, if it hosts applications.
+        is_node_optional: it has a Node only during upgrades.
         is_released: a handoff has taken it from the workers.
         is_settled: it is Ready and the node plane is proven, so heartbeats matter only once evidence is due.
         observed_at: when its evidence was last renewed.
@@ -104,6 +106,7 @@ class CachedDevice(NamedTuple):
     is_deleted: bool
     secrets: tuple[str, ...]
     app_node: str
+    is_node_optional: bool
     is_released: bool
     is_settled: bool
     observed_at: str
@@ -135,6 +138,7 @@ def trim_device(obj: JsonObject) -> CachedDevice:
         is_deleted=is_terminating(obj),
         secrets=list_secret_names(spec),
         app_node=get_str(status, "nodeIdentity", "nodeName") if hosts_apps(spec) else "",
+        is_node_optional=is_node_optional(obj),
         is_released=get_handoff_phase(obj).is_released,
         is_settled=get_str(status, "phase") == "Ready" and is_proven,
         observed_at=get_str(health, "observedAt"),

@@ -209,6 +209,10 @@ class TopologyCaches:
         """Return the keys of a namespace's device Leases that the manager holds to replace the workers' account."""
         return sorted(self.leases.cache.by_index(BY_FENCE, namespace))
 
+    def find_upgrades(self, device: NamespacedName) -> list[NamespacedName]:
+        """Return the keys of the device's upgrades."""
+        return sorted(self.upgrades.cache.by_index(BY_DEVICE, str(device)))
+
     def upgraded_at(self, device: NamespacedName) -> datetime | None:
         """Return the latest completion time among the device's unsettled upgrades."""
         upgrades = map(self.upgrades.cache.get, self.upgrades.cache.by_index(BY_DEVICE, str(device)))

@@ -305,7 +305,7 @@ class ManagedTopologyController(ManagedController):
             self.enqueue_workers(change.key.namespace)
 
     def _on_rollout(self, change: CacheChange[EvidenceNeeds | None]) -> None:
-        """Enqueue a changed rollout's workers, and the devices from which it needs fresher evidence than the policy."""
+        """Enqueue a changed rollout's workers, and the devices from which it needs a Node or fresher evidence."""
         old, new = change.values
         if old == new:
             return
@@ -314,8 +314,8 @@ class ManagedTopologyController(ManagedController):
         # An epoch stricter than the policy needs fresher evidence from every device, and nothing else enqueues them.
         is_strict = self.policy is not None and 0 < max(limits) < self.policy.health_freshness_s and len(limits) > 1
         needs_fresher = new is not None and self.policy is not None and new.age_s < self.policy.health_freshness_s
-        for key in list(self.caches.devices.cache):
-            if is_strict or (needs_fresher and key.namespace == change.key.namespace):
+        for key, device in self.caches.devices.cache.items():
+            if is_strict or device.is_node_optional or (needs_fresher and key.namespace == change.key.namespace):
                 self.queues["ciscodevice"].add(key)
 
     def _on_worker(self, change: CacheChange[JsonObject]) -> None:

@@ -19,6 +19,7 @@ class DeviceReason(enum.StrEnum):
     MAINTENANCE_BLOCKED = "MaintenanceBlocked"
 
     NODE_PENDING = "NodePending"
+    NODE_NOT_NEEDED = "NodeNotNeeded"
     NODE_MISSING = "NodeMissing"
     NODE_REPLACED = "NodeReplaced"
     NODE_OCCUPIED = "NodeOccupied"

@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.api.cisco.device import DeviceSpec
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
-from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, CISCO_API_VERSION
+from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_NODE, ANNOTATION_SITE, CISCO_API_VERSION, NODE_WHEN_NEEDED
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.host_key import format_known_hosts_line
@@ -127,7 +127,7 @@ def name_jump_secret(address: str) -> str:
     return f"jump-{build_object_name(address)}-login"
 
 
-def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
+def build_cisco_device(device: OnboardedDevice, namespace: str, *, has_lasting_node: bool = True) -> JsonObject:
     """Build the CiscoDevice of a device that was read. The user name is in the Secret, with the password."""
     assert device.endpoint is not None
     assert device.facts is not None
@@ -149,7 +149,9 @@ def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
             "credentialSecretRef": {"name": name_jump_secret(jump.address)},
         }
     metadata: JsonObject = {"name": name, "namespace": namespace, "labels": {MANAGED: "true"}}
-    shown = {ANNOTATION_SITE: device.listed.site, ANNOTATION_MODEL: device.facts.model}
-    if annotations := {key: value for key, value in shown.items() if value}:
+    marks = {ANNOTATION_SITE: device.listed.site, ANNOTATION_MODEL: device.facts.model}
+    if not has_lasting_node:
+        marks[ANNOTATION_NODE] = NODE_WHEN_NEEDED
+    if annotations := {key: value for key, value in marks.items() if value}:
         metadata = {**metadata, "annotations": annotations}
     return {"apiVersion": CISCO_API_VERSION, "kind": "CiscoDevice", "metadata": metadata, "spec": spec}

@@ -101,6 +101,12 @@ def _check_name(value: str, _: ObjectId) -> str:
     return "" if is_subdomain(value) else "must be the former name of the device"
 
 
+def _check_node(value: str, owner: ObjectId) -> str:
+    if owner.kind != "CiscoDevice":
+        return "is only valid on a CiscoDevice"
+    return one_of(names.NODE_ALWAYS, names.NODE_WHEN_NEEDED)(value, owner)
+
+
 def _accept_any(_: str, __: ObjectId) -> str:
     return ""
 
@@ -110,6 +116,7 @@ _CHECKS: Final[dict[str, ValueCheck]] = {
     names.ANNOTATION_DEPENDS_ON: _check_depends_on,
     names.ANNOTATION_HOOK: one_of("Run", "Random"),
     names.ANNOTATION_HOOK_INSTALL: _accept_any,
+    names.ANNOTATION_NODE: _check_node,
     names.ANNOTATION_PRUNE: one_of(names.PRUNE_DISABLED),
     names.ANNOTATION_PROPAGATION: one_of(*names.PROPAGATION_POLICIES),
     names.ANNOTATION_RECREATE: _check_uid,

@@ -69,10 +69,12 @@ class DraftEditor:
         *,
         sync: JsonObject,
         groups: Sequence[str] = (),
+        has_lasting_nodes: bool = True,
     ) -> None:
         """Write into the draft the missing data, CiscoDevices and Sync for these devices, then their resolved files.
 
-        Imported devices join `groups`, even if their values differ from those of a group.
+        Imported devices join `groups`, even if their values differ from those of a group. Without `has_lasting_nodes`, a
+        new CiscoDevice has a Node only while a job needs one.
 
         Raises:
             Refused: the commit would change an enforced device or remove a resolved file, or a needed path is taken.
@@ -87,7 +89,8 @@ class DraftEditor:
         added = [device for device in devices if not device.declared]
         for device in added:
             name = posixpath.join(layout.inventory, f"{device.listed.object_name}.yaml")
-            self.repository.write_new(name, build_cisco_device(device, layout.namespace))
+            declared = build_cisco_device(device, layout.namespace, has_lasting_node=has_lasting_nodes)
+            self.repository.write_new(name, declared)
         if not layout.has_sync:
             spec = {**get_object(sync, "spec"), "devicesAtOnce": DEFAULT_DEVICES_AT_ONCE}
             self.repository.write_new(posixpath.join(layout.path, "sync.yaml"), {**sync, "spec": spec})

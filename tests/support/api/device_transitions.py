@@ -100,9 +100,9 @@ DEVICE_STEPS = (
         "Node identity",
         {"nodeIdentity": a_node_identity()},
         {"nodeIdentity": a_node_identity(), **_READY},
-        _READY,
+        {"topologyLock": a_lock()},
         {"nodeIdentity": a_node_identity(nodeUID="other")},
-        error="nodeIdentity must not change or go away once it is set",
+        error="nodeIdentity must not change, or go away while a rollout has locked the device",
     ),
     _device(
         "retirement",

@@ -24,8 +24,8 @@ class DesiredLease:
     username: str
 
 
-def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) -> Iterable[DesiredLease]:
-    """Yield the two Leases that a device needs: the one that its writers take, and its Node's heartbeat Lease."""
+def desired_leases(device: JsonObject, node: JsonObject | None, policy: FleetPolicy) -> Iterable[DesiredLease]:
+    """Yield the Lease that a device's writers take, and the heartbeat Lease of its Node if it has one."""
     namespace = get_str(device, "metadata", "namespace")
     name = get_str(device, "metadata", "name")
     yield DesiredLease(
@@ -34,6 +34,8 @@ def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) ->
         names.LEASE_MUTATION,
         service_account_username(namespace, policy.network_management_account),
     )
+    if node is None:
+        return
     yield DesiredLease(
         NODE_LEASES,
         get_str(node, "metadata", "name"),
@@ -42,13 +44,15 @@ def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) ->
     )
 
 
-def build_lease(desired: DesiredLease, device: JsonObject, node: JsonObject) -> JsonObject:
-    """Build an unheld Lease that is bound to the device, Node and worker."""
+def build_lease(desired: DesiredLease, device: JsonObject, node: JsonObject | None) -> JsonObject:
+    """Build an unheld Lease that is bound to the device, its worker, and its Node if it has one."""
     namespace = get_str(device, "metadata", "namespace")
     name = get_str(device, "metadata", "name")
     labels = {names.LEASE_DEVICE: device_key(namespace, name)}
     if desired.purpose == names.LEASE_MUTATION:
         labels[names.LEASE_FAMILY] = names.MUTATION_LEASE
+    of_node = {names.NODE_NAME: "name", names.NODE_UID: "uid"}
+    binding = {} if node is None else {key: get_str(node, "metadata", field) for key, field in of_node.items()}
     return {
         "apiVersion": LEASE.gvk.api_version,
         "kind": LEASE.gvk.kind,
@@ -61,8 +65,7 @@ def build_lease(desired: DesiredLease, device: JsonObject, node: JsonObject) -> 
                 names.DEVICE_NAMESPACE: namespace,
                 names.DEVICE_NAME: name,
                 names.DEVICE_UID: get_str(device, "metadata", "uid"),
-                names.NODE_NAME: get_str(node, "metadata", "name"),
-                names.NODE_UID: get_str(node, "metadata", "uid"),
+                **binding,
                 names.WORKER_USERNAME: desired.username,
             },
         },
@@ -70,7 +73,7 @@ def build_lease(desired: DesiredLease, device: JsonObject, node: JsonObject) -> 
     }
 
 
-async def ensure(deps: TopologyDependencies, policy: FleetPolicy, device: JsonObject, node: JsonObject) -> None:
+async def ensure(deps: TopologyDependencies, policy: FleetPolicy, device: JsonObject, node: JsonObject | None) -> None:
     """Create a device's mutation and heartbeat Leases, unless the cache has one for that purpose under any name.
 
     A Lease that exists under the expected name without our labels gets the labels and annotations, and keeps its spec.
@@ -89,8 +92,14 @@ async def ensure(deps: TopologyDependencies, policy: FleetPolicy, device: JsonOb
             await deps.client.patch_merge(path, {"metadata": obj["metadata"]})
 
 
-async def remove(deps: TopologyDependencies, key: NamespacedName) -> None:
+async def remove(
+    deps: TopologyDependencies,
+    key: NamespacedName,
+    *,
+    purposes: Iterable[str] = (names.LEASE_MUTATION, names.LEASE_NODE_HEARTBEAT),
+) -> None:
     """Delete a device's Leases."""
-    for purpose in (names.LEASE_MUTATION, names.LEASE_NODE_HEARTBEAT):
+    for purpose in purposes:
         for lease_key, entry in deps.caches.find_leases(key, purpose=purpose).items():
+            deps.require_leader()
             await deps.client.delete(LEASE.path(lease_key.namespace, lease_key.name), uid=entry.uid)

@@ -21,10 +21,12 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_obje
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.devices.model.lease import get_holder
+from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.lifecycle import leases
 from gitops_ctl.devices.nodes.lifecycle.handoff import DeviceHandoff, HandoffStep
+from gitops_ctl.devices.nodes.lifecycle.node_demand import NodeDemand
 from gitops_ctl.devices.nodes.lifecycle.plan.conditions import TopologyState
 from gitops_ctl.devices.nodes.lifecycle.plan.health import get_freshness_limit, seconds_until_due
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import (
@@ -77,6 +79,12 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 _DORMANT_RESYNC_S: Final = 1200.0
 """The resync of a device without a node worker whose evidence is due. Whatever can renew that enqueues the device."""
+_NODE_STEPS: Final = (
+    DeviceReason.NODE_NOT_NEEDED,
+    DeviceReason.NODE_PENDING,
+    DeviceReason.INITIALIZATION_GUARD_ACTIVE,
+    DeviceReason.MANAGED_WRITER_HANDOFF_PENDING,
+)
 
 
 class DeviceReconciler:
@@ -90,6 +98,7 @@ class DeviceReconciler:
         self.counts: Counter[str] = Counter()
         self._deps = deps
         self._written = PendingWrites(deps)
+        self._demand = NodeDemand(deps)
         self._handoff = DeviceHandoff(deps.client, emit=deps.emit, require_leader=deps.require_leader)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
@@ -134,8 +143,11 @@ class DeviceReconciler:
         handoff = await self._advance_handoff(device)
         if handoff.written is not None:
             return None
-        context = _DeviceContext(self._deps, policy, self._written, device, handoff.condition)
+        needs_node = await self._demand.is_needed(device)
+        context = _DeviceContext(self._deps, policy, self._written, device, handoff.condition, needs_node=needs_node)
         requeue_after_s = await context.run()
+        if context.phase and not needs_node:
+            await self._demand.remove_node(device)
         self.counts[context.phase] += 1
         return requeue_after_s
 
@@ -190,7 +202,10 @@ class _DeviceContext:
         written: "PendingWrites",
         device: JsonObject,
         handoff: Condition | None,
+        *,
+        needs_node: bool,
     ) -> None:
+        self._needs_node = needs_node
         self._handoff = handoff
         self._deps = deps
         self._policy = policy
@@ -205,9 +220,7 @@ class _DeviceContext:
     async def run(self) -> float | None:
         client = self._deps.client
         device = self._device
-        name = get_node_name(device)
-        # A Node that lost its label, or was never ours, is not in the cache.
-        node = self._deps.caches.node(name) or await client.find(NODE.path("", name))
+        node = await self._find_node()
         operation = get_upgrade_ref(device, self._get_lease())
         upgrade = (
             await client.find(UPGRADE.path(operation.namespace, operation.name)) if operation is not None else None
@@ -216,7 +229,8 @@ class _DeviceContext:
         step = self._plan_maintenance(topology, upgrade)
         written = await self._write_node(topology, step)
         # A handoff deletes the mutation Lease to keep the workers from the device.
-        if topology.identity is None and written is not None and not get_handoff_phase(device):
+        is_served = written is not None or not self._needs_node
+        if topology.identity is None and is_served and not get_handoff_phase(device):
             await leases.ensure(self._deps, self._policy, device, written)
         if written is not node:
             topology = self._evaluate(written)
@@ -229,6 +243,17 @@ class _DeviceContext:
         return self._get_requeue_delay(status)
 
     # ---- evaluation ----
+
+    async def _find_node(self) -> JsonObject | None:
+        """Return the Node of the device's name; None if there is none, or if the device needs none."""
+        if not self._needs_node:
+            return None
+        name = get_node_name(self._device)
+        # The cache may still show the Node that was deleted after the last rollout.
+        may_be_deleted = self._claim.is_unbound and is_node_optional(self._device)
+        cached = None if may_be_deleted else self._deps.caches.node(name)
+        # A Node that lost its label, or was never ours, is not in the cache.
+        return cached or await self._deps.client.find(NODE.path("", name))
 
     def _evaluate(self, node: JsonObject | None) -> TopologyState:
         device = self._device
@@ -243,6 +268,7 @@ class _DeviceContext:
             projection=projection,
             projected_at=get_time(stored, "lastSuccessfulTime") if is_current else None,
             missing_report=self._check_report(node),
+            needs_node=self._needs_node,
         )
 
     def _check_report(self, node: JsonObject | None) -> str:
@@ -259,11 +285,11 @@ class _DeviceContext:
             return DeviceProblem(
                 DeviceReason.OUTSIDE_FLEET, f"{message}, so it is outside the fleet and its Node stays tainted"
             )
-        return (
-            check_declaration(device)
-            or check_competing_claims(claim, self._deps.caches.find_competing_claims(claim))
-            or check_ownership(device, node, belongs_to_other=self._belongs_to_other(node))
-        )
+        competing = self._deps.caches.find_competing_claims(claim)
+        problem = check_declaration(device) or check_competing_claims(claim, competing)
+        if problem is not None or not self._needs_node:
+            return problem
+        return check_ownership(device, node, belongs_to_other=self._belongs_to_other(node))
 
     def _belongs_to_other(self, node: JsonObject | None) -> bool:
         annotations = get_object(node or {}, "metadata", "annotations")
@@ -329,14 +355,14 @@ class _DeviceContext:
     async def _write_node(self, topology: TopologyState, step: MaintenanceStep) -> JsonObject | None:
         """Create or patch the device's Node and return its new state. A Node that the device cannot own is not changed.
 
-        Return None if there is no Node, and a problem with the device's identity or labels prevents creating one.
+        Return None if there is no Node, and none is needed or a problem with the identity or labels prevents one.
         """
         client = self._deps.client
         device = self._device
         node = topology.node
         app, network = (plane.worker for plane in self._planes)
         if node is None:
-            if topology.identity is not None or topology.projection is None:
+            if not self._needs_node or topology.identity is not None or topology.projection is None:
                 return None
             self._deps.require_leader()
             manifest = build_node(device, topology.projection, app=app, network=network)
@@ -380,8 +406,16 @@ class _DeviceContext:
                 continue  # the IOSXEConfig announces its own write
             if reason == DeviceReason.MANAGED_WRITER_HANDOFF_PENDING and self._deps.options.node_worker_on_demand:
                 continue  # the normal state between rollouts
+            if reason in _NODE_STEPS and is_node_optional(self._device):
+                continue  # the normal course of each rollout
             if is_bad or kind in (names.TOPOLOGY_READY, names.MAINTENANCE_READY):
                 self._deps.emit(self._device, "Warning" if is_bad else "Normal", reason, message)
+
+    @property
+    def _is_node_lingering(self) -> bool:
+        """True if the device has a Node that will go away, although no rollout is left whose end would tell."""
+        rollouts = self._deps.caches.list_evidence_needs()
+        return is_node_optional(self._device) and not any(item.needs_node(self._claim.uid) for item in rollouts)
 
     @property
     def _is_handoff_waiting(self) -> bool:
@@ -395,6 +429,11 @@ class _DeviceContext:
         """
         missing = {kind for kind in (*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY) if not is_true(status, kind)}
         reason = get_str(get_condition(status, names.TOPOLOGY_READY) or {}, "reason")
+        if reason == DeviceReason.NODE_NOT_NEEDED and missing == {names.NODE_IDENTITY_READY, names.TOPOLOGY_READY}:
+            return _DORMANT_RESYNC_S
+        if self._is_node_lingering:
+            return self._deps.options.resync_s
+
         # Only a write to the Node ends this wait, and that enqueues the device. Without a node worker it lasts for good.
         awaits_node_worker = reason == DeviceReason.MANAGED_WRITER_HANDOFF_PENDING and missing == {names.TOPOLOGY_READY}
         if self._is_handoff_waiting or (missing and not awaits_node_worker):

@@ -11,6 +11,7 @@ from typing import Final
 from gitops_ctl.core.conditions import Condition, merge_conditions
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model.health import conditions_hash
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.network_gate import ExpectedProducer
 from gitops_ctl.devices.nodes.lifecycle.plan.conditions import (
@@ -19,7 +20,12 @@ from gitops_ctl.devices.nodes.lifecycle.plan.conditions import (
     identity_condition,
     topology_conditions,
 )
-from gitops_ctl.devices.nodes.lifecycle.plan.health import SnapshotInputs, plan_snapshot, select_accepted_sample
+from gitops_ctl.devices.nodes.lifecycle.plan.health import (
+    SnapshotInputs,
+    plan_snapshot,
+    plan_snapshot_without_node,
+    select_accepted_sample,
+)
 from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceStep
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_bound, is_projected
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import RevisionProof
@@ -101,7 +107,9 @@ def _build_conditions(result: DeviceResult) -> Iterable[Condition]:
 
 
 def _build_node_identity(topology: TopologyState) -> JsonObject:
-    """Return `status.nodeIdentity`. It is set once, when the Node has both UID annotations, and never changes."""
+    """Return `status.nodeIdentity`. It is set when the Node has both UID annotations, and stays while that is needed."""
+    if not topology.needs_node:
+        return {}
     stored = get_object(topology.device, "status", "nodeIdentity")
     node = topology.node
     if stored or topology.identity is not None or node is None or not is_bound(topology.device, node):
@@ -120,6 +128,8 @@ def _build_projection(result: DeviceResult) -> JsonObject:
     The stored value is kept until the Node has labels with another hash.
     """
     topology = result.topology
+    if not topology.needs_node:
+        return {}
     stored = get_object(topology.device, "status", "topologyProjection")
     node = topology.node
     projection = topology.projection
@@ -137,13 +147,19 @@ def _build_projection(result: DeviceResult) -> JsonObject:
 def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]) -> JsonObject:
     topology = result.topology
     old = get_object(topology.device, "status", "healthObservation")
-    if topology.node is None or not get_object(topology.device, "status", "nodeIdentity"):
+    is_bound_now = topology.node is not None and bool(get_object(topology.device, "status", "nodeIdentity"))
+    if not is_bound_now and (topology.needs_node or topology.identity is not None):
         return old
+
     network = get_object(old, "network")
     before = get_object(old, "acceptedNetwork")
     accepted = select_accepted_sample(
         before, network, expected=_expected_producer(result), now=result.now, freshness_s=result.freshness_s
     )
+    samples = {name: obj for name, obj in (("network", network), ("acceptedNetwork", accepted)) if obj}
+    if topology.node is None:
+        return {**plan_snapshot_without_node(old, digest=conditions_hash(phase, conditions), now=result.now), **samples}
+
     inputs = SnapshotInputs(
         phase=phase,
         conditions=conditions,
@@ -153,13 +169,14 @@ def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]
         upgraded_at=result.upgraded_at,
         has_new_sample=accepted is not before,
     )
-    samples = {name: obj for name, obj in (("network", network), ("acceptedNetwork", accepted)) if obj}
     return {**plan_snapshot(old, inputs), **samples}
 
 
 def _expected_producer(result: DeviceResult) -> ExpectedProducer:
     revision = result.network.revision if not result.network.problem else {}
-    chassis = get_str(result.topology.device, "status", "nodeIdentity", "physicalIdentity")
+    device = result.topology.device
+    recorded = get_str(device, "status", "nodeIdentity", "physicalIdentity")
+    chassis = recorded or canonical_identity(get_str(device, "spec", "physicalIdentity"))
     return ExpectedProducer(
         producer_revision=get_str(revision, "observedRevision"),
         worker_pod_uid=get_str(revision, "podUID"),

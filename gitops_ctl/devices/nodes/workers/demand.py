@@ -1,4 +1,4 @@
-"""Decides when a node worker that runs on demand is needed, and whether it has reported since it was started."""
+"""Decides how long what exists only for rollouts is kept, and whether a node worker has reported since its start."""
 
 from typing import Final
 
@@ -8,25 +8,25 @@ from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.model.names import MANAGED_WRITER
 
 LINGER_S: Final = 15.0
-"""The worker stays this long after the last rollout, since an activation or a corrected plan may follow at once."""
+"""A worker or Node stays this long after the last rollout, since an activation or a corrected plan may follow at once."""
 
 
-class NodeWorkerDemand:
-    """Remembers since when each namespace's node worker has had no rollout."""
+class RolloutDemand:
+    """Remembers since when each node worker or Node, by any key, has had no rollout."""
 
     def __init__(self) -> None:
         self._idle_since_s: dict[str, float] = {}
 
-    def update(self, namespace: str, *, has_rollout: bool, is_running: bool, now_s: float) -> bool:
-        """Record the state of a namespace, and return True if its node worker should run."""
+    def update(self, key: str, *, has_rollout: bool, is_running: bool, now_s: float) -> bool:
+        """Record the state of a worker or Node, and return True if it should exist."""
         if has_rollout or not is_running:
-            self._idle_since_s.pop(namespace, None)
+            self._idle_since_s.pop(key, None)
             return has_rollout
-        return now_s - self._idle_since_s.setdefault(namespace, now_s) < LINGER_S
+        return now_s - self._idle_since_s.setdefault(key, now_s) < LINGER_S
 
-    def is_lingering(self, namespace: str) -> bool:
-        """Return True if the worker still ran without a rollout at the last update."""
-        return namespace in self._idle_since_s
+    def is_lingering(self, key: str) -> bool:
+        """Return True if it still existed without a rollout at the last update."""
+        return key in self._idle_since_s
 
 
 def check_current_report(node: JsonObject | None, deployment: JsonObject | None) -> str:

@@ -11,7 +11,7 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.settlement import awaits_outcome
 from gitops_ctl.devices.nodes.workers.accounts import AccountRotator, AccountState
-from gitops_ctl.devices.nodes.workers.demand import NodeWorkerDemand
+from gitops_ctl.devices.nodes.workers.demand import RolloutDemand
 from gitops_ctl.devices.nodes.workers.observed import build_worker_namespace
 from gitops_ctl.devices.nodes.workers.plan import (
     ROLE_PREFIX,
@@ -36,7 +36,7 @@ class WorkersReconciler:
 
     def __init__(self, deps: TopologyDependencies) -> None:
         self._deps = deps
-        self._demand = NodeWorkerDemand()
+        self._demand = RolloutDemand()
         self._accounts = AccountRotator(deps.client, deps.options, emit=deps.emit, require_leader=deps.require_leader)
 
     async def reconcile(self, key: NamespacedName) -> float | None:

@@ -62,7 +62,8 @@ def preview_rollout(document: JsonObject, inputs: PreviewInputs, *, now: datetim
     # One server reads the state of its devices only once a rollout exists.
     own_nodes = [nodes[device.node_name] for device in everywhere if device.node_name in nodes]
     is_unread = live is None and bool(own_nodes) and all(node.has_initialization_guard for node in own_nodes)
-    observed = inputs.observed and not is_unread
+    lacks_nodes = any(device.awaits_node for device in everywhere)
+    observed = inputs.observed and not is_unread and not lacks_nodes
     target_namespace = get_str(document, "metadata", "namespace")
     freeze_input = FreezeInput(
         rollout=planned,

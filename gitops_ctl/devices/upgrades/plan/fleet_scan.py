@@ -13,7 +13,14 @@ from typing import NamedTuple, TypeAlias
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.encoding import sha256_json
-from gitops_ctl.devices.model.health import FleetMember, HealthProblem, MemberHealth, evaluate_health, is_in_fleet
+from gitops_ctl.devices.model.health import (
+    NODE_PENDING,
+    FleetMember,
+    HealthProblem,
+    MemberHealth,
+    evaluate_health,
+    is_in_fleet,
+)
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, semantic_hash
 from gitops_ctl.devices.upgrades.plan.hashing import membership_hash
@@ -275,4 +282,5 @@ def _build_entry(
 
 
 def _to_problem(key: NamespacedName, result: HealthProblem) -> PlanProblem:
-    return PlanProblem(PlanReason.FLEET_INCOMPLETE, result.message, str(key), result.reason)
+    reason = PlanReason.INITIALIZATION_GUARD if result.reason == NODE_PENDING else PlanReason.FLEET_INCOMPLETE
+    return PlanProblem(reason, result.message, str(key), result.reason)

@@ -312,7 +312,9 @@ def _build_frozen_plan(
         message = f"the plan has {size} bytes; the limit is {MAX_PLAN_BYTES}"
         return FreezeProblem((PlanProblem(PlanReason.PLAN_TOO_LARGE, message),))
     names = {f"{inputs.namespace}/{target.device_name}" for target in targets}
-    outside = tuple(problem for problem in inputs.fleet.problems if problem.device not in names)
+    outside = tuple(
+        problem for problem in inputs.fleet.problems if problem.device not in names and not problem.is_deferred
+    )
     devices = [(target.device_uid, target.device_generation) for target in targets]
     return FrozenPlan(
         hash=hashed,

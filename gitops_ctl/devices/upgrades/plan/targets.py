@@ -234,6 +234,9 @@ def _check_observed(target: ObservedTarget, context: PlanContext) -> Iterator[Pl
         yield PlanProblem(PlanReason.RETIRED, f"it was retired by rollout {device.retired.rollout_name}")
     if target.history_lost or device.is_journal_lost:
         yield PlanProblem(PlanReason.CLAIM_HISTORY_LOST, "the worker lost its claim journal for this device")
+    if device.awaits_node:
+        yield PlanProblem(PlanReason.INITIALIZATION_GUARD, "its Node is being created")
+        return
     if node is not None and node.has_initialization_guard:
         yield PlanProblem(PlanReason.INITIALIZATION_GUARD, f"Node {node.name} still has the initialization taint")
         return

@@ -124,7 +124,7 @@ class NodeTasks:
             # Times have whole seconds, and a heartbeat in the second in which the upgrade ended proves nothing.
             await clock.sleep(1 - clock.wall().microsecond / 1e6)
         device = self.context.device
-        if device is None or device.deleting or device.retired is not None:
+        if device is None or device.deleting or device.retired is not None or device.awaits_node:
             await self._unbind()
             return None
         path = f"/api/v1/nodes/{device.node_name}"
@@ -240,7 +240,7 @@ def _compute_input_key(device: Device) -> str:
     projected = device.projection
     projection = f"{projected.label_hash} {projected.last_successful}" if projected is not None else ""
     node = device.node_identity.node_uid if device.node_identity is not None else ""
-    return f"{device.uid} {device.generation} {desired} {projection} {node} {device.deleting}"
+    return f"{device.uid} {device.generation} {desired} {projection} {node} {device.deleting} {device.awaits_node}"
 
 
 class NodeWorker:

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.nodes.workers.demand import LINGER_S, NodeWorkerDemand, check_current_report
+from gitops_ctl.devices.nodes.workers.demand import LINGER_S, RolloutDemand, check_current_report
 from gitops_ctl.kube.resources import ROLLOUT
 from tests.support.api.rollouts import a_rollout
 from tests.support.devices.nodes.harness import DEPLOYMENTS, OPTIONS, with_device_harness
@@ -41,7 +41,7 @@ def test_the_worker_comes_and_goes_with_each_rollout_and_the_device_stays_ready(
 
 
 def test_a_short_gap_between_rollouts_does_not_stop_the_worker():
-    demand = NodeWorkerDemand()
+    demand = RolloutDemand()
     moments = [(0, False), (1, True), (100, False), (99 + LINGER_S, False), (100 + LINGER_S, False)]
     needed = [demand.update("lab", has_rollout=has, is_running=True, now_s=now_s) for now_s, has in moments]
     assert needed == [True, True, True, True, False]

@@ -9,6 +9,7 @@ from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
+from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.projection import LabelProjection
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import check_chassis
 from gitops_ctl.devices.nodes.lifecycle.plan.node import check_status_writer, is_bound, is_guarded, is_projected
@@ -16,6 +17,7 @@ from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
 
 CONFLICTS: Final = (DeviceReason.LABELS_DISAGREE, DeviceReason.RECLASSIFICATION)
 """Reasons that make a projection conflicting rather than incomplete."""
+_NO_NODE: Final = "it has a Node only during upgrades"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -28,6 +30,7 @@ class TopologyState:
         projection: the labels that the Node must have; None if there is a problem.
         projected_at: when the current projection was recorded, if it was.
         missing_report: why the Node's status does not count, if the node worker runs on demand.
+        needs_node: False if no job needs a Node now. `node` is then None.
     """
 
     device: JsonObject
@@ -37,6 +40,7 @@ class TopologyState:
     projection: LabelProjection | None
     projected_at: datetime | None
     missing_report: str = ""
+    needs_node: bool = True
 
     @property
     def is_identified(self) -> bool:
@@ -53,6 +57,8 @@ class TopologyState:
         if get_handoff_phase(self.device) is HandoffPhase.PREPARING:
             return DeviceReason.HANDOFF_IN_PROGRESS, "the device is being released, so its Node takes no new Pods"
         problem = self.identity or self.problem
+        if problem is None and not self.needs_node:
+            return DeviceReason.NODE_NOT_NEEDED, _NO_NODE
         if problem is not None or self.node is None or self.projection is None or not self.is_identified:
             return guarded, problem.message if problem is not None else "the Node is not bound yet"
         if not is_projected(self.node, self.projection):
@@ -66,6 +72,8 @@ def identity_condition(topology: TopologyState) -> Condition:
     """Build the NodeIdentityReady condition."""
     if topology.identity is not None:
         return Condition(names.NODE_IDENTITY_READY, "False", topology.identity.reason, topology.identity.message)
+    if not topology.needs_node:
+        return Condition(names.NODE_IDENTITY_READY, "False", DeviceReason.NODE_NOT_NEEDED, _NO_NODE)
     if not topology.is_identified:
         return Condition(names.NODE_IDENTITY_READY, "False", DeviceReason.NODE_PENDING, "the Node is not bound yet")
     return Condition(
@@ -107,12 +115,15 @@ def compute_phase(
 
     Error means a problem with its identity or labels, Pending that no Node is bound yet, and Provisioning that its
     identity or topology condition is not True yet. Without a lasting node worker, nothing is left to provision once
-    the Node is bound. TopologyReady is then False until one reports, which keeps upgrades and Pods away.
+    the Node is bound. TopologyReady is then False until one reports, which keeps upgrades and Pods away. A device
+    whose Node comes and goes stays Ready meanwhile.
     """
     if is_terminating(device):
         return "Deleting"
     if topology.identity is not None or topology.problem is not None:
         return "Error"
+    if is_node_optional(device):
+        return "Ready"
     if not topology.is_identified:
         return "Pending"
     if not has_node_worker:

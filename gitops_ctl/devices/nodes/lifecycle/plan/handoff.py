@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_NODE, NODE_ALWAYS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions
 from gitops_ctl.core.json_fields import get_time
@@ -12,6 +13,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps, is_device_clean, is_run_by_worker
 from gitops_ctl.devices.model.handoff import NODE_MARKER, RECORD, RECORDED_BY, REQUEST, HandoffPhase, get_request
+from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD, plan_taints
 from gitops_ctl.devices.nodes.reasons import DeviceReason
@@ -72,6 +74,8 @@ def check_request(device: JsonObject) -> Condition | None:
     record = get_object(device, "status", RECORD)
     if get_request(device) != bound:
         fix = f"set it to {bound}, or remove it" if bound else "remove it"
+        if not bound and is_node_optional(device):
+            fix = f"give the device a Node with {ANNOTATION_NODE}: {NODE_ALWAYS}, or remove the request"
         message = f"{REQUEST} does not name the UID of this device's Node, so the device stays managed: {fix}"
     elif record and "Complete" not in (record.get("phase"), record.get("state")):
         message = "cisco-virtual-kubelet has begun a handoff of this device: let it finish that one"

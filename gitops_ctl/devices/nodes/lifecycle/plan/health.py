@@ -39,6 +39,7 @@ class EvidenceNeeds:
         age_s: maximum evidence age for its targets.
         secrets: the Secrets of its image sources.
         policy_s: maximum evidence age for the whole fleet under its policy epoch, or 0 before the first epoch.
+        has_failed: it starts nothing more.
     """
 
     namespace: str
@@ -46,6 +47,11 @@ class EvidenceNeeds:
     age_s: int
     secrets: frozenset[str] = frozenset()
     policy_s: int = 0
+    has_failed: bool = False
+
+    def needs_node(self, device_uid: str) -> bool:
+        """Return True if a device of the fleet must have a Node for this rollout. A failed plan is tried again."""
+        return not self.has_failed or self.device_uids is None or device_uid in self.device_uids
 
     def covers(self, claim: IdentityClaim) -> bool:
         """Return True if the device is a target or may become one."""
@@ -69,6 +75,7 @@ def parse_evidence_needs(rollout: JsonObject) -> EvidenceNeeds | None:
         age_s=age if isinstance(age, int) and age > 0 else DEFAULT_OBSERVATION_AGE_S,
         secrets=frozenset(name for name in secrets if name),
         policy_s=get_int(rollout, "status", "effectivePolicy", "policy", "healthFreshnessSeconds"),
+        has_failed=get_str(rollout, "status", "phase") == "Failed",
     )
 
 
@@ -127,6 +134,15 @@ def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
         "deviceConditionsHash": digest,
         "conditionObservations": [*_build_observations(inputs)],
     }
+
+
+def plan_snapshot_without_node(old: JsonObject, *, digest: str, now: datetime) -> JsonObject:
+    """Return the health observation of a device that needs no Node, without its network samples.
+
+    It gives those samples their place in the status. Without a heartbeat it proves nothing to a rollout.
+    """
+    is_same = get_str(old, "deviceConditionsHash") == digest
+    return {"observedAt": get_str(old, "observedAt") if is_same else to_rfc3339(now), "deviceConditionsHash": digest}
 
 
 def _build_observations(inputs: SnapshotInputs) -> Iterable[JsonValue]:

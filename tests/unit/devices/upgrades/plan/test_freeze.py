@@ -437,6 +437,18 @@ def test_a_badly_formed_device_of_another_namespace_is_named_before_anything_is_
     assert plain.hash == result.hash
 
 
+def test_planning_waits_for_a_node_that_only_a_rollout_creates():
+    waiting = changed(device("edge-9"), "status", "nodeIdentity", to=None)
+    waiting["metadata"]["annotations"] = {"gitops-ctl.dev/node": "WhenNeeded"}
+    nodes = [node(obj) for obj in fleet()]
+    assert freeze(given([*fleet(), waiting], nodes=nodes)).is_deferred
+
+    # Outside the plan it counts for the risk groups, and is no reason for a warning.
+    everywhere = [*fleet(), waiting]
+    assert freeze(given(fleet(), nodes=nodes, everywhere=everywhere, policy=policy_record(riskGroups=RISK))).is_deferred
+    assert list_blocking(frozen(freeze(given(fleet(), nodes=nodes, everywhere=everywhere)))) == []
+
+
 def test_with_risk_groups_a_badly_formed_device_keeps_the_plan_from_being_frozen():
     broken = changed(device("edge-9", namespace="lab"), "status", "nodeIdentity", to=None)
     nodes = [node(obj) for obj in fleet()]
