@@ -6,6 +6,7 @@ from pathlib import Path
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import BoundedLoader, YamlLimitError, load_all
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
@@ -13,13 +14,13 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 _TIME = "tag:yaml.org,2002:timestamp"
 
 
-class _Loader(yaml.CSafeLoader):
+class _Loader(BoundedLoader):
     """A YAML loader that keeps timestamps as strings, as in JSON."""
 
 
 _Loader.yaml_implicit_resolvers = {
     first: [(tag, pattern) for tag, pattern in pairs if tag != _TIME]
-    for first, pairs in yaml.CSafeLoader.yaml_implicit_resolvers.items()
+    for first, pairs in BoundedLoader.yaml_implicit_resolvers.items()
 }
 
 
@@ -44,7 +45,7 @@ def _read_documents(path: Path, kind: str) -> Iterator[JsonObject]:
     try:
         text = path.read_text(encoding="utf-8")
         # The way through JSON turns all keys into strings.
-        texts = [text] if text.lstrip().startswith("{") else map(json.dumps, yaml.load_all(text, Loader=_Loader))
+        texts = [text] if text.lstrip().startswith("{") else map(json.dumps, load_all(text, loader=_Loader))
         objects = [json.loads(item) for item in texts]
     except UnicodeDecodeError as error:
         raise _file_error(path, kind, "it is not UTF-8") from error
@@ -52,7 +53,8 @@ def _read_documents(path: Path, kind: str) -> Iterator[JsonObject]:
         raise _file_error(path, kind, f"it is not JSON: {error.msg}", line=error.lineno) from error
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
-        raise _file_error(path, kind, "it is not YAML", line=mark.line + 1 if mark is not None else 0) from error
+        reason = str(error.problem) if isinstance(error, YamlLimitError) else "it is not YAML"
+        raise _file_error(path, kind, reason, line=mark.line + 1 if mark is not None else 0) from error
     except (ValueError, TypeError, LookupError, AttributeError, RecursionError) as error:
         # The parsers raise these for a tag that does not match its value, a huge number, or nesting that is too deep.
         raise _file_error(path, kind, "it contains a value that is not valid in a Kubernetes object") from error

@@ -13,6 +13,7 @@ from typing import Any, Final
 import yaml
 from yarl import URL
 
+from gitops_ctl.core.bounded_yaml import BoundedLoader, YamlLimitError, load_one
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import Refused
@@ -78,8 +79,8 @@ class ClusterAddress:
         return bool(self.authority) and self.authority == other.authority and has_same_path
 
 
-class _StringLoader(yaml.CSafeLoader):
-    """Loads numbers and dates as strings. A kubeconfig has none, and parsing `1:1:1:…` takes quadratic time."""
+class _StringLoader(BoundedLoader):
+    """Loads numbers and dates as strings. A kubeconfig has none."""
 
 
 for _tag in ("int", "float", "timestamp"):
@@ -101,7 +102,7 @@ def load_context_from_files(paths: Sequence[Path], *, context: str | None) -> Ku
         Refused: a file is not a kubeconfig, or the context is incomplete or unsupported.
         OSError: a file cannot be read.
     """
-    configs = [_parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader) for path in paths]
+    configs = [_parse_kubeconfig(path.read_bytes(), loader=BoundedLoader) for path in paths]
     for path, config in zip(paths, configs, strict=True):
         for entry_type in ("cluster", "user"):
             for section in _index_sections(config, entry_type=entry_type).values():
@@ -112,7 +113,7 @@ def load_context_from_files(paths: Sequence[Path], *, context: str | None) -> Ku
 def read_current_context(path: Path) -> str:
     """Return the `current-context` of a kubeconfig file, or "" if it has none or is invalid. OSError is not caught."""
     try:
-        return str(_parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader).get("current-context") or "")
+        return str(_parse_kubeconfig(path.read_bytes(), loader=BoundedLoader).get("current-context") or "")
     except Refused:
         return ""
 
@@ -127,7 +128,7 @@ def read_cluster_addresses(paths: Iterable[Path]) -> dict[str, ClusterAddress]:
     current = ""
     try:
         for path in paths:
-            config = _parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader)
+            config = _parse_kubeconfig(path.read_bytes(), loader=BoundedLoader)
             contexts = {**_index_sections(config, entry_type="context"), **contexts}
             clusters = {**_index_sections(config, entry_type="cluster"), **clusters}
             current = current or get_str(config, "current-context")
@@ -175,7 +176,7 @@ def _require_simple_yaml(data: bytes) -> None:
     hint = "store the output of `kubectl config view --minify --flatten`"
     depth = 0
     try:
-        for count, token in enumerate(yaml.scan(data, Loader=yaml.CSafeLoader)):
+        for count, token in enumerate(yaml.scan(data, Loader=BoundedLoader)):
             depth = max(0, depth + isinstance(token, _OPENING) - isinstance(token, _CLOSING))
             if isinstance(token, (yaml.AliasToken, yaml.TagToken, yaml.DirectiveToken)):
                 raise kubeconfig_error("the kubeconfig uses a YAML alias, tag or directive", hint=hint)
@@ -185,9 +186,11 @@ def _require_simple_yaml(data: bytes) -> None:
         raise kubeconfig_error("the kubeconfig is not valid YAML") from error
 
 
-def _parse_kubeconfig(data: bytes, *, loader: type[yaml.CSafeLoader]) -> Section:
+def _parse_kubeconfig(data: bytes, *, loader: type[BoundedLoader]) -> Section:
     try:
-        config = loader(data).get_single_data()
+        config = load_one(data, loader=loader)
+    except YamlLimitError as error:
+        raise kubeconfig_error(f"the kubeconfig cannot be read: {error.problem}") from error
     except (yaml.YAMLError, ValueError) as error:
         raise kubeconfig_error("the kubeconfig is not valid YAML") from error
     if not isinstance(config, dict | None):

@@ -6,9 +6,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
-import yaml
-
 from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY
@@ -44,7 +43,7 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
     """Return the manifests in a YAML file rendered from the chart, with `namespace` in place of `PLACEHOLDER`."""
     # Quoted, because `123` and `no` are valid names too.
     text = path.read_text(encoding="utf-8").replace(PLACEHOLDER, json.dumps(namespace))
-    return list(yaml.load_all(text, Loader=yaml.CSafeLoader))
+    return load_all(text)
 
 
 async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:

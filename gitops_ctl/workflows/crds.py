@@ -5,13 +5,12 @@ The fields come from the shipped CRDs, because building them from the models wou
 
 from typing import Final
 
-import yaml
-
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.names import CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.api.schemas.compat import require_fields
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.api.schemas.manifests import find_manifest
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.json_value import JsonObject
@@ -65,5 +64,5 @@ async def _require_served(client: KubeClient, group: str, plural: str) -> None:
 
 def _load_shipped_crd(group: str, plural: str) -> JsonObject:
     text = (find_manifest("crds") / f"{group}_{plural}.yaml").read_bytes()
-    crd: JsonObject = next(yaml.load_all(text, Loader=yaml.CSafeLoader))
+    crd: JsonObject = load_all(text)[0]
     return crd

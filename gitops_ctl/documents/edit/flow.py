@@ -7,6 +7,7 @@ from contextlib import suppress
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import compose_all
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.documents.dumper import DocumentDumper
 from gitops_ctl.documents.edit.editor import Absent, SpliceRefused, YamlEdit, read_documents, splice
@@ -26,7 +27,7 @@ def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
     *steps, last = parse_pointer(edit.pointer)
     expected = json.loads(json.dumps(read_documents(text)))
     source = text.decode("utf-8-sig")
-    node = _find_node(list(yaml.compose_all(source, yaml.SafeLoader))[edit.document], steps)
+    node = _find_node(list(compose_all(source))[edit.document], steps)
     if not isinstance(node, yaml.CollectionNode) or not node.flow_style:
         return splice(text, [edit])
     container = expected[edit.document]

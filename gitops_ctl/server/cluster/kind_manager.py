@@ -10,6 +10,7 @@ from typing import Final
 import yaml
 
 from gitops_ctl.api.names import MANAGER_ACCOUNT, SYSTEM_NAMESPACE
+from gitops_ctl.core.bounded_yaml import load_one
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_str
@@ -81,6 +82,6 @@ class KindManager:
 
 def _with_token(kubeconfig: Path, token: str) -> bytes:
     """Return the kubeconfig with the credentials of every user replaced by `token`."""
-    config = yaml.safe_load(kubeconfig.read_bytes())
+    config = load_one(kubeconfig.read_bytes())
     users = [{"name": item["name"], "user": {"token": token}} for item in config["users"]]
     return yaml.safe_dump({**config, "users": users}, sort_keys=False).encode()

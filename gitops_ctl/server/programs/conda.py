@@ -22,6 +22,7 @@ from typing import Final
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import load_one
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import get_list, get_str
@@ -123,7 +124,7 @@ def find_channel_url() -> str:
         return mirror.rstrip("/")
     settings = None
     with suppress(OSError, yaml.YAMLError):
-        settings = yaml.safe_load(Path(os.environ.get("CONDARC") or Path.home() / ".condarc").read_bytes())
+        settings = load_one(Path(os.environ.get("CONDARC") or Path.home() / ".condarc").read_bytes())
     settings = settings if isinstance(settings, dict) else {}
     if mirrors := get_list(settings, "mirrored_channels", _CHANNEL):
         return str(mirrors[0]).rstrip("/")

@@ -9,10 +9,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Final
 
-import yaml
-
 from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.api.people import EXPIRES_ANNOTATION, PEOPLE_NAMESPACE, PERSON_LABEL, ROLE_LABEL
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -50,7 +49,7 @@ class PersonWithAccess:
 async def install_roles(client: KubeClient) -> None:
     """Apply `roles.yaml` to the cluster: the RBAC roles for people, and the policy that limits the operator role."""
     mapper = RestMapper(client)
-    for obj in yaml.load_all(Path(__file__).with_name("roles.yaml").read_bytes(), Loader=yaml.CSafeLoader):
+    for obj in load_all(Path(__file__).with_name("roles.yaml").read_bytes()):
         await install_object(client, mapper, obj)
 
 

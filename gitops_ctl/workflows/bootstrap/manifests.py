@@ -2,10 +2,9 @@
 
 from typing import Final
 
-import yaml
-
 from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.api.schemas.manifests import find_manifest
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.client import KubeClient
@@ -19,7 +18,7 @@ _POLL_S: Final = 0.1
 def load_product_objects() -> tuple[JsonObject, ...]:
     """Return the CRDs, manager, RBAC objects and admission policies of this release in apply order."""
     text = find_manifest("install.yaml").read_text(encoding="utf-8")
-    return tuple(obj for obj in yaml.load_all(text, Loader=yaml.CSafeLoader) if isinstance(obj, dict))
+    return tuple(obj for obj in load_all(text) if isinstance(obj, dict))
 
 
 async def force_apply(client: KubeClient, mapper: RestMapper, *, obj: JsonObject, manager: str) -> None:

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import compose_all
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
@@ -31,7 +32,7 @@ def set_entries(text: str, field: str, entries: Mapping[str, JsonValue], *, file
     if not entries:
         return text
     text = text.removeprefix("\ufeff").removesuffix("\n") + "\n"
-    root = next(node for node in yaml.compose_all(text, yaml.CSafeLoader) if node.end_mark.line >= line)
+    root = next(node for node in compose_all(text) if node.end_mark.line >= line)
     mapping: yaml.Node | None = root
     if field:
         mapping = next((value for key, value in root.value if key.value == field), None)

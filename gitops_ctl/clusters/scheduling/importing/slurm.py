@@ -12,7 +12,7 @@ from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from typing import Final, TypeAlias
 
-from gitops_ctl.clusters.scheduling.importing.hostlist import expand_hostlist, format_hostlist
+from gitops_ctl.clusters.scheduling.importing.hostlist import NameCounter, expand_hostlist, format_hostlist
 from gitops_ctl.clusters.scheduling.importing.model import ListedHost, RackList, build_refusal
 from gitops_ctl.clusters.scheduling.importing.slurm_syntax import SlurmLine, read_slurm_lines
 from gitops_ctl.clusters.scheduling.names import MAX_LEVELS
@@ -22,6 +22,8 @@ _KEYS: Final = {
     "blockname": ("BlockName", "Nodes"),
     "blocksizes": ("BlockSizes",),
 }
+_MAX_LINKS: Final = 8_000_000
+"""The sum, over all switches, of the racks below each of their children."""
 _FORMS: Final = "pass a topology.conf with SwitchName or BlockName lines"
 _Tier: TypeAlias = Mapping[str, str]
 """For each rack, the name of what contains it at one level."""
@@ -74,10 +76,11 @@ def _require_known_keys(line: SlurmLine, *, first: SlurmLine) -> None:
 
 def _parse_switches(lines: Sequence[SlurmLine]) -> dict[str, _Switch]:
     switches: dict[str, _Switch] = {}
+    counter = NameCounter()
     for line in lines:
         name = line.values[line.keyword]
-        hosts = expand_hostlist(line.values.get("nodes", ""), line.place)
-        children = expand_hostlist(line.values.get("switches", ""), line.place)
+        hosts = expand_hostlist(line.values.get("nodes", ""), line.place, counter)
+        children = expand_hostlist(line.values.get("switches", ""), line.place, counter)
         if not name or "=" in name:
             raise build_refusal("the name is missing", line.place, "write it after the first =")
         if name in switches:
@@ -138,8 +141,13 @@ def _build_switch_tiers(switches: Mapping[str, _Switch], racks: Mapping[str, str
     heights = _measure_heights(switches)
     tier = {rack: rack for rack in racks.values()}
     below: dict[str, set[str]] = {}
+    links = 0
     for name in heights:
         switch = switches[name]
+        links += sum(len(below[child]) for child in switch.children)
+        if links > _MAX_LINKS:
+            message = f"the switches reach their racks on more than {_MAX_LINKS:,} paths"
+            raise build_refusal(message, switch.place, "keep one of the switches that list the same switches")
         own = {name} if name in tier else {racks[host] for host in switch.hosts}
         below[name] = own.union(*(below[child] for child in switch.children))
 

@@ -16,6 +16,9 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.documents.files.spreadsheet import read_text_file
 
+_MAX_LINES: Final = 10_000
+_MAX_CHARACTERS: Final = 16 * 2**20
+_MAX_NESTING: Final = 16
 _PAIR: Final = re.compile(r'\s*([\w.]+)\s*=\s*(?:"([^"]*)"|(\S*))(?:\s+|$)')
 _INCLUDE: Final = re.compile(r"include\s+(\S+)", re.IGNORECASE)
 _COMMENT: Final = re.compile(r"(\\.)|#.*")
@@ -35,17 +38,43 @@ class SlurmLine:
         return next(iter(self.values))
 
 
-def read_slurm_lines(path: Path, including: tuple[Path, ...] = ()) -> Iterator[SlurmLine]:
-    """Yield the lines of a file and of those that it includes. `including` are the files that led to it."""
-    including = (*including, path)
-    for number, text in _join_lines(read_text_file(path, code=ErrorCode.RACK_LIST_INVALID)):
+class _ReadCounter:
+    """Counts what a file and its includes amount to. Files that each include the next twice double it at each level."""
+
+    def __init__(self) -> None:
+        self._lines = 0
+        self._characters = 0
+
+    def add(self, place: str, *, characters: int = 0) -> None:
+        """Count a line, or a file with its characters, and refuse the whole if it is too much."""
+        self._lines += 1
+        self._characters += characters
+        if self._lines > _MAX_LINES or self._characters > _MAX_CHARACTERS:
+            message = f"with its includes, the file has more than {_MAX_LINES:,} lines or {_MAX_CHARACTERS >> 20} MiB"
+            raise build_refusal(message, place, "include each file once, and list only the switches of this cluster")
+
+
+def read_slurm_lines(path: Path) -> Iterator[SlurmLine]:
+    """Yield the lines of a file and of those that it includes."""
+    return _read_file((path,), _ReadCounter())
+
+
+def _read_file(including: tuple[Path, ...], counter: _ReadCounter) -> Iterator[SlurmLine]:
+    """Yield the lines of the last file of `including`, to which the others led."""
+    path = including[-1]
+    content = read_text_file(path, code=ErrorCode.RACK_LIST_INVALID)
+    counter.add(f"{path}:1", characters=len(content))
+    for number, text in _join_lines(content):
+        if not text:
+            continue
         place = f"{path}:{number}"
+        counter.add(place)
         if _TEMPLATE.search(text):
             raise build_refusal("this line is part of a template", place, "pass the file that Slurm reads")
         if include := _INCLUDE.fullmatch(text):
             for file in _find_included(include[1], including, place):
-                yield from read_slurm_lines(file, including)
-        elif text:
+                yield from _read_file((*including, file), counter)
+        else:
             yield SlurmLine(_parse_pairs(text, place), place)
 
 
@@ -63,6 +92,8 @@ def _join_lines(text: str) -> Iterator[tuple[int, str]]:
 
 def _find_included(name: str, including: tuple[Path, ...], place: str) -> list[Path]:
     """Return the files of an `Include`. A relative name is looked for beside the including files, the nearest first."""
+    if len(including) > _MAX_NESTING:
+        raise build_refusal(f"the includes are nested deeper than {_MAX_NESTING} files", place, "join the files")
     for parent in reversed(including):
         pattern = os.path.join(glob.escape(str(parent.parent)), name)
         files = [Path(found) for found in sorted(glob.glob(pattern)) if os.path.isfile(found)]

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.clusters.scheduling.importing.hostlist import expand_hostlist, format_hostlist
+from gitops_ctl.clusters.scheduling.importing.hostlist import NameCounter, expand_hostlist, format_hostlist
 from gitops_ctl.clusters.scheduling.importing.model import ListedHost, Location, RackList, build_refusal
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
@@ -64,10 +64,11 @@ def read_rack_csv(path: Path, chosen: Sequence[str] = ()) -> RackList:
 
     hosts: list[ListedHost] = []
     skipped: list[str] = []
+    counter = NameCounter()
     for row in rows:
         place = f"{path}:{row.line}"
         _check_shape(row, header, place)
-        names = _split_names(_get_value(row, node_column), place)
+        names = _split_names(_get_value(row, node_column), place, counter)
         if names and (location := _read_location(row, columns, place)):
             hosts += (ListedHost(name, location, place) for name in names)
         else:
@@ -157,11 +158,14 @@ def _check_shape(row: CsvRow, header: CsvRow, place: str) -> None:
         raise build_refusal("a quoted cell runs into the next rows", place, "close the quote in this line")
 
 
-def _split_names(cell: str, place: str) -> list[str]:
+def _split_names(cell: str, place: str, counter: NameCounter) -> list[str]:
     """Return the hosts of a cell. A space alone separates none, since an inventory also lists things like `PDU 1`."""
     if re.search(r"\[[0-9]", cell):
-        return expand_hostlist(cell, place)
-    return [name.strip() for name in re.split(r"[,;\n]", cell) if name.strip()]
+        return expand_hostlist(cell, place, counter)
+    names = [name.strip() for name in re.split(r"[,;\n]", cell) if name.strip()]
+    counter.reserve(len(names), place)
+    counter.record(names, place)
+    return names
 
 
 def _read_location(row: CsvRow, columns: Mapping[str, int], place: str) -> Location:

@@ -17,6 +17,7 @@ from typing import Final
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import YamlLimitError, compose_one
 from gitops_ctl.devices.onboarding.lists.model import MAX_DEVICES, build_refusal, require_within_limit
 from gitops_ctl.devices.onboarding.lists.text import read_list_text
 
@@ -164,12 +165,13 @@ def _parse_assignments(words: list[str], place: str) -> dict[str, str]:
 def parse_yaml(text: str, path: Path) -> yaml.Node | None:
     """Return the nodes of a document, so that tags such as `!vault` need no meaning and scalars stay as typed."""
     try:
-        node: yaml.Node | None = yaml.compose(text, Loader=yaml.SafeLoader)
-    except (yaml.YAMLError, RecursionError) as error:
+        return compose_one(text)
+    except (yaml.YAMLError, UnicodeError) as error:
         mark = getattr(error, "problem_mark", None)
         place = f"{path}:{mark.line + 1}" if mark else str(path)
+        if isinstance(error, YamlLimitError):
+            raise build_refusal(f"the file cannot be read: {error.problem}", place, _EXPORT_HINT) from None
         raise build_refusal("the file is not valid YAML", place, "check the indentation, tabs and quotes") from None
-    return node
 
 
 def _list_pairs(node: yaml.Node | None, path: Path) -> Iterator[tuple[yaml.Node, yaml.Node]]:

@@ -6,8 +6,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TypeAlias
 
-import yaml
-
+from gitops_ctl.core.bounded_yaml import load_one
 from gitops_ctl.devices.selftest.rows.model import Key
 
 Prerequisites: TypeAlias = Mapping[str, Mapping[str, Any]]
@@ -15,7 +14,7 @@ Prerequisites: TypeAlias = Mapping[str, Mapping[str, Any]]
 
 def read_prerequisites(file: Path) -> Prerequisites:
     """Read a driver's YAML file of the extra values that generated test cases need. It may use anchors."""
-    prerequisites: Prerequisites = yaml.load(file.read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
+    prerequisites: Prerequisites = load_one(file.read_bytes())
     return prerequisites
 
 

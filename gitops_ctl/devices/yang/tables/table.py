@@ -10,8 +10,7 @@ from functools import cache, cached_property, lru_cache
 from pathlib import Path
 from typing import Any, Final, Literal, TypeAlias
 
-import yaml
-
+from gitops_ctl.core.bounded_yaml import load_one
 from gitops_ctl.devices.yang.schema import Converter, YangNode
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
@@ -154,7 +153,7 @@ class TableSet:
 
     def _read(self, key: str) -> MappingTable:
         # Our own data files, which need YAML's merge keys and no positions.
-        source = yaml.load(self._read_file(key), Loader=yaml.CSafeLoader)  # noqa: TID251
+        source = load_one(self._read_file(key))
         return self.parse(key, source)
 
     def parse(self, key: str, source: object) -> MappingTable:

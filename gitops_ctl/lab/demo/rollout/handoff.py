@@ -4,6 +4,7 @@ from typing import Final
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -53,7 +54,7 @@ async def _send_heartbeat(demo: RolloutDriver) -> None:
 def _write_request(demo: RolloutDriver, uid: str) -> None:
     checkout = demo.git.checkout
     for file in (checkout / TEAM.directory / "inventory").glob("*.yaml"):
-        documents = list(yaml.safe_load_all(file.read_text(encoding="utf-8")))
+        documents = load_all(file.read_text(encoding="utf-8"))
         for document in documents:
             if document["metadata"]["name"] == LEAVING:
                 document["metadata"].setdefault("annotations", {})[REQUEST] = uid

@@ -5,8 +5,7 @@ import json
 from contextlib import AsyncExitStack
 from typing import Final
 
-import yaml
-
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
@@ -97,7 +96,7 @@ class ProbeWorkload:
         """Apply the Deployment, its budget, its namespace and the permissions to drain that, and start watching."""
         namespace: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}}
         rights = load_rendered_objects(DRAIN_FILE, NAMESPACE)
-        await self._cluster.apply((namespace, *rights, *yaml.safe_load_all(_OBJECTS)))
+        await self._cluster.apply((namespace, *rights, *load_all(_OBJECTS)))
         for informer in (self._pods, self._budgets):
             self._stack.push_async_callback(cancel_tasks, asyncio.create_task(informer.run()))
 

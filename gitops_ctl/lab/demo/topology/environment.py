@@ -11,12 +11,11 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
-import yaml
-
 from gitops_ctl.api.names import PRODUCT_MANAGER
 from gitops_ctl.clusters.scheduling.explain.live_cluster import SOURCES, kueue_path
 from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION, NODE_NAME
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
+from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, is_true, merge_conditions
 from gitops_ctl.core.errors import Conflict, NotFound, TerminalError, TransientError
@@ -196,12 +195,7 @@ async def _wait_for_discovery(client: KubeClient, kinds: set[GroupVersionKind]) 
 
 async def _load_manifests(published: ModuleFiles) -> list[JsonObject]:
     files = (await fetch_module_files(published)).values()
-    return [
-        obj
-        for file in files
-        for obj in yaml.load_all(file.read_bytes(), Loader=yaml.CSafeLoader)
-        if isinstance(obj, dict)
-    ]
+    return [obj for file in files for obj in load_all(file.read_bytes()) if isinstance(obj, dict)]
 
 
 async def _describe_nodes(client: KubeClient) -> None:

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import aiohttp
-import yaml
 
+from gitops_ctl.core.bounded_yaml import load_one
 from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context, load_client_certificate
 
 _PLURALS = {
@@ -40,7 +40,7 @@ class TargetApiClient:
         self._server = ""
 
     async def __aenter__(self) -> "TargetApiClient":
-        obj = yaml.safe_load(self._path.read_text())
+        obj = load_one(self._path.read_text())
         cluster = obj["clusters"][0]["cluster"]
         user = obj["users"][0]["user"]
         self._server = cluster["server"]

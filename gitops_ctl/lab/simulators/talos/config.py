@@ -10,6 +10,8 @@ from typing import Any
 
 import yaml
 
+from gitops_ctl.core.bounded_yaml import load_all
+
 CONTROL_PLANE_ONLY = ("KubeProxyConfig", "KubeFlannelCNIConfig", "KubeAPIServerConfig", "KubeSchedulerConfig")
 MODES = ("iptables", "ipvs", "nftables")
 DEFAULT_IMAGE = "registry.k8s.io/kube-proxy:v1.36.3"
@@ -52,7 +54,7 @@ class SimulatedConfig:
 
     def __init__(self, text: bytes) -> None:
         try:
-            documents = [obj for obj in yaml.load_all(text.decode(), Loader=yaml.CSafeLoader) if obj is not None]
+            documents = [obj for obj in load_all(text.decode()) if obj is not None]
         except (yaml.YAMLError, UnicodeDecodeError) as error:
             line = getattr(getattr(error, "problem_mark", None), "line", 0) + 1
             raise ParseError(f"yaml: line {line}: {getattr(error, 'problem', 'not UTF-8')}") from None

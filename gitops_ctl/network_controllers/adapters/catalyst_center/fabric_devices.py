@@ -39,6 +39,7 @@ from gitops_ctl.network_controllers.adapters.model import EntryOperation, Intent
 CONTROL_PLANE: Final = "CONTROL_PLANE_NODE"
 _NODE: Final = "fabric_device"
 _SEGMENTS: Final = (GATEWAY.name, L2_NETWORK.name)
+_MAX_PORTS: Final = 4096
 _RANGE: Final = re.compile(r"([A-Za-z]+[0-9]{1,3}(?:/[0-9]{1,3})?/)([0-9]{1,3})-(?:\1)?([0-9]{1,3})")
 _NAME: Final = {"name": Field("", to_name, required=True)}
 
@@ -211,8 +212,15 @@ def read_border_settings(found: Declarations, border: JsonObject, pointer: str) 
 
 def parse_ports(found: Declarations, device: JsonObject, pointer: str, place: Values) -> None:
     """Add entries for the port assignments and port channels of a device. `place` has its name and its fabric."""
+    count = 0
     for here, node in read_items(found.intent, device, pointer, "port_assignments"):
         names = list(_expand_range(found, node, here)) if "interfaces_range" in node else [{}]
+        count += len(names)
+        if count > _MAX_PORTS:
+            found.intent.problems.append(
+                IntentProblem(here, f"the device has more than {_MAX_PORTS:,} port assignments")
+            )
+            break
         if names and (values := _PORT.read(found, node, here, place | names[0], ("interfaces_range",))):
             for name in names:
                 _PORT.declare(found, values | name, here)

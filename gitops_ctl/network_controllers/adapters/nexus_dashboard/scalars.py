@@ -12,7 +12,8 @@ from gitops_ctl.network_controllers.adapters.fields import Convert, build_number
 
 _INTERFACE: Final = re.compile(r"([A-Za-z-]+) ?([0-9][0-9/.]{0,20})")
 _INTERFACE_TYPES: Final = ("Ethernet", "Port-channel", "Loopback", "vPC", "Vlan", "mgmt")
-_INTERFACE_RANGE: Final = re.compile(r"(.+/)([0-9]{1,3})-([0-9]{1,3})")
+_INTERFACE_RANGE: Final = re.compile(r"(.{1,64}/)([0-9]{1,3})-([0-9]{1,3})")
+_MAX_INTERFACES: Final = 4096
 _RANGE: Final = re.compile(r" *([0-9]{1,8}) *(?:- *([0-9]{1,8}) *)?")
 
 
@@ -104,6 +105,8 @@ def to_interfaces(value: JsonValue) -> list[str]:
     for item in items if isinstance(items, list) else [None]:
         match = _INTERFACE_RANGE.fullmatch(item) if isinstance(item, str) else None
         ports = range(int(match[2]), int(match[3]) + 1) if match else ()
+        if len(names) + len(ports) > _MAX_INTERFACES:
+            raise ValueError(f"a list of at most {_MAX_INTERFACES:,} interfaces")
         names += [f"{match[1]}{port}" for port in ports] if match and ports else [item]
     try:
         return sorted(set(map(to_interface, names)))

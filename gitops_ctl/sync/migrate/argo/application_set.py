@@ -4,6 +4,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
+from itertools import islice
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
@@ -65,11 +66,12 @@ class _Evaluator:
             rows = self._generate_from_git(settings)
         elif kind == "matrix" and len(children := get_objects(settings, "generators")) == 2:
             firsts = self.generate(children[0])
-            rows = [
+            pairs = (
                 merge_values(second, first)
                 for first, inner in zip(firsts, self.fill(children[1], firsts), strict=True)
                 for second in self.generate(inner)
-            ]
+            )
+            rows = list(islice(pairs, MAX_APPLICATIONS + 1))
         else:
             raise ValueError(f"write one Application for each result of its {kind} generator")
         if len(rows) > MAX_APPLICATIONS:

@@ -56,6 +56,11 @@ def test_a_mistake_is_one_problem_at_its_position(pointer, value):
     assert [problem.pointer for problem in parse({pointer: value}).problems] == [pointer]
 
 
+def test_the_port_ranges_of_a_device_are_limited_together(monkeypatch):
+    monkeypatch.setattr("gitops_ctl.network_controllers.adapters.catalyst_center.fabric_devices._MAX_PORTS", 1)
+    assert [problem.pointer for problem in parse().problems] == [f"{EDGE}/port_assignments/0"]
+
+
 def test_a_missing_key_is_a_problem_of_its_item():
     assert [problem.pointer for problem in parse({f"{UPLINK}/software_type": None}).problems] == [UPLINK]
 

@@ -12,8 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Final, TypeAlias
 
-import yaml
-
+from gitops_ctl.core.bounded_yaml import load_one
 from gitops_ctl.devices.drivers.iosxe.config.converters import MAX_VLAN, VOCABULARY, format_vlans, parse_vlans
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, DataStep, quote_text
 from gitops_ctl.devices.yang.tables.syntax import TableVariable, parse_conditions, parse_variable
@@ -190,7 +189,7 @@ def load_command_table() -> Rule:
     table: dict[str, list[Any]] = {}
     for path in sorted(TABLE_DIRECTORY.glob("*.yaml")):
         # Our own data files, which need YAML's merge keys and no positions.
-        for key, rules in yaml.load(path.read_bytes(), Loader=yaml.CSafeLoader).items():  # noqa: TID251
+        for key, rules in load_one(path.read_bytes()).items():
             table.setdefault(key, []).append(rules)
     return _expand(table)[0]
 

@@ -65,15 +65,25 @@ def parse_vlans(value: JsonValue) -> set[int]:
         ranges = value.get("ranges") or []
         if value.keys() - {"ids", "ranges"} or not isinstance(ids, list) or not isinstance(ranges, list):
             raise ValueError("expected only the lists ids and ranges")
-        vlans = {_parse_vlan(vlan) for vlan in ids}
+        spans = [_expand_range(vlan, vlan) for vlan in ids]
         for item in ranges:
             if not isinstance(item, Mapping) or item.keys() != {"from", "to"}:
                 raise ValueError("expected the keys from and to in each VLAN range")
-            vlans.update(_expand_range(item["from"], item["to"]))
-        return vlans
+            spans.append(_expand_range(item["from"], item["to"]))
+        return _join_ranges(spans)
     items = value if isinstance(value, list) else [value]
     bounds = [part.split("-", 1) for item in items for part in str(item).split(",")]
-    return {vlan for bound in bounds for vlan in _expand_range(bound[0], bound[-1])}
+    return _join_ranges([_expand_range(bound[0], bound[-1]) for bound in bounds])
+
+
+def _join_ranges(spans: list[range]) -> set[int]:
+    """Return the numbers of the ranges. Each is visited once, however often a list repeats it."""
+    numbers: set[int] = set()
+    reached = 0
+    for span in sorted(spans, key=lambda item: item.start):
+        numbers.update(range(max(span.start, reached), span.stop))
+        reached = max(reached, span.stop)
+    return numbers
 
 
 @lru_cache(maxsize=1024)
