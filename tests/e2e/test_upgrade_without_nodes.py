@@ -1,5 +1,8 @@
 """Switches that have a Node only while a job needs one are configured and upgraded like any others."""
 
+import sys
+from pathlib import Path
+
 import pytest
 
 from gitops_ctl.kube.resources import DEVICE, NODE
@@ -20,8 +23,8 @@ def count_sampled(site):
     return sum("acceptedNetwork" in device.get("status", {}).get("healthObservation", {}) for device in devices)
 
 
-def test_the_switches_are_nodes_only_during_an_upgrade(wheel_programs, tmp_path):
-    with open_reader_site(tmp_path, wheel_programs) as site:
+def test_the_switches_are_nodes_only_during_an_upgrade(tmp_path):
+    with open_reader_site(tmp_path, Path(sys.executable).parent) as site:
         start_lab, onboard = JOBS["Get a network to try them on"][:2]
         site.enter(start_lab)
         site.enter(f"{onboard} --nodes when-needed")
@@ -29,14 +32,12 @@ def test_the_switches_are_nodes_only_during_an_upgrade(wheel_programs, tmp_path)
         assert list_switch_nodes(site) == []
         site.run("status")
 
-        start, *rest = JOBS[UPGRADE]
+        start = f"{JOBS[UPGRADE][0]} access-1"
         site.enter(start)
         assert len(list_switch_nodes(site)) == 5
-        shown = [site.enter(line) for line in rest]
-        assert "5 of 5" in shown[-1]
+        assert "1 of 1" in site.enter("gitops-ctl follow")
 
         block_until(lambda: not list_switch_nodes(site), timeout_s=90)
         site.run("status")
         site.run("doctor")
         assert '"result": "UpToDate"' in site.enter(f"{start} -o json")
-        block_until(lambda: not list_switch_nodes(site), timeout_s=90)

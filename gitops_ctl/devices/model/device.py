@@ -10,7 +10,7 @@ from typing import Final
 
 from msgspec import Struct, field
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_SAMPLE_ROUTING
+from gitops_ctl.api.names import ANNOTATION_NODE, ANNOTATION_OWNER_ID, ANNOTATION_SAMPLE_ROUTING, NODE_WHEN_NEEDED
 from gitops_ctl.api.write_holds import parse_owning_sync
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import (
@@ -23,7 +23,7 @@ from gitops_ctl.core.json_fields import (
 )
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
-from gitops_ctl.devices.model.node import is_node_optional
+from gitops_ctl.devices.model.names import ADOPT_NODE_UID
 
 MAINTENANCE_PHASES: Final = frozenset({"Acknowledged", "Active"})
 """Session phases in which budgets count the device as unavailable."""
@@ -285,6 +285,16 @@ class Device(Struct, frozen=True):
     def get_preflight(self, rollout_uid: str) -> Preflight | None:
         """Return the preflight for the given rollout, if any."""
         return next((item for item in self.preflight if item.rollout_uid == rollout_uid), None)
+
+
+def is_node_optional(device: JsonObject) -> bool:
+    """Return True if a CiscoDevice has a Node only during upgrades.
+
+    One that hosts applications always has one, and an adopted Node is never deleted for being idle.
+    """
+    annotations = get_object(device, "metadata", "annotations")
+    is_asked = annotations.get(ANNOTATION_NODE) == NODE_WHEN_NEEDED
+    return is_asked and ADOPT_NODE_UID not in annotations and not get_object(device, "spec", "appHosting")
 
 
 def decode_device(obj: JsonObject) -> Device:

@@ -6,7 +6,6 @@ from typing import Annotated
 
 from msgspec import Struct, field
 
-from gitops_ctl.api.names import ANNOTATION_NODE, NODE_WHEN_NEEDED
 from gitops_ctl.core.json_fields import (
     Record,
     decode_list,
@@ -16,17 +15,7 @@ from gitops_ctl.core.json_fields import (
     get_time,
 )
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects
-from gitops_ctl.devices.model.names import ADOPT_NODE_UID, MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
-
-
-def is_node_optional(device: JsonObject) -> bool:
-    """Return True if a CiscoDevice has a Node only during upgrades.
-
-    One that hosts applications always has one, and an adopted Node is never deleted for being idle.
-    """
-    annotations = get_object(device, "metadata", "annotations")
-    is_asked = annotations.get(ANNOTATION_NODE) == NODE_WHEN_NEEDED
-    return is_asked and ADOPT_NODE_UID not in annotations and not get_object(device, "spec", "appHosting")
+from gitops_ctl.devices.model.names import MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
 
 
 def _read_time(obj: JsonObject, name: str) -> datetime | None:

@@ -17,10 +17,10 @@ from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps
+from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.model.lease import get_holder
-from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 from gitops_ctl.kube.runtime.cache import Cache

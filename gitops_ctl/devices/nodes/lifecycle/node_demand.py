@@ -7,8 +7,8 @@ every device of the fleet by its Node, so all of them have one while a rollout r
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import get_request
-from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.lifecycle import leases
 from gitops_ctl.devices.nodes.lifecycle.plan.handoff import find_rollout_blocker

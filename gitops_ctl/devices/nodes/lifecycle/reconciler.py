@@ -19,9 +19,9 @@ from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_fields import get_str_map, get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.devices.model.lease import get_holder
-from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.lifecycle import leases

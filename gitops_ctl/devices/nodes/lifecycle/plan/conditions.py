@@ -8,8 +8,8 @@ from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
-from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.projection import LabelProjection
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import check_chassis
 from gitops_ctl.devices.nodes.lifecycle.plan.node import check_status_writer, is_bound, is_guarded, is_projected

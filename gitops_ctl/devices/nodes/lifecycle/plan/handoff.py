@@ -12,8 +12,8 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object,
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps, is_device_clean, is_run_by_worker
+from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import NODE_MARKER, RECORD, RECORDED_BY, REQUEST, HandoffPhase, get_request
-from gitops_ctl.devices.model.node import is_node_optional
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD, plan_taints
 from gitops_ctl.devices.nodes.reasons import DeviceReason

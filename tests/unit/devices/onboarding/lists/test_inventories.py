@@ -101,7 +101,7 @@ def test_an_inventory_that_names_no_system_is_taken_whole_except_for_servers(tmp
         ("h.yml", "all:\n  hosts:\n    - sw1\n", "h.yml:3"),
         ("h.yml", "all:\n  hosts:\n  sw1:\n", "h.yml:3"),
         ("h.yml", "all:\n  vars:\n\tpassword: hunter2\n", "h.yml:3"),
-        ("h.yml", "all: &a\n  children: {b: *a}\n", "h.yml"),
+        ("h.yml", "all: &a\n  children: {b: *a}\n", "h.yml:1"),
     ],
 )
 def test_a_broken_inventory_is_refused_at_its_line_without_quoting_it(tmp_path, name, text, place):
