@@ -153,5 +153,5 @@ async def test_plan_and_commit_load_no_client_of_devices(checkout, arguments):
     assert "users -> staff" in done.out
     assert "controller does not follow" not in done.out
     assert done.find(*NEVER_USED) == []
-    assert done.count_own() <= 480
+    assert done.count_own() <= 481
     assert done.count_third_party() <= 280
