@@ -89,9 +89,11 @@ def assert_documents_are_those_of_the_page(reader, cluster):
 
 
 async def merge_and_deploy(team, cluster):
+    assert "merge it in any way" in team.call(team.lead, "GET", "/pulls/1")["body"]
     await asyncio.to_thread(team.merge, team.lead, 1, "squash")
     release = yaml.safe_load(b64decode(team.call(team.lead, "GET", f"/contents/{RELEASE}")["content"]))
     names = ("kubeProxyReplacement", "rollOutCiliumPods", "k8sServiceHost", "k8sServicePort")
+    assert release["spec"]["values"]["socketLB"] == {"hostNamespaceOnly": True}
     assert await cluster.api.client.find(KUBE_PROXY)
     await deploy_cilium(cluster.api.client, CiliumValues(*(release["spec"]["values"][name] for name in names)))
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import FoundConflict, format_value
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import (
     ReplacementValue,
     format_live_value,
@@ -48,12 +49,16 @@ class ValuesStatus:
     url: str = ""
 
 
-def describe_awaiting(observed: ClusterObservation, *, target: Mode, location: ValuesStatus) -> str:
+def describe_awaiting(
+    observed: ClusterObservation, *, target: Mode, location: ValuesStatus, precautions: Iterable[FoundConflict] = ()
+) -> str:
     """Return the message of a migration that waits for Cilium's Helm values: the live value, what to set, and where."""
     parts = [
         f"live kube-proxy-replacement is {format_live_value(observed.cilium)}",
         f"set {describe_values(observed, target=target)}",
     ]
+    if kept := [format_value(*found.conflict.fix) for found in precautions if found.conflict.fix]:
+        parts.append(f"to keep today's behavior, also set {' and '.join(kept)}")
     if observed.cilium is not None and parse_replacement(observed.cilium.value) is ReplacementValue.MIXED:
         parts.append("the live value is neither mode")
     parts.append(f"in {location.location}")

@@ -47,6 +47,7 @@ class MessageInputs:
     Attributes:
         explanation: multi-line text from the requesting controller.
         notes: unchanged lines that a reviewer should check.
+        is_verified: whether the source verifies the commits of the base branch, which limits the ways to merge.
     """
 
     subject: ObjectId
@@ -57,6 +58,7 @@ class MessageInputs:
     branch: str
     base: str
     expires: datetime | None
+    is_verified: bool = True
 
 
 def format_code(text: str, *, limit: int = MAX_VALUE) -> str:
@@ -158,6 +160,8 @@ def format_body(inputs: MessageInputs) -> str:
 
 def format_merge_help(inputs: MessageInputs) -> list[str]:
     """Return the lines that warn against a fast-forward and show the command for a signed merge."""
+    if not inputs.is_verified:
+        return ["**Merging:** merge it in any way. The GitSource of this pull request verifies no signatures."]
     return [
         (
             "**Merging:** the commit is signed by the controller's proposer key, which authorizes nothing. Merge it "

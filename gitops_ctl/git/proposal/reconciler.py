@@ -339,6 +339,7 @@ class ProposalReconciler:
             branch="",
             base="",
             expires=from_rfc3339(spec.expires) if spec.expires else None,
+            is_verified=source.spec.trust is not None,
         )
         return ProposalRequest(
             inputs=inputs,

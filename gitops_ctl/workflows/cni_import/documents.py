@@ -68,8 +68,11 @@ def locate_values(files: Mapping[str, bytes], path: str, *, warn: Callable[[str]
             message = "\n- ".join(("Cilium is deployed in several places:", *error.candidates))
             hint = "name the file of this cluster with --values"
             raise ValuesRefused(error.reason, message, manual_steps=hint) from None
-        warn(f"no pull request can change Cilium's values ({error.reason}): {error.message}")
-        warn(f"when the migration waits for them: {error.manual_steps}")
+        if error.reason == "ReplacementBreaksFeature":
+            warn(f"a migration to Cilium would stop for {error.message}; {error.manual_steps}")
+        else:
+            warn(f"no pull request can change Cilium's values ({error.reason}): {error.message}")
+            warn(f"when the migration waits for them: {error.manual_steps}")
         for text in error.findings:
             warn(text)
         return path

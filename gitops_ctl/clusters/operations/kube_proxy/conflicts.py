@@ -1,17 +1,20 @@
 """What stops working when Cilium replaces kube-proxy, and the Helm value that prevents it.
 
-The repository search, the pull request and the checks of the live cluster all read `CONFLICTS`.
+The repository search, the pull request and the checks of the live cluster all read `CONFLICTS`. No list of
+programs is complete, so its precautions keep today's packet path for those that it does not name.
 """
 
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.clusters.operations.plan.versions import Triple
 from gitops_ctl.core.json_value import JsonScalar, JsonValue
 from gitops_ctl.documents.edit.values import to_token
 
 AGENT_OPTIONS: Final = {
     "socketLB.hostNamespaceOnly": "bpf-lb-sock-hostns-only",
+    "socketLB.enabled": "bpf-lb-sock",
     "bpf.masquerade": "enable-bpf-masquerade",
     "bpf.hostLegacyRouting": "enable-host-legacy-routing",
     "bpf.datapathMode": "datapath-mode",
@@ -56,6 +59,8 @@ class ReplacementConflict:
         signs: None if those settings alone cause it.
         fix: the Helm value that prevents it; None if the user must choose.
         advice: what else the user can or must do.
+        fixed_in: the first release of Cilium without the conflict.
+        is_precaution: nothing is known to break. Its `fix` is proposed, and a migration also ends without it.
     """
 
     name: str
@@ -65,6 +70,8 @@ class ReplacementConflict:
     signs: Signs | None = None
     fix: tuple[str, JsonScalar] | None = None
     advice: str = ""
+    fixed_in: Triple | None = None
+    is_precaution: bool = False
 
 
 def _balances_pod_sockets(settings: Settings) -> bool:
@@ -77,6 +84,22 @@ def _uses_bpf_host_routing(settings: Settings) -> bool:
 
 def _needs_bpf_host_routing(settings: Settings) -> bool:
     return settings["bpf.datapathMode"].startswith("netkit") or settings["bandwidthManager.bbr"] == "true"
+
+
+def _can_leave_bpf_host_routing(settings: Settings) -> bool:
+    return _uses_bpf_host_routing(settings) and not _needs_bpf_host_routing(settings)
+
+
+def _must_use_bpf_host_routing(settings: Settings) -> bool:
+    return _uses_bpf_host_routing(settings) and _needs_bpf_host_routing(settings)
+
+
+def _starts_balancing_pod_sockets(settings: Settings) -> bool:
+    return not settings["socketLB.hostNamespaceOnly"] and settings["socketLB.enabled"] != "true"
+
+
+def _starts_bpf_host_routing(settings: Settings) -> bool:
+    return not settings["bpf.hostLegacyRouting"] and _can_leave_bpf_host_routing(settings)
 
 
 def _binds_health_port(settings: Settings) -> bool:
@@ -96,6 +119,14 @@ def _has_unsupported_dsr(settings: Settings) -> bool:
 
 
 _HOST_SOCKETS_ONLY: Final = ("socketLB.hostNamespaceOnly", True)
+_LEGACY_ROUTING: Final = ("bpf.hostLegacyRouting", True)
+_LOCAL_ROUTES_FIXED: Final = (1, 18, 2)
+"""Since cilium/cilium#41275, BPF host routing passes a packet for a local address, such as the host DNS, to the kernel."""
+
+FIREWALL: Final = "firewall"
+"""The conflict whose sign is Talos's ingress firewall."""
+KUBESPAN: Final = ("kubeSpan", "kubeSpanRouting")
+"""The conflicts whose sign is KubeSpan in the machine configuration."""
 HOST_DNS: Final = ("hostDNS", "hostRouting")
 """The conflicts whose sign is `forwardKubeDNSToHost` in the machine configuration."""
 OTHER_SYSTEMS: Final = "otherSystems"
@@ -109,6 +140,14 @@ CONFLICTS: Final = (
         is_possible=lambda _settings: True,
         signs=Signs(),
         advice="remove that Node, or give k8sServiceHost an address that it reaches",
+    ),
+    ReplacementConflict(
+        name=FIREWALL,
+        effect="Cilium serves NodePorts and LoadBalancers before Talos's firewall sees a packet, so closed ports open",
+        source="https://github.com/siderolabs/talos/issues/12955",
+        is_possible=lambda _settings: True,
+        signs=Signs(),
+        advice="first protect those Services in another way, such as with a network policy or a firewall in front",
     ),
     ReplacementConflict(
         name="istio",
@@ -150,18 +189,36 @@ CONFLICTS: Final = (
         name="hostDNS",
         effect="with bpf.masquerade, the replacement turns on BPF host routing, and CoreDNS loses Talos's host DNS",
         source="https://github.com/cilium/cilium/pull/36852",
-        is_possible=lambda settings: _uses_bpf_host_routing(settings) and not _needs_bpf_host_routing(settings),
+        is_possible=_can_leave_bpf_host_routing,
         signs=Signs(),
-        fix=("bpf.hostLegacyRouting", True),
-        advice="or set forwardKubeDNSToHost: false on the machines",
+        fix=_LEGACY_ROUTING,
+        advice="or first upgrade Cilium to 1.18.2, or set forwardKubeDNSToHost: false on the machines",
+        fixed_in=_LOCAL_ROUTES_FIXED,
     ),
     ReplacementConflict(
         name="hostRouting",
         effect="netkit and BBR need BPF host routing, with which CoreDNS loses Talos's host DNS",
         source="https://github.com/cilium/cilium/issues/35153",
-        is_possible=lambda settings: _uses_bpf_host_routing(settings) and _needs_bpf_host_routing(settings),
+        is_possible=_must_use_bpf_host_routing,
         signs=Signs(),
-        advice="set forwardKubeDNSToHost: false on the machines",
+        advice="first upgrade Cilium to 1.18.2, or set forwardKubeDNSToHost: false on the machines",
+        fixed_in=_LOCAL_ROUTES_FIXED,
+    ),
+    ReplacementConflict(
+        name="kubeSpan",
+        effect="with bpf.masquerade, the replacement turns on BPF host routing, and Pod traffic bypasses KubeSpan",
+        source="https://github.com/siderolabs/talos/issues/9043",
+        is_possible=_can_leave_bpf_host_routing,
+        signs=Signs(),
+        fix=_LEGACY_ROUTING,
+    ),
+    ReplacementConflict(
+        name="kubeSpanRouting",
+        effect="netkit and BBR need BPF host routing, with which Pod traffic bypasses KubeSpan",
+        source="https://github.com/siderolabs/talos/issues/9043",
+        is_possible=_must_use_bpf_host_routing,
+        signs=Signs(),
+        advice="turn netkit and BBR off",
     ),
     ReplacementConflict(
         name="healthPort",
@@ -185,6 +242,24 @@ CONFLICTS: Final = (
         source="https://github.com/cilium/cilium/issues/10114",
         is_possible=_has_unsupported_dsr,
         advice="set loadBalancer.mode: snat, or both tunnelProtocol: geneve and loadBalancer.dsrDispatch: geneve",
+    ),
+    ReplacementConflict(
+        name="podSockets",
+        effect="the replacement moves load balancing into the Pods' sockets, which gVisor, Kata and some proxies bypass",
+        source="https://github.com/cilium/cilium/pull/25322",
+        is_possible=_starts_balancing_pod_sockets,
+        fix=_HOST_SOCKETS_ONLY,
+        advice="which keeps today's behavior, or choose false",
+        is_precaution=True,
+    ),
+    ReplacementConflict(
+        name="hostStack",
+        effect="with bpf.masquerade, the replacement takes Pod traffic past the host's netfilter rules",
+        source="https://github.com/siderolabs/talos/issues/9043",
+        is_possible=_starts_bpf_host_routing,
+        fix=_LEGACY_ROUTING,
+        advice="which keeps today's behavior, or choose false",
+        is_precaution=True,
     ),
 )
 
@@ -216,19 +291,24 @@ def is_in_group(group: str, signs: Signs) -> bool:
     return bool(signs.api_group) and f".{group}".endswith(f".{signs.api_group}")
 
 
-def list_possible_in_options(options: Mapping[str, JsonValue]) -> tuple[str, ...]:
-    """Return the names of the conflicts that an agent's options allow. They have the keys of `cilium-config`."""
+def list_possible_in_options(options: Mapping[str, JsonValue], *, version: Triple | None) -> tuple[str, ...]:
+    """Return the names of the conflicts that an agent's options allow. They have the keys of `cilium-config`.
+
+    `version` is Cilium's. If it is None, no conflict counts as fixed.
+    """
     settings = {}
     for name, key in AGENT_OPTIONS.items():
         value = options.get(key)
         settings[name] = "" if value is None else str(value).strip().lower()
-    return tuple(conflict.name for conflict in CONFLICTS if conflict.is_possible(settings))
+
+    unfixed = (item for item in CONFLICTS if version is None or item.fixed_in is None or version < item.fixed_in)
+    return tuple(conflict.name for conflict in unfixed if conflict.is_possible(settings))
 
 
-def list_possible_in_values(lookup: Callable[[str], JsonValue]) -> tuple[str, ...]:
+def list_possible_in_values(lookup: Callable[[str], JsonValue], *, version: Triple | None) -> tuple[str, ...]:
     """Return the names of the conflicts that Helm values allow. `lookup` gives the value of a dotted name, or None."""
     options = {key: lookup(find_effective_name(name, lookup)) for name, key in AGENT_OPTIONS.items()}
-    return list_possible_in_options(options)
+    return list_possible_in_options(options, version=version)
 
 
 def find_effective_name(name: str, lookup: Callable[[str], JsonValue]) -> str:
@@ -244,6 +324,21 @@ def find_conflicts(
     return tuple(
         FoundConflict(conflict, evidence.get(conflict.name, ""))
         for conflict in CONFLICTS
-        if conflict.name in possible and conflict.name not in ignored
+        if conflict.name in possible and conflict.name not in ignored and not conflict.is_precaution
         if conflict.signs is None or conflict.name in evidence
+    )
+
+
+def find_precautions(
+    possible: Collection[str], *, ignored: Collection[str], found: Collection[FoundConflict]
+) -> tuple[FoundConflict, ...]:
+    """Return the `possible` precautions whose value is still open.
+
+    A conflict that was `found` already sets its value, and a user who ignores a conflict has chosen against it.
+    """
+    decided = [item.conflict.fix for item in found] + [item.fix for item in CONFLICTS if item.name in ignored]
+    return tuple(
+        FoundConflict(conflict)
+        for conflict in CONFLICTS
+        if conflict.is_precaution and conflict.name in possible and conflict.fix not in decided
     )

@@ -39,6 +39,8 @@ _AS_JOB: Final = f"""\
       repository: {{url}}
       version: {cilium_chart.VERSION}
       values:
+        socketLB:
+          hostNamespaceOnly: true
         debug:
           enabled: false
 """

@@ -29,6 +29,8 @@ _VALUES_LINES: Final = {
         "+kubeProxyReplacement: true",
         "+k8sServiceHost: localhost",
         "+k8sServicePort: 7445",
+        "+socketLB:",
+        "+  hostNamespaceOnly: true",
     ),
     "enabled": ("-kubeProxyReplacement: true", "+kubeProxyReplacement: false"),
 }

@@ -15,7 +15,9 @@ from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
 from tests.support.documents.edits import changed_lines, text
 
-REPLACED = DesiredValues("replaced")
+REPLACED = DesiredValues("replaced", ignored_features=("podSockets", "hostStack"))
+"""Without the precautions, which would add the same lines to every layout."""
+
 ENABLED = DesiredValues("enabled")
 
 
@@ -94,3 +96,7 @@ def require_row(row: Public) -> None:
     )
     assert row.note in "\n".join(plan.warnings)
     assert planned(after(repository, plan)).edits == ()
+
+    if any("kubeProxyReplacement" in line for line in row.expected):
+        careful = diff(repository, planned(repository, DesiredValues("replaced")).edits)
+        assert any("hostNamespaceOnly" in line for line in careful[row.file])

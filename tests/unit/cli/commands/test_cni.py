@@ -145,6 +145,7 @@ def test_values_shows_the_place_and_the_difference_and_writes_nothing(root, caps
     assert out.endswith(
         "-    kubeProxyReplacement: false   # agreed\n+    kubeProxyReplacement: true   # agreed\n"
         "+    k8sServiceHost: localhost\n+    k8sServicePort: 7445\n+    rollOutCiliumPods: true\n"
+        "+    socketLB:\n+      hostNamespaceOnly: true\n"
     )
     assert snapshot(root) == before
 
@@ -158,6 +159,7 @@ def test_the_difference_can_be_applied_and_then_nothing_is_left(root, capsys):
         ("add", "/spec/values/k8sServiceHost", None, "localhost"),
         ("add", "/spec/values/k8sServicePort", None, 7445),
         ("add", "/spec/values/rollOutCiliumPods", None, True),
+        ("add", "/spec/values/socketLB", None, {"hostNamespaceOnly": True}),
     ]
     patch = "\n".join(shown["diff"]) + "\n"
     subprocess.run(["git", "apply", "-"], input=patch.encode(), check=True)

@@ -167,6 +167,12 @@ def test_the_body_says_what_waits_the_exact_values_where_how_to_merge_and_what_c
         assert words in body
 
 
+def test_a_branch_that_is_not_verified_takes_any_merge():
+    body = format_body(reported(is_verified=False))
+    assert "in any way" in body
+    assert [words for words in ("rejected", "allowSquash", "git merge") if words in body] == []
+
+
 INJECTIONS = [
     "# Title",
     "@admins please",

@@ -50,7 +50,7 @@ class HelmSpec:
     @property
     def possible_conflicts(self) -> tuple[str, ...]:
         """What the values let the kube-proxy replacement break, if the cluster has it."""
-        return list_possible_in_values(lambda name: _get_value(self.values, name))
+        return list_possible_in_values(lambda name: _get_value(self.values, name), version=parse_version(self.version))
 
 
 def parse_helm_spec(cluster: JsonObject) -> HelmSpec | None:

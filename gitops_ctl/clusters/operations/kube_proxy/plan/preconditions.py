@@ -8,7 +8,7 @@ it deletes anything.
 from collections.abc import Collection, Iterator
 from typing import Final
 
-from gitops_ctl.clusters.operations.kube_proxy.conflicts import FoundConflict, find_conflicts
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import FoundConflict, find_conflicts, find_precautions
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import is_configured_for, is_proxy_gone
 from gitops_ctl.clusters.operations.model import Cluster, Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedCilium, ObservedMachine
@@ -68,9 +68,14 @@ def check_before_change(cluster: Cluster, observed: ClusterObservation) -> Itera
     # A Helm Job replaces all values together with the mode, so the live ones do not matter.
     possible = helm.possible_conflicts if helm is not None else cilium.possible_conflicts
     is_proposed = is_change_due and cluster.handover == "git" and cluster.locator is not None
-    for found in _find_conflicts(cluster, observed, possible):
+    conflicts = _find_conflicts(cluster, observed, possible)
+    for found in conflicts:
         if not (is_proposed and found.conflict.fix):
             yield _to_problem(found)
+
+    # Nobody reviews the change that a Helm Job makes, so its values must have the user's choice.
+    if helm is not None and is_change_due:
+        yield from map(_to_problem, find_precautions(possible, ignored=cluster.ignored_features, found=conflicts))
 
 
 def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:
@@ -126,6 +131,12 @@ def check_kube_prism(machine: ObservedMachine, *, port: int) -> Iterator[Cluster
 def find_live_conflicts(cluster: Cluster, observed: ClusterObservation) -> tuple[FoundConflict, ...]:
     """Return what the replacement breaks with Cilium's live settings."""
     return _find_conflicts(cluster, observed, observed.cilium.possible_conflicts if observed.cilium else ())
+
+
+def find_live_precautions(cluster: Cluster, observed: ClusterObservation) -> tuple[FoundConflict, ...]:
+    """Return the precautions on which Cilium's live settings leave the choice to the replacement."""
+    possible = observed.cilium.possible_conflicts if observed.cilium else ()
+    return find_precautions(possible, ignored=cluster.ignored_features, found=find_live_conflicts(cluster, observed))
 
 
 def _find_conflicts(

@@ -9,6 +9,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
     UNKNOWN,
     check_preconditions,
     find_live_conflicts,
+    find_live_precautions,
 )
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import (
     check_features,
@@ -85,7 +86,10 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         if lost is not None:
             return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
 
-    message = messages.describe_awaiting(observed, target=inputs.target, location=inputs.location)
+    precautions = find_live_precautions(inputs.cluster, observed) if inputs.target is Mode.REPLACED else ()
+    message = messages.describe_awaiting(
+        observed, target=inputs.target, location=inputs.location, precautions=precautions
+    )
     timeouts = []
     if inputs.target is Mode.REPLACED:
         impact = "no node was changed"

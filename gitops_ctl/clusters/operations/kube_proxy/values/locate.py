@@ -151,12 +151,13 @@ class _Planner:
         except ValuesRefused:
             # Whoever edits the values by hand must know what else they need.
             unknown = LayerStack(self._repository, CiliumDeployment("values file", "", "", 0))
-            self._findings[:0] = find_needs(self._repository, unknown, self._desired).notes
+            needs = find_needs(self._repository, unknown, self._desired)
+            self._findings[:0] = [*(found.describe() for found in needs.blocking), *needs.notes]
             raise
 
     def _add_needs(self, deployment: CiliumDeployment, layers: LayerStack) -> None:
         """Add the values that keep the replacement from breaking something. Raise ValuesRefused if there are none."""
-        needs = find_needs(self._repository, layers, self._desired)
+        needs = find_needs(self._repository, layers, self._desired, version=deployment.version)
         self._desired = replace(self._desired, further=needs.values)
         self._findings[:0] = needs.notes
         if needs.blocking:

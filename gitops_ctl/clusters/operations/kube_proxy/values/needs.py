@@ -1,23 +1,27 @@
 """Decide which further Helm values the kube-proxy replacement needs, from the repository and the live cluster."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.clusters.operations.kube_proxy.api_address import is_loopback, is_service_name
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import (
     CONFLICTS,
+    FIREWALL,
     HOST_DNS,
+    KUBESPAN,
     FoundConflict,
     Signs,
     find_conflicts,
     find_effective_name,
+    find_precautions,
     is_in_group,
     list_possible_in_values,
 )
 from gitops_ctl.clusters.operations.kube_proxy.values.edits import HOST, KEY, PORT, DesiredValues, LayerStack
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles, YamlDocument
+from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.core.json_value import JsonScalar, JsonValue
 from gitops_ctl.documents.edit.editor import is_equivalent
 from gitops_ctl.documents.edit.values import to_token
@@ -26,6 +30,10 @@ _ARTIFACT_KEYS: Final = frozenset({"chart", "chartName", "url", "repoURL", "imag
 _CHART_REFERENCES: Final = frozenset({"dependencies", "helmCharts", "chartRef"})
 _CHART: Final = re.compile(r"\bchart *[:=] *[\"']?([\w./:@-]+)")
 _FORWARDS_DNS: Final = re.compile(r"forwardKubeDNSToHost\"?\s*(?:[:=]|value:) *(true|false)")
+_FIREWALL_RULE: Final = re.compile(r"""kind"?\s*[:=] *["']?NetworkRuleConfig|ingress"?\s*[:=] *["']?block""")
+_KUBESPAN_ON: Final = re.compile(
+    r"""(?:kubespan"?\s*[:=]|kind"?\s*[:=] *["']?KubeSpanConfig)[\s{"',]*enabled"?\s*[:=] *true"""
+)
 _DEFAULT_SERVICE_ADDRESS: Final = "10.96.0.1"
 _OPERATOR_NETWORK: Final = "operator.hostNetwork"
 
@@ -39,15 +47,20 @@ class ReplacementNeeds:
     blocking: list[FoundConflict] = field(default_factory=list)
 
 
-def find_needs(repository: RepositoryFiles, layers: LayerStack, desired: DesiredValues) -> ReplacementNeeds:
-    """Return what the values in `layers` need besides the mode and the address, so that nothing breaks."""
+def find_needs(
+    repository: RepositoryFiles, layers: LayerStack, desired: DesiredValues, *, version: str = ""
+) -> ReplacementNeeds:
+    """Return what the values in `layers` need besides the mode and the address, so that nothing breaks.
+
+    `version` is the chart's version as Git has it.
+    """
     needs = ReplacementNeeds()
     if desired.target != "replaced":
         return needs
 
     # Offline, values that have the replacement usually belong to a cluster that has migrated. They only get notes.
     is_migrated = desired.live_signs is None and is_equivalent(layers.lookup(KEY), True)
-    for found in _find_conflicts(repository, layers, desired):
+    for found in _find_conflicts(repository, layers, desired, version=version):
         fix = found.conflict.fix
         if is_migrated:
             needs.notes.append(f"if kube-proxy still runs, check {found.describe()}")
@@ -65,9 +78,24 @@ def find_needs(repository: RepositoryFiles, layers: LayerStack, desired: Desired
 
 
 def _find_conflicts(
-    repository: RepositoryFiles, layers: LayerStack, desired: DesiredValues
+    repository: RepositoryFiles, layers: LayerStack, desired: DesiredValues, *, version: str
 ) -> tuple[FoundConflict, ...]:
-    possible = {*list_possible_in_values(layers.lookup), *desired.live_conflicts}
+    """Return the conflicts that apply, followed by the precautions that the user has not decided on."""
+    release = parse_version(version) or parse_version(desired.chart_version or "")
+    in_values = set(list_possible_in_values(layers.lookup, version=release))
+    possible = in_values.union(desired.live_conflicts)
+    evidence = _collect_evidence(repository, desired, possible)
+    found = find_conflicts(possible, evidence, ignored=desired.ignored_features)
+    if is_equivalent(layers.lookup(KEY), True):
+        return found  # whoever turned the replacement on has chosen its values
+
+    # The cluster shows a choice in a layer that cannot be read here, such as a Secret.
+    undecided = in_values if desired.live_signs is None else in_values.intersection(desired.live_conflicts)
+    return (*found, *find_precautions(undecided, ignored=desired.ignored_features, found=found))
+
+
+def _collect_evidence(repository: RepositoryFiles, desired: DesiredValues, possible: Collection[str]) -> dict[str, str]:
+    """Return where the sign of each conflict was seen, in the cluster or in the repository."""
     evidence = dict(desired.live_signs or {})
     for conflict in CONFLICTS:
         if conflict.name not in possible or conflict.signs is None or not conflict.signs.artifact:
@@ -75,9 +103,21 @@ def _find_conflicts(
         if file := _find_file(repository, conflict.name, conflict.signs):
             evidence.setdefault(conflict.name, f"found in {file}")
 
-    if desired.live_signs is None and (sign := _find_dns_forwarding(repository)):
-        evidence |= dict.fromkeys(HOST_DNS, sign)
-    return find_conflicts(possible, evidence, ignored=desired.ignored_features)
+    # The machines themselves know better than files that may belong to another cluster.
+    if desired.live_signs is None:
+        guesses = {
+            HOST_DNS: _find_dns_forwarding(repository),
+            KUBESPAN: _find_setting(repository, ("kubespan", "KubeSpanConfig"), _KUBESPAN_ON),
+            (FIREWALL,): _find_setting(repository, ("NetworkRuleConfig", "NetworkDefaultActionConfig"), _FIREWALL_RULE),
+        }
+        evidence |= {name: sign for names, sign in guesses.items() for name in names if sign}
+    return evidence
+
+
+def _find_setting(repository: RepositoryFiles, words: tuple[str, ...], pattern: re.Pattern[str]) -> str:
+    """Name the first file with one of the `words` that matches `pattern`; empty if there is none."""
+    files = (file for word in words for file in repository.list_sources(word))
+    return next((f"found in {file}" for file in files if pattern.search(repository.read_uncommented(file))), "")
 
 
 def _find_file(repository: RepositoryFiles, word: str, signs: Signs) -> str:

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Literal
 
 from gitops_ctl.clusters.operations.decode import parse_cluster
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import find_precautions
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles
 from gitops_ctl.clusters.operations.kube_proxy.values.generators import describe_generators
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
@@ -21,7 +22,10 @@ def list_repository_notes(
     """Return what a migration of the TalosCluster `cluster` would break, and the generators that would undo it."""
     parsed = parse_cluster(cluster)
     if parsed.helm is not None:
-        return describe_generators(RepositoryFiles(files), target=target)
+        possible = parsed.helm.possible_conflicts if target == "replaced" else ()
+        precautions = find_precautions(possible, ignored=parsed.ignored_features, found=())
+        notes = [f"the migration stops until spec.cni.helm.values decides on {item.describe()}" for item in precautions]
+        return [*notes, *describe_generators(RepositoryFiles(files), target=target)]
 
     desired = DesiredValues(target, ignored_features=parsed.ignored_features)
     try:
@@ -29,5 +33,7 @@ def list_repository_notes(
     except ValuesRefused as error:
         if error.reason == "NoCandidate":  # the values may be in another repository
             return list(error.findings)
+        if error.reason == "ReplacementBreaksFeature":
+            return [f"the migration stops for {error.message}; {error.manual_steps}", *error.findings]
         return [f"Cilium's values cannot be edited automatically: {error.message}", *error.findings]
     return list(plan.findings)

@@ -137,7 +137,7 @@ def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
         namespace=objects.namespace,
         search_problem=objects.search_problem or None,
         api_clients=objects.list_api_clients()[:MAX_NAMES],
-        possible_conflicts=_list_possible_conflicts(objects, own_options),
+        possible_conflicts=_list_possible_conflicts(objects, own_options, version=version),
         agent_values=tuple(sorted(agent_values))[:MAX_NAMES] or None,
     )
 
@@ -148,13 +148,15 @@ def _list_agent_options(objects: CiliumObjects) -> list[dict[str, str]]:
     return [read_own_options(container) for container in containers if get_str(container, "name") == AGENT]
 
 
-def _list_possible_conflicts(objects: CiliumObjects, own_options: Sequence[Mapping[str, str]]) -> tuple[str, ...]:
+def _list_possible_conflicts(
+    objects: CiliumObjects, own_options: Sequence[Mapping[str, str]], *, version: str
+) -> tuple[str, ...]:
     """Return the conflicts that the settings of any agent allow, with or without a CiliumNodeConfig."""
     shared = get_object(objects.config or EMPTY, "data")
     names: set[str] = set()
     for per_node in (EMPTY, *(get_object(obj, "spec", "defaults") for obj in objects.node_configs)):
         for own in own_options:
-            names.update(list_possible_in_options({**shared, **per_node, **own}))
+            names.update(list_possible_in_options({**shared, **per_node, **own}, version=parse_version(version)))
     return tuple(sorted(names))
 
 

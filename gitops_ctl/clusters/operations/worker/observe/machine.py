@@ -13,9 +13,9 @@ from typing import Final, Literal, Protocol
 
 from gitops_ctl.api.talos.fields import WorkerProblem
 from gitops_ctl.api.talos.observed import DrainObservation
+from gitops_ctl.clusters.operations.kube_proxy.machine_signs import find_machine_signs
 from gitops_ctl.clusters.operations.worker.credentials import MountedCredentials
 from gitops_ctl.clusters.operations.worker.observe.kube_proxy import index_manifests
-from gitops_ctl.clusters.talos.config_documents import split_documents
 from gitops_ctl.clusters.talos.errors import MachineUnreachable, WrongMachine
 from gitops_ctl.clusters.talos.machine_config import KubeProxySettings, config_hash, parse_kube_proxy_settings
 from gitops_ctl.clusters.talos.model import (
@@ -32,7 +32,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.redact import redact_text
 
@@ -103,7 +103,7 @@ class MachineConfigs:
     Attributes:
         base: what a change of the kube-proxy mode starts from: the supplied configuration, or else the active one.
         supplied: whether the base was rendered externally rather than read from the machine.
-        forwards_dns: whether CoreDNS forwards its queries to Talos's host DNS.
+        signs: its settings that Cilium's replacement can break, by the name of the conflict.
     """
 
     active: bytes = field(repr=False)
@@ -112,7 +112,7 @@ class MachineConfigs:
     hash_active: str
     hash_persistent: str
     kube_proxy: KubeProxySettings
-    forwards_dns: bool = False
+    signs: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def is_settled(self) -> bool:
@@ -206,20 +206,8 @@ async def read_configuration(machine: MachineConnection, *, base: bytes | None) 
         hash_active=config_hash(active),
         hash_persistent=config_hash(persistent),
         kube_proxy=parse_kube_proxy_settings(active),
-        forwards_dns=_is_forwarding_dns(active),
+        signs=find_machine_signs(active),
     )
-
-
-def _is_forwarding_dns(config: bytes) -> bool:
-    if b"forwardKubeDNSToHost" not in config:
-        return False
-    for document in split_documents(config):
-        # Talos 1.14 moved the setting into the document ResolverConfig.
-        parent = () if document.kind == "ResolverConfig" else ("machine", "features")
-        host_dns = get_object(document.content, *parent, "hostDNS")
-        if get_bool(host_dns, "enabled") and get_bool(host_dns, "forwardKubeDNSToHost"):
-            return True
-    return False
 
 
 def error_to_problem(error: GitopsError) -> WorkerProblem:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 import structlog
 
 from gitops_ctl.api.talos.observed import ConflictSign, SurveyObservation
-from gitops_ctl.clusters.operations.kube_proxy.conflicts import CONFLICTS, HOST_DNS, OTHER_SYSTEMS, Signs, is_in_group
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import CONFLICTS, OTHER_SYSTEMS, Signs, is_in_group
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSnapshot
 from gitops_ctl.clusters.operations.worker.observe.rollout_status import MAX_NAMES
 from gitops_ctl.clusters.talos.nodes import CONTROL_PLANE_LABEL, runs_other_system
@@ -70,9 +70,9 @@ def observe_survey(
 ) -> SurveyObservation:
     """Summarize a survey for `status.observed.survey`."""
     evidence = {item.name: next(_find_signs(item.signs, survey, nodes), "") for item in CONFLICTS if item.signs}
-    forwarding = [item.spec.name for item in machines if item.configuration and item.configuration.forwards_dns]
-    if forwarding:
-        evidence |= dict.fromkeys(HOST_DNS, f"{forwarding[0]} has forwardKubeDNSToHost")
+    for machine in machines:
+        for name, setting in machine.configuration.signs.items() if machine.configuration else ():
+            evidence[name] = evidence[name] or f"{machine.spec.name} has {setting}"
 
     if survey.other_system_node:
         evidence[OTHER_SYSTEMS] = f"the Node {survey.other_system_node} does not run Talos"

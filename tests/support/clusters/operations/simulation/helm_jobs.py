@@ -101,7 +101,7 @@ class HelmCluster(Scripted):
 
 def verbose(level: str) -> dict[str, Any]:
     """Return a `spec.cni.helm` whose values differ by level."""
-    return build_helm(values={"debug": {"verbose": level}})
+    return build_helm(values={"debug": {"verbose": level}, "socketLB": {"hostNamespaceOnly": True}})
 
 
 def get_helm_status(harness: TalosClusterSimulation) -> Any:

@@ -104,6 +104,23 @@ async def test_each_kind_of_sign_is_reported(harness: WorkerHarness) -> None:
 
 
 @pytest.mark.parametrize(
+    ("document", "signs"),
+    [
+        ("kind: NetworkDefaultActionConfig\ningress: block", ["firewall"]),
+        ("kind: NetworkDefaultActionConfig\ningress: accept", []),
+        ("kind: NetworkRuleConfig\nname: web\nportSelector: {ports: [443], protocol: tcp}", ["firewall"]),
+        ("kind: KubeSpanConfig\nenabled: true", ["kubeSpan", "kubeSpanRouting"]),
+        ("kind: KubeSpanConfig\nenabled: false", []),
+    ],
+)
+async def test_a_setting_of_one_machine_is_a_sign(harness: WorkerHarness, document: str, signs: list[str]) -> None:
+    harness.machines["cp-2"].active += f"---\napiVersion: v1alpha1\n{document}\n".encode()
+    machines = [await watch.observe() for watch in harness.watches.values()]
+    seen = observe_survey(ClusterSurvey((), (), ()), nodes=(), machines=machines)
+    assert [(sign.name, sign.evidence.split()[0]) for sign in seen.signs] == [(name, "cp-2") for name in signs]
+
+
+@pytest.mark.parametrize(
     ("change", "reason"),
     [
         (lambda harness: harness.cilium(env=()), "APIAddressNotUsable"),

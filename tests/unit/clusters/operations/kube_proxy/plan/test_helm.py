@@ -22,12 +22,21 @@ def opt_in(harness: PlanHarness, **fields: Any) -> PlanHarness:
 
 
 def test_the_version_of_the_chart_is_checked_against_the_deny_list() -> None:
-    harness = opt_in(make_harness(), version="1.19.1")
+    harness = opt_in(make_harness(), version="1.19.1", values={"socketLB": {"hostNamespaceOnly": True}})
     harness.cluster["spec"]["cni"]["deniedVersions"] = [
         {"component": "cilium", "versions": "1.19.x", "reason": "broken"}
     ]
     harness.run()
     assert (harness.paused[0], harness.step) == ("VersionDenied", "replaced/1-preflight")
+
+
+@pytest.mark.parametrize(("socket_lb", "stops"), [({}, True), ({"hostNamespaceOnly": False}, False)])
+def test_no_job_moves_load_balancing_into_pods_unless_the_user_has_chosen(socket_lb: Any, stops: bool) -> None:
+    harness = opt_in(make_harness(), values={"socketLB": socket_lb})
+    harness.rest()
+    harness.work()
+    harness.rest()
+    assert (harness.step == "replaced/1-preflight", harness.phase == "Paused") == (stops, stops)
 
 
 def test_features_in_the_values_keep_the_replacement_on() -> None:

@@ -124,6 +124,8 @@ IN_GIT = {"handover": "git", "values": {"sourceRef": {"name": "values"}}}
         ("istio", {"ignoredFeatures": ["istio"]}, "AwaitingCNIChange"),
         ("hostRouting", IN_GIT, "Paused"),
         ("dsr", IN_GIT, "Paused"),
+        ("firewall", IN_GIT, "Paused"),
+        ("firewall", {"ignoredFeatures": ["firewall"]}, "AwaitingCNIChange"),
     ],
 )
 def test_the_preflight_stops_unless_the_pull_request_sets_the_value(name: str, cni: Any, phase: str) -> None:
@@ -132,6 +134,17 @@ def test_the_preflight_stops_unless_the_pull_request_sets_the_value(name: str, c
     harness.cluster["spec"]["cni"] |= cni
     harness.run()
     assert harness.phase == phase
+
+
+def test_a_change_by_hand_is_told_the_precaution_and_may_leave_it_out() -> None:
+    harness = make_harness()
+    harness.live.cilium_fields["possibleConflicts"] = ["podSockets"]
+    harness.run()
+    assert "socketLB.hostNamespaceOnly: true" in harness.condition("AwaitingCNIChange")["message"]
+
+    harness.live.change_cni("true")
+    harness.run()
+    assert harness.phase == "Succeeded"
 
 
 def test_a_conflict_pauses_if_no_pull_request_can_be_made(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -26,7 +26,7 @@ def keys(desired: DesiredValues) -> list[str]:
 @pytest.mark.parametrize("host", ["192.0.2.10", "localhost"])
 def test_a_live_host_that_git_does_not_show_is_kept_with_its_port(host: str) -> None:
     desired = DesiredValues("replaced", live_host=host)
-    assert keys(desired) == ["kubeProxyReplacement", "rollOutCiliumPods"]
+    assert keys(desired) == ["kubeProxyReplacement", "rollOutCiliumPods", "socketLB"]
     assert any(
         f"the live k8sServiceHost {host} is kept" in warning for warning in planned(OVER_A_SECRET, desired).warnings
     )

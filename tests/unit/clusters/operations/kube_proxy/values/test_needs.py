@@ -13,6 +13,8 @@ from tests.support.clusters.operations.values import after, planned, refused
 
 ISTIO = "kind: HelmRelease\nspec: {chart: {spec: {chart: istiod}}}"
 MASQUERADE = "bpf:\n  masquerade: true"
+NETKIT = f"{MASQUERADE}\n  datapathMode: netkit"
+GVISOR = "apiVersion: node.k8s.io/v1\nkind: RuntimeClass\nhandler: runsc"
 DSR = "loadBalancer:\n  mode: dsr"
 
 
@@ -46,7 +48,81 @@ def test_a_workload_in_git_gets_its_value_and_a_reason(other: str, name: str) ->
 
 @pytest.mark.parametrize("other", ["# chart: istiod", "image: tailscale/tailscale:v1", "name: kubevirt"])
 def test_a_mere_mention_changes_nothing(other: str) -> None:
-    assert "socketLB" not in edit_values(build_repository(other=other))
+    assert "socketLB" not in edit_values(build_repository(other=other), ignored_features=("podSockets",))
+
+
+@pytest.mark.parametrize(
+    ("values", "key", "expected"),
+    [
+        ("", "socketLB", {"hostNamespaceOnly": True}),
+        ("socketLB:\n  enabled: false", "socketLB", {"enabled": False, "hostNamespaceOnly": True}),
+        ("socketLB:\n  enabled: true", "socketLB", {"enabled": True}),
+        ("socketLB:\n  hostNamespaceOnly: false", "socketLB", {"hostNamespaceOnly": False}),
+        ("extraConfig:\n  bpf-lb-sock-hostns-only: 'false'", "socketLB", None),
+        ("", "bpf", None),
+        (MASQUERADE, "bpf", {"masquerade": True, "hostLegacyRouting": True}),
+        (f"{MASQUERADE}\n  hostLegacyRouting: false", "bpf", {"masquerade": True, "hostLegacyRouting": False}),
+        (NETKIT, "bpf", {"masquerade": True, "datapathMode": "netkit"}),
+    ],
+)
+def test_an_unlisted_program_keeps_its_packet_path_unless_the_user_has_chosen(
+    values: str, key: str, expected: Any
+) -> None:
+    assert edit_values(build_repository(values, GVISOR), chart_version="1.18.2").get(key) == expected
+
+
+@pytest.mark.parametrize(("live", "is_proposed"), [(("podSockets",), True), ((), False)])
+def test_a_choice_that_only_the_cluster_shows_is_kept(live: tuple[str, ...], is_proposed: bool) -> None:
+    assert ("socketLB" in edit_values(build_repository(), live_signs={}, live_conflicts=live)) is is_proposed
+
+
+def test_a_precaution_that_a_reviewer_removed_is_not_proposed_again() -> None:
+    repository = build_repository()
+    merged = after(repository, planned(repository))
+    assert planned(merged, DesiredValues("replaced", live_signs={}, live_conflicts=("podSockets",))).edits == ()
+
+
+@pytest.mark.parametrize(
+    ("version", "stops"), [("1.17.9", True), ("1.18.1", True), ("1.18.x", True), ("1.18.2", False)]
+)
+def test_the_host_dns_works_with_bpf_host_routing_since_1_18_2(version: str, stops: bool) -> None:
+    release = f"""\
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {{name: cilium}}
+spec:
+  chart: {{spec: {{chart: cilium, version: {version}}}}}
+  values:
+    bpf: {{masquerade: true, datapathMode: netkit}}
+"""
+    notes = list_repository_notes({"cilium.yaml": release.encode()}, target="replaced", cluster={})
+    assert any("hostRouting:" in note for note in notes) is stops
+
+
+@pytest.mark.parametrize(
+    "other", ["machine:\n  network:\n    kubespan:\n      enabled: true", "kind: KubeSpanConfig\nenabled: true"]
+)
+def test_kubespan_needs_the_hosts_routing_in_every_release(other: str) -> None:
+    chosen = build_repository(f"{MASQUERADE}\n  hostLegacyRouting: false", other)
+    assert edit_values(chosen, chart_version="1.19.0")["bpf"]["hostLegacyRouting"] is True
+    error = refused(build_repository(NETKIT, other), DesiredValues("replaced", chart_version="1.19.0"))
+    assert error.message.startswith("kubeSpanRouting:")
+
+
+@pytest.mark.parametrize("other", ["kind: NetworkDefaultActionConfig\ningress: block", "kind: NetworkRuleConfig"])
+def test_a_firewall_stops_the_edit_until_the_user_accepts_it(other: str) -> None:
+    repository = build_repository(other=other)
+    assert refused(repository).message.startswith("firewall:")
+    assert edit_values(repository, ignored_features=("firewall",))["kubeProxyReplacement"] is True
+    assert edit_values(repository, live_signs={})["kubeProxyReplacement"] is True, "it is another cluster's file"
+
+    without_values = list_repository_notes({"talos.yaml": other.encode()}, target="replaced", cluster={})
+    assert without_values[0].startswith("firewall:")
+
+
+@pytest.mark.parametrize("other", ["kind: NetworkDefaultActionConfig\ningress: accept", "# kind: NetworkRuleConfig"])
+def test_a_firewall_that_closes_nothing_stops_nothing(other: str) -> None:
+    assert edit_values(build_repository(other=other))["kubeProxyReplacement"] is True
 
 
 @pytest.mark.parametrize("values", ["", "socketLB:\n  enabled: true", "socketLB:\n  hostNamespaceOnly: false"])
@@ -79,7 +155,8 @@ def test_a_place_that_cannot_be_edited_gets_one_error_with_its_line(values: str)
 
 
 def test_host_routing_stays_if_the_machines_do_not_forward_dns() -> None:
-    assert edit_values(build_repository(MASQUERADE, "forwardKubeDNSToHost: false"))["bpf"] == {"masquerade": True}
+    repository = build_repository(MASQUERADE, "forwardKubeDNSToHost: false")
+    assert edit_values(repository, ignored_features=("hostStack",))["bpf"] == {"masquerade": True}
     assert edit_values(build_repository(MASQUERADE), live_signs={})["bpf"] == {"masquerade": True}
 
 
@@ -113,7 +190,7 @@ def test_values_that_already_have_the_replacement_only_get_a_note() -> None:
     ],
 )
 def test_a_generator_is_named_with_or_without_cilium_values(file: str, text: str, name: str) -> None:
-    [note] = list_repository_notes({file: text.encode()}, target="replaced", cluster={})
+    _precaution, note = list_repository_notes({file: text.encode()}, target="replaced", cluster={})
     assert note.startswith(name)
     assert file in note
     assert "cluster.proxy.disabled: true" in note
@@ -137,7 +214,7 @@ def test_the_way_back_names_the_line_that_disables_kube_proxy(patch: str, is_nam
 
 def test_the_setting_of_one_cluster_says_nothing_about_another() -> None:
     repository = {"north/talconfig.yaml": b"proxy:\n  disabled: true", "south/talconfig.yaml": b"clusterName: south"}
-    north, south = list_repository_notes(repository, target="replaced", cluster={})
+    _precaution, north, south = list_repository_notes(repository, target="replaced", cluster={})
     assert "north/talconfig.yaml:2" in north
     assert "north" not in south
     assert "cluster.proxy.disabled: true" in south
