@@ -43,11 +43,11 @@ spec:
     - name: ofWorker
       expression: >-
         request.resource.resource == 'talosoperations' ? ['claims', 'receipts', 'observed', 'removed', 'restored'] :
-        request.resource.resource == 'talosmachines' ? ['observed'] : []
+        request.resource.resource == 'talosmachines' ? ['observed'] : ['prepared']
     - name: ofManager
       expression: >-
         request.resource.resource == 'talosoperations'
-        ? ['observedGeneration', 'phase', 'step', 'operation', 'clocks', 'requests', 'baseline', 'machines', 'conditions', 'pullRequest']
+        ? ['observedGeneration', 'phase', 'step', 'operation', 'clocks', 'requests', 'baseline', 'confirmed', 'machines', 'conditions', 'pullRequest']
         : request.resource.resource == 'talosmachines' ? ['observedGeneration', 'rebootPaths', 'conditions']
         : ['observedGeneration', 'lock', 'maintenance', 'conditions']
     - name: ofWorkerInCni

@@ -688,6 +688,68 @@ spec:
                 x-kubernetes-list-map-keys:
                 - kind
                 x-kubernetes-list-type: map
+              prepared:
+                items:
+                  description: A machine that may have a change staged, or its Node cordoned, for a reboot.
+                  properties:
+                    name:
+                      description: Name of the TalosMachine, which may have been deleted since.
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    address:
+                      description: Address of its Talos API.
+                      maxLength: 261
+                      minLength: 1
+                      type: string
+                    endpoint:
+                      maxLength: 261
+                      minLength: 1
+                      type: string
+                      description: The control plane that proxies calls to it.
+                    nodeName:
+                      description: Name of its Node.
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    role:
+                      description: Role of the machine.
+                      enum:
+                      - controlplane
+                      - worker
+                      type: string
+                    operationUID:
+                      description: UID of the TalosOperation that prepared it.
+                      maxLength: 64
+                      minLength: 1
+                      pattern: ^[-0-9a-zA-Z]+$
+                      type: string
+                    hashStaged:
+                      maxLength: 71
+                      minLength: 71
+                      pattern: ^sha256:[0-9a-f]{64}$
+                      type: string
+                      description: Hash of the staged configuration. Omitted once the machine has accepted its reboot.
+                    problem:
+                      maxLength: 2000
+                      type: string
+                      description: What is left although no operation needs it, and why the worker cannot take it back yet.
+                  required:
+                  - name
+                  - address
+                  - nodeName
+                  - role
+                  - operationUID
+                  type: object
+                maxItems: 500
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+                description: The machines that are prepared for a reboot. The worker writes them, and takes back what no operation
+                  needs.
               conditions:
                 description: Current conditions of the object.
                 items:

@@ -1213,6 +1213,35 @@ spec:
                 required:
                 - at
                 type: object
+              confirmed:
+                description: 'The last accepted commit in which the manager found an operation''s change.
+
+
+                  While the GitSource has accepted another commit, the worker changes no machine and evicts no Pod.'
+                properties:
+                  sourceNamespace:
+                    description: Namespace of the GitSource.
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                  sourceName:
+                    description: Name of the GitSource.
+                    maxLength: 253
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                    type: string
+                  revision:
+                    description: ID of the commit.
+                    maxLength: 64
+                    minLength: 40
+                    pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
+                    type: string
+                required:
+                - sourceNamespace
+                - sourceName
+                - revision
+                type: object
               machines:
                 description: Progress of each machine.
                 items:

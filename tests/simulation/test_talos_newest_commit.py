@@ -5,6 +5,7 @@ import pytest
 from gitops_ctl.clusters.operations.summary import summarize_operation
 from gitops_ctl.clusters.operations.worker import cluster
 from gitops_ctl.core.timestamps import from_rfc3339
+from tests.support.clusters.operations.simulation.environment import API, CLUSTER
 from tests.support.clusters.operations.simulation.maintenance import (
     POISON,
     cluster_ready,
@@ -80,18 +81,22 @@ LEVELS = {
 }
 
 
-async def commit_at(harness, is_due, **changes):
-    """Commit at the first write after which `is_due` holds. Return the time, and the Pods that still run."""
+async def commit_at(harness, is_due, *, unseen_s=0, **changes):
+    """Commit at the first write after which `is_due` holds. Return the time, and the Pods that still run.
+
+    For `unseen_s`, the commit is accepted without the manager acting on it.
+    """
     found = []
 
     def check(change):
         is_operation = change.last.get("kind") == "TalosOperation"
         if not found and is_operation and is_due(change.last.get("status", {}), harness.live.machines["node-1"]):
             found.append((harness.clock.boot_s(), harness.live.list_pods()))
-            harness.commit_that_is_held(**changes)
+            accept = harness.accept_unseen if unseen_s else harness.commit_that_is_held
+            accept(**changes)
 
     harness.api.store.listeners.append(check)
-    await harness.until(lambda: bool(found))
+    await harness.until(lambda: bool(found) and harness.clock.boot_s() >= found[0][0] + unseen_s)
     harness.commit()
     return found[0]
 
@@ -131,6 +136,125 @@ def test_no_machine_starts_to_boot_a_patch_that_a_commit_took_back_and_no_node_s
         assert (worker.persistent, live.list_cordoned()) == (worker.active, [])
         assert cluster_ready(harness) == ("True", "Observed")
         assert harness.clock.boot_s() - accepted_s < 300, "nothing waits for the deadline of the bad patch"
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize(
+    "is_due",
+    [
+        pytest.param(is_requested("drain-node"), id="drain requested", marks=pytest.mark.ci),
+        pytest.param(is_requested("reboot"), id="reboot requested"),
+        pytest.param(is_claimed("reboot"), id="reboot claimed", marks=pytest.mark.quick),
+    ],
+)
+def test_a_revert_that_the_manager_has_not_recorded_yet_stops_evictions_and_the_reboot(is_due):
+    async def play(harness):
+        worker = harness.live.machines["node-1"]
+        harness.live.add_pod("database", node="node-1")
+        harness.commit(more=BAD)
+        _, pods = await commit_at(harness, is_due, unseen_s=60, more={})
+        await ended(harness, "Cancelled")
+        assert (worker.reboots, worker.persistent, POISON in worker.active) == (0, worker.active, False)
+        assert (harness.live.list_pods(), harness.live.list_cordoned()) == (pods, [])
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize("is_due", [is_requested("drain-node"), is_claimed("reboot")], ids=["drain", "reboot"])
+def test_a_commit_that_keeps_the_patch_only_delays_the_reboot(is_due):
+    async def play(harness):
+        harness.commit(more=REPAIR)
+        await commit_at(harness, is_due, unseen_s=60)
+        await ended(harness, "Succeeded")
+        assert (harness.live.machines["node-1"].reboots, cluster_ready(harness)) == (1, ("True", "Observed"))
+
+    end_of(scenario_of(play))
+
+
+def delete(harness, plural, name):
+    harness.ask("DELETE", f"{API}/{plural}/{name}")
+
+
+def get_status(harness):
+    return harness.get("talosclusters")[CLUSTER]["status"]
+
+
+async def break_the_lock(harness):
+    """The machine is away for long enough to pause the operation, and returns without a reboot."""
+    worker = harness.live.machines["node-1"]
+    worker.unreachable = True
+    assert (await paused(harness), harness.live.list_cordoned()) == ("MachineUnreachable", ["node-1"])
+    worker.unreachable = False
+    harness.commit(steering={"breakLock": True})
+
+
+async def delete_the_machine(harness):
+    delete(harness, "talosmachines", "node-1")
+
+
+async def delete_the_operation(harness):
+    delete(harness, "talosoperations", harness.operation["metadata"]["name"])
+
+
+@pytest.mark.parametrize(
+    "leave", [pytest.param(break_the_lock, marks=pytest.mark.ci), delete_the_machine, delete_the_operation]
+)
+def test_an_operation_that_cannot_clean_up_leaves_nothing_staged_or_cordoned(leave):
+    async def play(harness):
+        worker = harness.live.machines["node-1"]
+        harness.live.add_pod("database", node="node-1")
+        harness.live.protected = {"database"}
+        harness.commit(more=BAD)
+        await commit_at(harness, is_drain_held)
+        assert (POISON in worker.persistent, harness.live.list_cordoned()) == (True, ["node-1"])
+        if leave is break_the_lock:
+            harness.live.protected = set()
+
+        await leave(harness)
+        await harness.until(lambda: "prepared" not in get_status(harness), deadline_s=90)
+        assert (worker.reboots, worker.persistent, harness.live.list_cordoned()) == (0, worker.active, [])
+
+    end_of(scenario_of(play))
+
+
+async def lose_staged_machine(harness):
+    harness.commit(more=BAD)
+    await commit_at(harness, is_in_state("Drained"), more={})
+    harness.live.machines["node-1"].unreachable = True
+    hold(harness, "node-1")
+    await ended(harness, "Cancelled")
+    await harness.until(lambda: cluster_ready(harness) == ("False", "CleanupPending"), deadline_s=60)
+    assert "node-1" in get_status(harness)["conditions"][0]["message"]
+    assert harness.live.list_cordoned() == []
+
+
+@pytest.mark.parametrize("is_ours", [pytest.param(True, marks=pytest.mark.ci), False])
+def test_a_held_machine_is_named_until_it_answers_and_loses_only_our_staged_patch(is_ours):
+    async def play(harness):
+        worker = harness.live.machines["node-1"]
+        await lose_staged_machine(harness)
+        expected = worker.active if is_ours else worker.active + b"# staged by hand\n"
+        if not is_ours:
+            worker.persistent = expected
+
+        worker.unreachable = False
+        await harness.until(lambda: cluster_ready(harness) == ("True", "Observed"), deadline_s=90)
+        assert (worker.reboots, worker.persistent) == (0, expected)
+
+    end_of(scenario_of(play))
+
+
+def test_a_machine_is_forgotten_when_its_document_and_its_node_are_deleted():
+    async def play(harness):
+        await lose_staged_machine(harness)
+        delete(harness, "talosmachines", "node-1")
+        start_s = harness.clock.boot_s()
+        await harness.until(lambda: harness.clock.boot_s() > start_s + 90)
+        assert cluster_ready(harness) == ("False", "CleanupPending")
+
+        harness.live.target.store.remove(("", "nodes"), ("", "node-1"))
+        await harness.until(lambda: cluster_ready(harness) == ("True", "Observed"), deadline_s=90)
 
     end_of(scenario_of(play))
 

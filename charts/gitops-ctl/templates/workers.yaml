@@ -27,9 +27,9 @@ rules:
   - apiGroups: [ichor.maesh.dev]
     resources: [talosclusters/status, talosmachines/status, talosoperations/status]
     verbs: [patch]
-  # To obey a pause.
+  # To obey a pause, and to see a revert before the manager has acted on it.
   - apiGroups: [gitops-ctl.dev]
-    resources: [syncs]
+    resources: [syncs, gitsources]
     verbs: [get]
   # To report a status that the server refused.
   - apiGroups: [events.k8s.io]

@@ -7,7 +7,7 @@ from pydantic import Field
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.fields import UNIQUE, Count, Digest, DnsLabel, DnsName, KeyedList, Uid
-from gitops_ctl.api.talos.fields import ObjectIdText, Role
+from gitops_ctl.api.talos.fields import Message, ObjectIdText, Role
 from gitops_ctl.api.talos.limits import DEFAULT_MIN_READY_SECONDS, MAX_PATCH_MACHINES, MAX_PATCHES
 
 
@@ -63,3 +63,38 @@ class MaintenanceRecord(Model):
     """UID of the TalosOperation."""
     succeeded: bool = False
     """True if the operation succeeded."""
+
+
+class PreparedMachine(Model):
+    """A machine that may have a change staged, or its Node cordoned, for a reboot."""
+
+    name: DnsName
+    """Name of the TalosMachine, which may have been deleted since."""
+    address: Annotated[str, Field(min_length=1, max_length=261)]
+    """Address of its Talos API."""
+    endpoint: Annotated[str, Field(min_length=1, max_length=261)] | None = None
+    """The control plane that proxies calls to it."""
+    node_name: DnsName
+    """Name of its Node."""
+    role: Role
+    """Role of the machine."""
+    operation_uid: Annotated[Uid, Field(alias="operationUID")]
+    """UID of the TalosOperation that prepared it."""
+    hash_staged: Digest | None = None
+    """Hash of the staged configuration. Omitted once the machine has accepted its reboot."""
+    problem: Message | None = None
+    """What is left although no operation needs it, and why the worker cannot take it back yet."""
+
+
+class ConfirmedRevision(Model):
+    """The last accepted commit in which the manager found an operation's change.
+
+    While the GitSource has accepted another commit, the worker changes no machine and evicts no Pod.
+    """
+
+    source_namespace: DnsLabel
+    """Namespace of the GitSource."""
+    source_name: DnsName
+    """Name of the GitSource."""
+    revision: ObjectIdText
+    """ID of the commit."""

@@ -35,7 +35,7 @@ from gitops_ctl.api.talos.fields import (
     ShortText,
     StepName,
 )
-from gitops_ctl.api.talos.maintenance import KubernetesVersion, MachineConfigRollout
+from gitops_ctl.api.talos.maintenance import ConfirmedRevision, KubernetesVersion, MachineConfigRollout
 from gitops_ctl.api.talos.observed import Observed
 
 Phase = Literal[
@@ -262,6 +262,7 @@ class TalosOperationStatus(Model):
     """Results of the requests. Written by the worker."""
     observed: Observed | None = None
     baseline: Baseline | None = None
+    confirmed: ConfirmedRevision | None = None
     machines: Annotated[tuple[MachineProgress, ...], Field(max_length=500), KeyedList("name")] = ()
     """Progress of each machine."""
     removed: _Changed = ()

@@ -111,6 +111,7 @@ def build_authorization(
         introduced=ConsentCommit(introduced.commit, introduced.person) if introduced is not None and is_valid else None,
         void_reason=revision.provenance.get_void_reason(document.place, CONSENT),
         controls=_authorized_controls(document, revision=revision, live=live.controls),
+        source_namespace=revision.source.namespace,
         source=revision.source.name,
         file=document.file if not document.base else "",
         held=held,

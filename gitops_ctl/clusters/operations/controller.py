@@ -1,7 +1,7 @@
 """Controller for the kube-proxy migrations and maintenance of TalosClusters: informers, work queue and workers.
 
 A TalosCluster is enqueued when it or one of its machines, patches, operations or proposals changes, when a source in
-its namespace accepts a revision, and when a timer expires.
+its namespace or that of its Sync accepts a revision, and when a timer expires.
 """
 
 from collections.abc import Callable
@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.api.predicates import strip_managed_fields
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.clusters.operations.authorization import AuthorizationReader, ReadDocuments
 from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster
 from gitops_ctl.clusters.operations.reconciler import (
@@ -120,8 +121,9 @@ class TalosClusterController(ManagedController):
         return changed
 
     def _on_revision_accepted(self, source: NamespacedName) -> None:
-        for key in self._informers[TALOS_CLUSTER].cache.entries():
-            if key.namespace == source.namespace:
+        for key, entry in self._informers[TALOS_CLUSTER].cache.entries().items():
+            sync = get_owning_sync(entry.value)
+            if key.namespace == source.namespace or (sync is not None and sync.namespace == source.namespace):
                 self.queue.add(key)
 
     def _enqueue_all(self, _key: NamespacedName) -> None:

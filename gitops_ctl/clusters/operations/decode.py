@@ -18,6 +18,7 @@ from gitops_ctl.clusters.operations.model import (
     ClusterLock,
     ClusterOperation,
     ClusterRecord,
+    ConfirmedCommit,
     ConsumedConsent,
     DeniedVersions,
     Machine,
@@ -27,6 +28,7 @@ from gitops_ctl.clusters.operations.model import (
     ModeDrift,
     OperationControls,
     OperationState,
+    PendingCleanup,
     Phase,
     Receipt,
     RequestResult,
@@ -82,6 +84,7 @@ def parse_cluster(obj: JsonObject) -> Cluster:
         helm=helm,
         helm_report=StatusMessage(get_str(report, "reason"), get_str(report, "message")) if is_reported else None,
         maintenance=parse_requests(obj),
+        prepared=decode_list(PendingCleanup, get_object(obj, "status"), "prepared"),
     )
 
 
@@ -158,6 +161,7 @@ def parse_operation_state(status: JsonObject) -> OperationState:
         progress=tuple(map(_parse_progress, get_objects(status, "machines"))),
         status=_parse_status_message(status, phase),
         pull_request=get_object(status, "pullRequest"),
+        confirmed=decode_optional(ConfirmedCommit, status, "confirmed"),
     )
 
 

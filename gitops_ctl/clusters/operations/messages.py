@@ -14,12 +14,14 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.mode import (
     is_configured_for,
     parse_replacement,
 )
+from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.operations.model import (
     Cluster,
     ClusterLock,
     ClusterOperation,
     MachineProgress,
     Mode,
+    PendingCleanup,
     StatusMessage,
     Timer,
 )
@@ -31,6 +33,7 @@ DEFAULT_PORT: Final = 7445
 """The KubePrism port if no machine reports another."""
 
 RULES_REMAIN: Final = "the old kube-proxy rules stay on each node until it reboots"
+CLEANUP_PENDING: Final = "CleanupPending"
 NOTHING_TO_DO: Final = "nothing to do: the cluster already runs in this mode"
 
 
@@ -147,6 +150,12 @@ def describe_lock_wait(lock: ClusterLock) -> str:
     return f"waiting for the cluster lock, held by {lock.kind} {lock.holder} since {lock.since}"
 
 
+def describe_prepared(machines: Iterable[PendingCleanup]) -> str:
+    """Name the machines that may still have a staged change or a cordon, and why."""
+    parts = [f"{item.name}: {item.problem or 'waiting for the cluster worker'}" for item in machines]
+    return f"a staged change or a cordon is still to be taken back, on {format_list(parts)}"
+
+
 def describe_orphan(lock: ClusterLock) -> str:
     """Describe a lock whose operation was deleted, and how to release it."""
     return (
@@ -216,6 +225,8 @@ def describe_lock_broken(
     text = (
         f"the lock was broken by a signed commit; nothing was undone; {verb}: {format_list(migrated) or 'no machine'}"
     )
+    if operation.kind == ConfigRollout.kind:
+        text += "; the cluster worker takes back a staged change and a cordon"
     unsettled = list(open_claims)
     return f"{text}; claimed without a receipt: {format_list(unsettled)}" if unsettled else text
 

@@ -221,6 +221,14 @@ class StatusMessage:
     message: str
 
 
+class ConfirmedCommit(Record, frozen=True):
+    """The last accepted commit that was seen to request an operation's maintenance, and its GitSource."""
+
+    source_namespace: str
+    source_name: str
+    revision: str
+
+
 @dataclass(frozen=True, slots=True)
 class OperationState:
     """The reconciler's part of an operation's status.
@@ -242,6 +250,7 @@ class OperationState:
     status: StatusMessage = StatusMessage("", "")
     note: str = ""
     pull_request: JsonObject = field(default_factory=dict)
+    confirmed: ConfirmedCommit | None = None
 
     def request(self, action: Action) -> WorkerRequest | None:
         """Return the pending request for that action, if any."""
@@ -348,6 +357,13 @@ class ClusterRecord:
     maintenance: tuple[MaintenanceRecord, ...] = ()
 
 
+class PendingCleanup(Record, frozen=True):
+    """A machine that the worker has prepared for a reboot. `problem` says what it could not take back."""
+
+    name: str
+    problem: str = ""
+
+
 @dataclass(frozen=True, slots=True)
 class Cluster:
     """A parsed live TalosCluster.
@@ -374,6 +390,7 @@ class Cluster:
     helm: HelmSpec | None = None
     helm_report: StatusMessage | None = None
     maintenance: Mapping[str, MaintenanceRequest] = field(default_factory=dict)
+    prepared: tuple[PendingCleanup, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -429,7 +446,7 @@ class ClusterAuthorization:
         consent: the value of the consent annotation in Git.
         introduced: who introduced that value with the verb `consent`; None if nobody did, see `void_reason`.
         controls: only those that were introduced with the verb `control`.
-        source, file: the location of the object in Git; `file` is empty if it cannot be edited.
+        source_namespace, source, file: the location of the object in Git; `file` is empty if it cannot be edited.
         held: why the Sync does not apply the object; empty if it does.
         helm: the hash of `spec.cni.helm` if it was introduced with the verb `install`; else see `helm_void_reason`.
         maintenance: by kind, the requests introduced with the verb `install`. `maintenance_void_reasons` has the rest.
@@ -442,6 +459,7 @@ class ClusterAuthorization:
     introduced: ConsentCommit | None = None
     void_reason: str = ""
     controls: OperationControls = field(default_factory=OperationControls)
+    source_namespace: str = ""
     source: str = ""
     file: str = ""
     held: str = ""

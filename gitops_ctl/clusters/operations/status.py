@@ -14,6 +14,7 @@ from gitops_ctl.api.talos.kinds import WORKER_FIELDS
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRecord, MaintenanceRequest
 from gitops_ctl.clusters.operations.maintenance.start import check_completed
+from gitops_ctl.clusters.operations.messages import CLEANUP_PENDING, describe_prepared
 from gitops_ctl.clusters.operations.model import (
     KIND,
     KINDS,
@@ -54,6 +55,8 @@ def build_operation_status(state: OperationState, *, obj: JsonObject, now: datet
             "generation": state.baseline.generation,
             "at": to_rfc3339(state.baseline.at),
         }
+    if state.confirmed is not None:
+        status["confirmed"] = to_builtins(state.confirmed)
     if state.pull_request:
         status["pullRequest"] = state.pull_request
     generation = get_int(obj, "metadata", "generation")
@@ -138,8 +141,8 @@ def build_ready_condition(
 ) -> Condition:
     """Return a TalosCluster's Ready condition.
 
-    It reports the first that applies: `problem`, drift, the `running` operation, an unfinished maintenance request, or
-    a Helm release that is not up to date. With none of these, it is True.
+    It reports the first that applies: `problem`, drift, the `running` operation, a machine that is still prepared for a
+    reboot, an unfinished maintenance request, or a Helm release that is not up to date. With none of these, it is True.
     """
     drift = cluster.record.drift
     if problem is not None:
@@ -147,18 +150,30 @@ def build_ready_condition(
     if drift is not None:
         return Condition("Ready", "False", drift.reason, drift.message)
     if running is not None:
-        request = running.maintenance
-        is_paused = running.state.phase is Phase.PAUSED
-        activity = f"migrating to {running.target}" if request is None else f"applying spec.{request.field}"
-        message = f"TalosOperation {running.key.name} is {activity}"
-        if is_paused:
-            message += f"; it is paused ({running.state.status.reason}) and holds the lock until resume or breakLock"
-        if request is not None:
-            return Condition("Ready", "False" if is_paused else "Unknown", "MaintenanceRunning", message)
-        return Condition("Ready", "True", "SwitchRunning", message)
+        return _build_running_condition(cluster, running)
+    if cluster.prepared:
+        is_stuck = any(entry.problem for entry in cluster.prepared)
+        return Condition(
+            "Ready", "False" if is_stuck else "Unknown", CLEANUP_PENDING, describe_prepared(cluster.prepared)
+        )
     if (open_request := check_completed(cluster, authorization)) is not None:
         return Condition("Ready", "False", open_request.reason, open_request.message)
     return _build_helm_condition(cluster, authorization) or Condition("Ready", "True", "Observed")
+
+
+def _build_running_condition(cluster: Cluster, running: ClusterOperation) -> Condition:
+    request = running.maintenance
+    is_paused = running.state.phase is Phase.PAUSED
+    activity = f"migrating to {running.target}" if request is None else f"applying spec.{request.field}"
+    message = f"TalosOperation {running.key.name} is {activity}"
+    if is_paused:
+        message += f"; it is paused ({running.state.status.reason}) and holds the lock until resume or breakLock"
+    if stuck := [entry for entry in cluster.prepared if entry.problem]:
+        message += f"; {describe_prepared(stuck)}"
+
+    if request is not None:
+        return Condition("Ready", "False" if is_paused else "Unknown", "MaintenanceRunning", message)
+    return Condition("Ready", "True", "SwitchRunning", message)
 
 
 def _build_helm_condition(cluster: Cluster, authorization: ClusterAuthorization) -> Condition | None:

@@ -38,7 +38,7 @@ def build_worker_objects(namespace: str) -> tuple[JsonObject, ...]:
     in_namespace: list[JsonObject] = [
         {"apiGroups": [ICHOR_GROUP], "resources": list(_KINDS), "verbs": ["get", "list", "watch"]},
         {"apiGroups": [ICHOR_GROUP], "resources": [f"{kind}/status" for kind in _KINDS], "verbs": ["patch"]},
-        {"apiGroups": [GROUP], "resources": ["syncs"], "verbs": ["get"]},
+        {"apiGroups": [GROUP], "resources": ["syncs", "gitsources"], "verbs": ["get"]},
         {"apiGroups": ["events.k8s.io"], "resources": ["events"], "verbs": ["create"]},
     ]
     cluster_wide: list[JsonObject] = [

@@ -113,6 +113,18 @@ def _full_cluster() -> dict[str, Any]:
                 "otherCommits": [COMMIT],
             }
         ],
+        prepared=[
+            {
+                "name": "w-1",
+                "address": "192.0.2.21",
+                "endpoint": "192.0.2.10",
+                "nodeName": "w-1",
+                "role": "worker",
+                "operationUID": "7f",
+                "hashStaged": DIGEST,
+                "problem": "it does not answer",
+            }
+        ],
         lock={"holder": "north-1", "operationUID": "7f1c", "kind": "cni", "since": MOMENT},
         conditions=[a_condition()],
     )
@@ -156,6 +168,7 @@ def _operation_status() -> dict[str, Any]:
         "receipts": [{**receipt, "reason": "HashChanged", "warnings": ["none"]}],
         "observed": _observed(),
         "baseline": {"checksum": "abc", "generation": 3, "at": MOMENT},
+        "confirmed": {"sourceNamespace": "lab", "sourceName": "network", "revision": COMMIT},
         "machines": [progress],
         "removed": [{**changed, "at": MOMENT}],
         "restored": [{**changed, "at": MOMENT}],

@@ -1,12 +1,18 @@
 """What a user's commits do to an operation: keep it waiting, cancel it or break its lock."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from gitops_ctl.clusters.operations import messages
 from gitops_ctl.clusters.operations.maintenance.cleanup import needs_cleanup
 from gitops_ctl.clusters.operations.maintenance.start import is_still_requested
 from gitops_ctl.clusters.operations.model import (
+    Cluster,
+    ClusterAuthorization,
+    ClusterOperation,
     ClusterRecord,
+    ConfirmedCommit,
+    Machine,
     OperationControls,
     OperationState,
     Phase,
@@ -31,6 +37,27 @@ def find_queue_reason(
     if record.lock is not None:
         return StatusMessage("Locked", messages.describe_lock_wait(record.lock))
     return None
+
+
+def find_cleanup_wait(cluster: Cluster, machines: Iterable[Machine]) -> StatusMessage | None:
+    """Return why a new operation waits for the worker to take back what an earlier one left on one of its machines."""
+    active = {machine.name for machine in machines if not machine.held}
+    waiting = [entry for entry in cluster.prepared if entry.name in active]
+    if not waiting:
+        return None
+    message = f"{messages.describe_prepared(waiting)}; to start without a machine, put it on hold"
+    return StatusMessage(messages.CLEANUP_PENDING, message)
+
+
+def confirm_request(
+    state: OperationState, operation: ClusterOperation, authorization: ClusterAuthorization
+) -> OperationState:
+    """Return `state` with the accepted commit as confirmed, if that commit still asks for the operation's maintenance."""
+    is_wanted = is_still_requested(operation, authorization) and not authorization.controls.cancel
+    if state.phase.is_finished or not is_wanted or not authorization.source_namespace:
+        return state
+    confirmed = ConfirmedCommit(authorization.source_namespace, authorization.source, authorization.revision)
+    return replace(state, confirmed=confirmed)
 
 
 def check_cancellation(inputs: StepInputs) -> OperationState | None:

@@ -8,6 +8,7 @@ from gitops_ctl.clusters.operations.model import (
     ClusterOperation,
     MachinePhase,
     MachineProgress,
+    Receipt,
     RequestResult,
     WorkerRequest,
 )
@@ -21,6 +22,7 @@ from gitops_ctl.clusters.operations.plan.step import (
     wait_step,
     worker_timeout,
 )
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 
 WAITING = frozenset({MachinePhase.PENDING, MachinePhase.PREPARING, MachinePhase.STAGED, MachinePhase.DRAINED})
@@ -174,9 +176,20 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
         return
 
     context.observe = True
+    _handle_receipt(inputs, context, request, receipt, is_held=is_held)
+
+
+def _handle_receipt(
+    inputs: StepInputs, context: MachinesContext, request: WorkerRequest, receipt: Receipt, *, is_held: bool
+) -> None:
+    entry = context.progress[request.machine]
     # A machine that does not answer after a reboot request is probably rebooting. Its gates decide.
     is_rebooting = request.action is Action.REBOOT and receipt.result is RequestResult.UNKNOWN
     result = RequestResult.DONE if is_rebooting else receipt.result
+    # The worker discards the staged change of a held machine by itself, once that machine answers.
+    is_left_to_worker = (
+        is_held and request.action is Action.UNSTAGE and receipt.reason == ErrorCode.MACHINE_UNREACHABLE.reason
+    )
     match result:
         case RequestResult.DONE if request.action is Action.STAGE:
             context.progress[entry.name] = replace(entry, state=MachinePhase.STAGED, message="")
@@ -198,6 +211,8 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
         case RequestResult.REFUSED if request.id in inputs.operation.claims and entry.state in _FIRST_ATTEMPT:
             context.progress[entry.name] = replace(entry, state=MachinePhase.PREPARING, message=receipt.message)
             context.message = f"retrying {entry.name}: the first attempt changed nothing"
+        case RequestResult.REFUSED if is_left_to_worker:
+            context.progress[entry.name] = replace(entry, state=MachinePhase.ON_HOLD, message="on hold")
         case RequestResult.UNKNOWN:
             message = receipt.message or "the reply was lost and reading the configuration back was inconclusive"
             fail_machine(context, entry, "ApplyUnknown", message)

@@ -42,7 +42,9 @@ from gitops_ctl.clusters.operations.plan import lock
 from gitops_ctl.clusters.operations.plan.controls import (
     check_cancellation,
     check_target_changed,
+    confirm_request,
     describe_ignored_controls,
+    find_cleanup_wait,
     find_queue_reason,
     finish,
     finish_cancelled,
@@ -253,6 +255,7 @@ def _plan_start(inputs: ClusterPlanInputs, operation: ClusterOperation) -> Clust
         return ClusterDecision(record=replace(record, consumed=consent))
 
     blocked = find_queue_reason(record, controls, live=inputs.cluster.controls)
+    blocked = blocked or find_cleanup_wait(inputs.cluster, inputs.machines)
     if blocked is not None:
         return _decide(inputs, operation, replace(state, status=blocked))
 
@@ -542,5 +545,6 @@ def _build_step_inputs(inputs: ClusterPlanInputs, operation: ClusterOperation) -
 def _decide(inputs: ClusterPlanInputs, operation: ClusterOperation, state: OperationState) -> ClusterDecision:
     """Return the decision to write `state` to the operation, and to requeue when its next timer expires."""
     stored = next(item for item in inputs.operations if item.uid == operation.uid)
+    state = confirm_request(state, operation, inputs.authorization)
     deadlines = [timer.deadline for timer in state.timers if timer.deadline > inputs.now]
     return ClusterDecision(states=((stored, state),), requeue_at=min(deadlines, default=None))

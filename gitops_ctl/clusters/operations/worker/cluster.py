@@ -13,6 +13,7 @@ from typing import Final, Protocol
 
 import structlog
 
+from gitops_ctl.api.talos.maintenance import PreparedMachine
 from gitops_ctl.api.talos.observed import ServiceObservation
 from gitops_ctl.clusters.operations.decode import parse_operation
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
@@ -38,6 +39,7 @@ from gitops_ctl.clusters.operations.worker.operation_store import (
     RequestWithdrawn,
     WorkerFields,
 )
+from gitops_ctl.clusters.operations.worker.prepared import RETRY_S, PreparedCleaner, is_needed, list_prepared
 from gitops_ctl.clusters.operations.worker.status import ObservedStatusWriter
 from gitops_ctl.clusters.talos.model import Mode as TalosMode
 from gitops_ctl.core.errors import GitopsError, NotFound
@@ -130,6 +132,8 @@ class ClusterRunner:
         self.helm = HelmRelease(key, own=deps.own, target=self.target, machines=self.snapshots)
         self._helm_inputs: tuple[JsonObject | str | bool, ...] = ()
         self._helm_reason = APPLIED
+        self._cleaner = PreparedCleaner(deps.own, key, target=self.target, watch=self._get_watch)
+        self._unneeded: Sequence[PreparedMachine] = ()
         self._probe_task = PeriodicTask("probe", self._probe, clock=self._clock, subject=str(key))
 
     def trigger(self) -> None:
@@ -212,6 +216,7 @@ class ClusterRunner:
             return
         self._sync_watches()
         self._sync_helm()
+        self._sync_cleanup()
         operation = self._operation()
         try:
             if operation is not None:
@@ -244,6 +249,8 @@ class ClusterRunner:
         return self._deps.intervals.observe_s if is_running else self._deps.intervals.idle_s
 
     def _target_interval_s(self) -> float:
+        if self._unneeded:
+            return min(self._interval_s(), RETRY_S)
         if self._helm_reason == APPLIED:
             return self._interval_s()
         if self._helm_reason in IN_PROGRESS:
@@ -276,16 +283,20 @@ class ClusterRunner:
                 if is_changed:
                     watch.task.trigger()
                 continue
-            watch = MachineWatch(
-                obj,
-                cluster=self._cluster,
-                credentials=self._deps.credentials,
-                connect=self._deps.connect,
-                clock=self._clock,
-                on_observed=self.trigger,
-            )
+            watch = self._get_watch(obj)
             self._watches[name] = watch
             self._start(f"machine {name}", watch.task.run(interval_s=self._interval_s))
+
+    def _get_watch(self, obj: JsonObject) -> MachineWatch:
+        """Return the observer of a TalosMachine, or a new one that does not run yet."""
+        return self._watches.get(get_str(obj, "metadata", "name")) or MachineWatch(
+            obj,
+            cluster=self._cluster,
+            credentials=self._deps.credentials,
+            connect=self._deps.connect,
+            clock=self._clock,
+            on_observed=self.trigger,
+        )
 
     def _sync_requests(self, operation: ClusterOperation) -> None:
         for watch in self._watches.values():
@@ -378,6 +389,7 @@ class ClusterRunner:
 
     async def _observe_target(self) -> None:
         self._sync_watches()
+        await self._clean_up()
         self._target_snapshot = await self.target.observe(nodes=self.nodes(), helm=uses_helm(self._cluster()))
         await self._reconcile_helm()
         operation = self._operation()
@@ -388,6 +400,27 @@ class ClusterRunner:
         else:
             self.target.watch()
         self.trigger()
+
+    # Machines that were prepared for a reboot.
+
+    def _sync_cleanup(self) -> None:
+        """Trigger the clean-up when a prepared machine is no longer needed."""
+        operation = self._operation()
+        prepared = list_prepared(self._cluster())
+        unneeded = [item for item in prepared if not is_needed(item, operation, is_declared=item.name in self._watches)]
+        if unneeded and unneeded != self._unneeded:
+            self._target_task.trigger()
+        self._unneeded = unneeded
+
+    async def _clean_up(self) -> None:
+        for entry in self._unneeded:
+            # A request that is still being executed could stage or cordon again.
+            if self._stopping or any(f"/{entry.name}#" in request_id for request_id in self._executions):
+                continue
+            try:
+                await self._cleaner.clean_up(entry)
+            except GitopsError as error:
+                log.warning("machine not cleaned up", machine=entry.name, code=error.code.name, error=error.message)
 
     # The Helm Job.
 

@@ -13,7 +13,6 @@ from typing import Final, Protocol
 import structlog
 
 from gitops_ctl.api.talos.observed import DrainObservation
-from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.clusters.operations.decode import parse_cluster, parse_observation
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium
 from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import check_preconditions
@@ -59,12 +58,13 @@ from gitops_ctl.clusters.operations.worker.operation_store import (
     refused_outcome,
     require_lock,
 )
+from gitops_ctl.clusters.operations.worker.permission import find_newer_commit, require_no_hold, wait_until_confirmed
+from gitops_ctl.clusters.operations.worker.prepared import PreparedRecord
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.write_holds import fetch_hold
 
 _MACHINE_ACTIONS: Final = (Action.APPLY, Action.CONFIGURE, Action.STAGE, Action.UNSTAGE, Action.REBOOT)
 _NODE_ACTIONS: Final = (Action.DRAIN, Action.UNCORDON, Action.EVICT_PROXY)
@@ -169,7 +169,10 @@ class RequestExecutor:
             await clock.sleep(self._timeouts.retry_s)
 
     async def _dispatch(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
-        await self._require_no_hold()
+        await require_no_hold(self._own, self._cluster)
+        if operation.maintenance is not None and not request.action.is_cleanup:
+            await wait_until_confirmed(self._own, self._store, request.id)
+
         edit = find_edit(operation)
         if request.action is Action.HELM and edit is None:  # it may precede the mode's step, and has its own checks
             return await self._access.helm.switch(request, operation, store=self._store)
@@ -190,15 +193,6 @@ class RequestExecutor:
                 return await self._restore(request)
             case _:
                 raise AssertionError(f"{request.action} is not an effect")
-
-    async def _require_no_hold(self) -> None:
-        """Raise RequestWithdrawn if the TalosCluster's Sync is suspended or has paused writes to it.
-
-        The manager withdraws the request in that case, but it may be down.
-        """
-        sync = get_owning_sync(await read_cluster(self._own, self._cluster))
-        if hold := await fetch_hold(self._own, self._cluster, sync):
-            raise RequestWithdrawn(hold.message)
 
     async def _require_allowed(self, request: WorkerRequest, operation: ClusterOperation) -> None:
         """Raise PreconditionFailed unless the operation holds the cluster lock and the action belongs to its kind.
@@ -251,8 +245,8 @@ class RequestExecutor:
         async def require_pending() -> None:
             if self._access.is_stopping:  # such as when the drain has evicted this worker
                 raise RequestWithdrawn("the worker is stopping; the next one will continue")
-            await self._store.get_pending(request.id)
-            await self._require_no_hold()
+            await require_no_hold(self._own, self._cluster)
+            await wait_until_confirmed(self._own, self._store, request.id)
 
         def report_wait(drain: DrainObservation) -> None:
             watch.drain = drain
@@ -281,29 +275,18 @@ class RequestExecutor:
             return refused_outcome(
                 PreconditionFailed("MachineUnknown", f"there is no TalosMachine {request.machine} in this cluster")
             )
+        if request.action in (Action.STAGE, Action.DRAIN, Action.REBOOT):
+            await PreparedRecord(self._own, self._cluster).add(watch.spec, request, operation)
+        if request.action is Action.REBOOT:
+            return await self._reboot(request, operation, watch)
         if request.action in _NODE_ACTIONS:
             return await self._change_node(request, operation, watch)
 
         if request.action is Action.UNSTAGE:
             await self._try_uncordon(watch.spec.node)
 
-        rollout = operation.maintenance
-        if request.action is Action.REBOOT and isinstance(rollout, ConfigRollout) and rollout.drain:
-            # Someone may have uncordoned the Node since its drain, as during a pause.
-            drained = await self._change_node(request, operation, watch)
-            if drained.result is not RequestResult.DONE:
-                return drained
-
         async with watch.lock:
             checked_s = self._own.clock.boot_s()
-            if request.action is Action.REBOOT:
-                return await reboot_machine(
-                    request,
-                    watch,
-                    control_planes=self._access.control_planes(),
-                    claim=lambda: self._store.claim(request.id, checked_s=checked_s),
-                    settle=lambda: self._read_back(request, watch, attempt=ApplyAttempt()),
-                )
             if request.action is Action.UNSTAGE:
                 return await unstage_config(
                     request,
@@ -319,6 +302,32 @@ class RequestExecutor:
                 claim=lambda: self._store.claim(request.id, checked_s=checked_s),
                 settle=lambda attempt: self._read_back(request, watch, attempt=attempt),
             )
+
+    async def _reboot(self, request: WorkerRequest, operation: ClusterOperation, watch: MachineWatch) -> RequestOutcome:
+        async def require_newest() -> None:
+            if newer := await find_newer_commit(self._own, await self._store.get_pending(request.id)):
+                raise PreconditionFailed("NewerCommit", f"the commit {newer[:12]} was accepted just before the reboot")
+
+        rollout = operation.maintenance
+        if isinstance(rollout, ConfigRollout) and rollout.drain:
+            # Someone may have uncordoned the Node since its drain, as during a pause.
+            drained = await self._change_node(request, operation, watch)
+            if drained.result is not RequestResult.DONE:
+                return drained
+
+        async with watch.lock:
+            checked_s = self._own.clock.boot_s()
+            outcome = await reboot_machine(
+                request,
+                watch,
+                control_planes=self._access.control_planes(),
+                claim=lambda: self._store.claim(request.id, checked_s=checked_s),
+                require_newest=require_newest,
+                settle=lambda: self._read_back(request, watch, attempt=ApplyAttempt()),
+            )
+        if outcome.result is RequestResult.DONE:
+            await PreparedRecord(self._own, self._cluster).forget_staged(watch.spec.name)
+        return outcome
 
     async def _try_uncordon(self, node: str) -> None:
         """Uncordon a Node before its machine is unstaged, so that neither failure keeps the other from being done.

@@ -123,13 +123,15 @@ async def reboot_machine(
     *,
     control_planes: Sequence[MachineWatch],
     claim: Callable[[], Awaitable[RequestClaim]],
+    require_newest: Callable[[], Awaitable[None]],
     settle: Callable[[], Awaitable[RequestOutcome]],
 ) -> RequestOutcome:
     """Reboot a Talos machine into its staged configuration. The caller must hold the machine's lock.
 
     The request is refused if etcd would lose its quorum, or if the machine lacks the request's configuration hashes. A
     machine that has rebooted no longer has them, so no second request reboots it again. `claim` records the request as
-    started, and `settle` finds the result if the reboot call fails.
+    started. `require_newest` is the last read before the reboot, and raises if a commit may have taken the change back.
+    `settle` finds the result if the reboot call fails.
 
     Raises:
         MachineUnavailable: the machine was unreachable before the claim.
@@ -149,11 +151,14 @@ async def reboot_machine(
         return refused_outcome(error)
     claimed = await claim()
     try:
+        await require_newest()
         claimed.require_fresh()
+    except GitopsError as error:
+        return refused_outcome(error)
+
+    try:
         async with watch.connect() as machine:
             await machine.reboot()
-    except PreconditionFailed as error:
-        return refused_outcome(error)
     except GitopsError:
         return await settle()
     return RequestOutcome(RequestResult.DONE, "the machine is rebooting", request.hash_desired)

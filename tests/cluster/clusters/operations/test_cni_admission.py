@@ -223,6 +223,8 @@ def an_object_is_there(client_of: Identity, namespace: str, plural: str) -> str:
         ("talosmachines", {"rebootPaths": ["machine.install"]}, "manager"),
         ("talosmachines", {"observed": {"at": MOMENT}}, "worker"),
         ("talosclusters", {"lock": LOCK}, "manager"),
+        ("talosclusters", {"prepared": full_talos_objects()["TalosCluster"]["status"]["prepared"]}, "worker"),
+        ("talosoperations", {"confirmed": full_talos_objects()["TalosOperation"]["status"]["confirmed"]}, "manager"),
         ("talosclusters", {"maintenance": full_talos_objects()["TalosCluster"]["status"]["maintenance"]}, "manager"),
         ("talosclusters", {"cni": {"kubeProxy": "replaced"}}, "manager"),
         ("talosclusters", {"cni": {"consumedConsent": SPENT}}, "manager"),

@@ -57,6 +57,13 @@ REST_S = 90.0
 """Time without writes after which the simulation counts as idle."""
 
 DEADLINE_S = 3600.0
+ACCEPTED = {
+    "policyDigest": f"sha256:{'a' * 64}",
+    "keySetDigest": f"sha256:{'a' * 64}",
+    "root": "b" * 40,
+    "verifierVersion": "1",
+    "at": "2026-01-01T00:00:00Z",
+}
 
 
 @dataclass
@@ -209,7 +216,21 @@ class TalosClusterSimulation:
         self.git.commit_next(**changes)
         self._publish()
 
+    def accept_unseen(self, **changes: Any) -> None:
+        """A signed commit that the GitSource stores as accepted, and that the manager has yet to act on."""
+        self.git.commit_next(**changes)
+        self._store_accepted()
+
+    def _store_accepted(self) -> None:
+        path = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/gitsources/{SOURCE}"
+        spec = {"url": "https://git.example.net/network", "ref": {"branch": "main"}}
+        source = {"apiVersion": API_VERSION, "kind": "GitSource", "metadata": {"name": SOURCE}, "spec": spec}
+        self.ask("PATCH", path, source, media="application/apply-patch+yaml", fieldManager="story")
+        accepted = {**ACCEPTED, "revision": self.git.commit}
+        self.ask("PATCH", f"{path}/status", {"status": {"accepted": accepted}}, media="application/merge-patch+json")
+
     def _publish(self) -> None:
+        self._store_accepted()
         if self.executor is not None:
             self.executor.revisions.publish(self.git.revision())
 

@@ -214,13 +214,18 @@ class RealWorker(Process[TalosClusterSimulation]):
         async def applied(data: bytes, *, dry_run: bool, staged: bool = False) -> ApplyResult:
             name = f"machine {machine.name} {'dry run' if dry_run else 'apply'}"
             self.pass_by(name, Side.BEFORE)
-            if not dry_run:
+            is_recorded_cleanup = staged and data == machine.active and self._is_prepared(machine)
+            if not dry_run and not is_recorded_cleanup:
                 self._require_one_claim(machine)
             response = await apply(machine, data, dry_run=dry_run, staged=staged)
             self.pass_by(name, Side.AFTER)
             return response
 
         return applied
+
+    def _is_prepared(self, machine: ScriptedMachine) -> bool:
+        status = self._harness.get("talosclusters")[CLUSTER]["status"]
+        return any(entry["name"] == machine.name for entry in status.get("prepared", ()))
 
     def _require_one_claim(self, machine: ScriptedMachine) -> None:
         """An apply has a claim of its own, and no other machine is between claim and receipt."""
