@@ -8300,6 +8300,14 @@ spec:
                         type: string
                       maxItems: 32
                       type: array
+                    removals:
+                      description: 'What the upgrade removes from flash first: its own earlier copies, and versions that the
+                        approval must accept.'
+                      items:
+                        maxLength: 128
+                        type: string
+                      maxItems: 32
+                      type: array
                   required:
                   - rolloutUID
                   - planHash
@@ -8840,7 +8848,8 @@ spec:
                     type: boolean
                   installTimeoutSeconds:
                     default: 3600
-                    description: Timeout for transferring and installing the image on one device.
+                    description: Timeout for installing the image on one device. A transfer to it times out only after this
+                      long without progress.
                     maximum: 86400
                     minimum: 60
                     type: integer
@@ -9241,6 +9250,33 @@ spec:
 
 
                       They still hold back their redundant partners, and still count in an administrator''s fleet policy.'
+                  acceptedRemovals:
+                    items:
+                      description: Something that the upgrade may remove from flash.
+                      properties:
+                        name:
+                          description: A version whose packages are inactive, or the path of an image that gitops-ctl copied,
+                            as the preflight lists it.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        devices:
+                          description: Names of the CiscoDevices.
+                          items:
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          maxItems: 500
+                          minItems: 1
+                          type: array
+                      required:
+                      - name
+                      - devices
+                      type: object
+                    maxItems: 64
+                    type: array
+                    description: What may be removed from flash. Any other version stays. Copies that gitops-ctl made are
+                      always removed.
                 required:
                 - planHash
                 - approvedBy
@@ -10877,7 +10913,8 @@ spec:
                 type: integer
               installTimeoutSeconds:
                 default: 3600
-                description: Timeout for transferring and installing the image on one device.
+                description: Timeout for installing the image on one device. A transfer to it times out only after this long
+                  without progress.
                 maximum: 86400
                 minimum: 60
                 type: integer
@@ -11142,9 +11179,11 @@ spec:
                     type: string
                     description: Hash of the versions of the Secrets that were used to connect to the device.
                   contentBinding:
+                    description: 'How the receipt is tied to the image: by the install claim, or by reading back the file
+                      of an earlier install.'
                     enum:
                     - source-digest-install-claim-v1
-                    description: 'How the receipt is tied to the image: by the source digest and the install claim.'
+                    - source-digest-read-back-v1
                     type: string
                   targetVersion:
                     description: The requested software version.
@@ -11351,7 +11390,8 @@ spec:
                 maxLength: 35
                 pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
-                description: Time of the first install claim, from which `installTimeoutSeconds` is measured.
+                description: Time of the first install claim, from which `installTimeoutSeconds` is measured unless a transfer
+                  advances.
               activationControlStartTime:
                 format: date-time
                 maxLength: 35
@@ -11365,6 +11405,12 @@ spec:
                 type: string
                 description: Time of the activation claim for the active supervisor, from which `rebootTimeoutSeconds` is
                   measured.
+              lastProgressTime:
+                format: date-time
+                maxLength: 35
+                pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                type: string
+                description: Time at which a transfer last advanced. The install has `installTimeoutSeconds` from then.
               rollbackStartTime:
                 format: date-time
                 maxLength: 35
@@ -11906,6 +11952,14 @@ spec:
                     maxItems: 400
                     type: array
                     description: Hosted applications of the device whose restart the rollout's approval accepts.
+                  acceptedRemovals:
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    description: Files and versions whose removal from the device's flash the rollout's approval accepts.
                   updatedAt:
                     description: Time of the last update.
                     format: date-time
@@ -12484,7 +12538,8 @@ spec:
                 - reason
                 type: object
               managerRecovery:
-                description: The outcome that at least two people attested in a recovery. Immutable once set.
+                description: The outcome that two people attested in a recovery, or that Git gave up the device. Immutable
+                  once set.
                 properties:
                   outcome:
                     description: The attested outcome.
@@ -12524,19 +12579,21 @@ spec:
                     - stage
                     x-kubernetes-list-type: map
                   persons:
-                    description: People who attested the outcome.
+                    description: 'People who attested the outcome: at least two, or none with `removedFromGit`.'
                     items:
                       maxLength: 253
                       minLength: 1
                       type: string
                     maxItems: 8
-                    minItems: 2
                     type: array
                   commit:
-                    description: Commit that introduced the recovery.
+                    description: Commit that introduced the recovery. With `removedFromGit`, the accepted commit at that time.
                     maxLength: 64
                     minLength: 1
                     type: string
+                  removedFromGit:
+                    type: boolean
+                    description: True if an accepted commit retired the device or replaced its chassis, which needs no attestation.
                   recordedAt:
                     description: Time at which the recovery was recorded.
                     format: date-time
@@ -12550,6 +12607,9 @@ spec:
                 - commit
                 - recordedAt
                 type: object
+                x-kubernetes-validations:
+                - message: a recovery needs two persons, unless the device was removed from Git
+                  rule: self.persons.size() >= 2 || (has(self.removedFromGit) && self.removedFromGit)
             type: object
             x-kubernetes-validations:
             - message: the phase Prepared needs preparedReceipt

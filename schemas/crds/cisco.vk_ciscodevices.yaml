@@ -1670,6 +1670,14 @@ spec:
                         type: string
                       maxItems: 32
                       type: array
+                    removals:
+                      description: 'What the upgrade removes from flash first: its own earlier copies, and versions that the
+                        approval must accept.'
+                      items:
+                        maxLength: 128
+                        type: string
+                      maxItems: 32
+                      type: array
                   required:
                   - rolloutUID
                   - planHash

@@ -369,7 +369,8 @@ spec:
                     type: boolean
                   installTimeoutSeconds:
                     default: 3600
-                    description: Timeout for transferring and installing the image on one device.
+                    description: Timeout for installing the image on one device. A transfer to it times out only after this
+                      long without progress.
                     maximum: 86400
                     minimum: 60
                     type: integer
@@ -770,6 +771,33 @@ spec:
 
 
                       They still hold back their redundant partners, and still count in an administrator''s fleet policy.'
+                  acceptedRemovals:
+                    items:
+                      description: Something that the upgrade may remove from flash.
+                      properties:
+                        name:
+                          description: A version whose packages are inactive, or the path of an image that gitops-ctl copied,
+                            as the preflight lists it.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        devices:
+                          description: Names of the CiscoDevices.
+                          items:
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          maxItems: 500
+                          minItems: 1
+                          type: array
+                      required:
+                      - name
+                      - devices
+                      type: object
+                    maxItems: 64
+                    type: array
+                    description: What may be removed from flash. Any other version stays. Copies that gitops-ctl made are
+                      always removed.
                 required:
                 - planHash
                 - approvedBy

@@ -237,7 +237,8 @@ spec:
                 type: integer
               installTimeoutSeconds:
                 default: 3600
-                description: Timeout for transferring and installing the image on one device.
+                description: Timeout for installing the image on one device. A transfer to it times out only after this long
+                  without progress.
                 maximum: 86400
                 minimum: 60
                 type: integer
@@ -502,9 +503,11 @@ spec:
                     type: string
                     description: Hash of the versions of the Secrets that were used to connect to the device.
                   contentBinding:
+                    description: 'How the receipt is tied to the image: by the install claim, or by reading back the file
+                      of an earlier install.'
                     enum:
                     - source-digest-install-claim-v1
-                    description: 'How the receipt is tied to the image: by the source digest and the install claim.'
+                    - source-digest-read-back-v1
                     type: string
                   targetVersion:
                     description: The requested software version.
@@ -711,7 +714,8 @@ spec:
                 maxLength: 35
                 pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
-                description: Time of the first install claim, from which `installTimeoutSeconds` is measured.
+                description: Time of the first install claim, from which `installTimeoutSeconds` is measured unless a transfer
+                  advances.
               activationControlStartTime:
                 format: date-time
                 maxLength: 35
@@ -725,6 +729,12 @@ spec:
                 type: string
                 description: Time of the activation claim for the active supervisor, from which `rebootTimeoutSeconds` is
                   measured.
+              lastProgressTime:
+                format: date-time
+                maxLength: 35
+                pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                type: string
+                description: Time at which a transfer last advanced. The install has `installTimeoutSeconds` from then.
               rollbackStartTime:
                 format: date-time
                 maxLength: 35
@@ -1266,6 +1276,14 @@ spec:
                     maxItems: 400
                     type: array
                     description: Hosted applications of the device whose restart the rollout's approval accepts.
+                  acceptedRemovals:
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    maxItems: 64
+                    type: array
+                    description: Files and versions whose removal from the device's flash the rollout's approval accepts.
                   updatedAt:
                     description: Time of the last update.
                     format: date-time
@@ -1844,7 +1862,8 @@ spec:
                 - reason
                 type: object
               managerRecovery:
-                description: The outcome that at least two people attested in a recovery. Immutable once set.
+                description: The outcome that two people attested in a recovery, or that Git gave up the device. Immutable
+                  once set.
                 properties:
                   outcome:
                     description: The attested outcome.
@@ -1884,19 +1903,21 @@ spec:
                     - stage
                     x-kubernetes-list-type: map
                   persons:
-                    description: People who attested the outcome.
+                    description: 'People who attested the outcome: at least two, or none with `removedFromGit`.'
                     items:
                       maxLength: 253
                       minLength: 1
                       type: string
                     maxItems: 8
-                    minItems: 2
                     type: array
                   commit:
-                    description: Commit that introduced the recovery.
+                    description: Commit that introduced the recovery. With `removedFromGit`, the accepted commit at that time.
                     maxLength: 64
                     minLength: 1
                     type: string
+                  removedFromGit:
+                    type: boolean
+                    description: True if an accepted commit retired the device or replaced its chassis, which needs no attestation.
                   recordedAt:
                     description: Time at which the recovery was recorded.
                     format: date-time
@@ -1910,6 +1931,9 @@ spec:
                 - commit
                 - recordedAt
                 type: object
+                x-kubernetes-validations:
+                - message: a recovery needs two persons, unless the device was removed from Git
+                  rule: self.persons.size() >= 2 || (has(self.removedFromGit) && self.removedFromGit)
             type: object
             x-kubernetes-validations:
             - message: the phase Prepared needs preparedReceipt

@@ -28,6 +28,7 @@ CAMPUS_MODULES = ("eigrp-oper", "hsrp-oper", "vrrp-oper")
 MODULES = tuple(f"Cisco-IOS-XE-{name}" for name in (*OPERATIONAL_MODULES, *CAMPUS_MODULES, "app-hosting-oper"))
 READS = (
     partial(queries.read_flash_file, path="flash:image.bin"),
+    queries.read_software_files,
     queries.read_connectivity,
     queries.read_install_state,
     queries.read_install_history,

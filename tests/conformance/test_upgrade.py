@@ -3,10 +3,12 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.devices.drivers.iosxe.install_rpc import INSTALL_RPC
+from gitops_ctl.devices.drivers.iosxe.install_rpc import INSTALL_RPC, send_remove_version
+from gitops_ctl.lab.simulators.gnoi.switch import add_gnoi_state
 from gitops_ctl.lab.simulators.iosxe.netconf import OperationalSession
-from gitops_ctl.lab.simulators.iosxe.state import new_member
+from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
 from tests.conformance.test_operational import MODULES, find_releases
+from tests.doubles.netconf import DirectSession, MemoryDevice
 from tests.support.devices.upgrades.netconf_harness import NetconfHarness
 from tests.support.devices.upgrades.worker_harness import NEW, ODD, UpgradeHarness
 from tools.conformance.libyang import LibyangValidator
@@ -54,7 +56,7 @@ def list_errors(validator, request, reply):
 @pytest.mark.parametrize(
     ("kind", "state", "settings", "phase", "requests"),
     [
-        (NetconfHarness, {}, {}, "Succeeded", {"install", "activate", "install-commit"}),
+        (NetconfHarness, {}, {}, "Succeeded", {"install", "activate", "install-commit", "remove"}),
         (NetconfHarness, {}, {"bootsInstead": {NEW: ODD}}, "RolledBack", {"install", "activate", "abort"}),
         (NetconfHarness, {"platform": "C9500-24Y4C"}, {}, "Failed", {"install"}),
         (UpgradeHarness, {}, {}, "Succeeded", {"install-commit"}),
@@ -72,6 +74,12 @@ async def test_each_request_and_reply_is_valid(validator, exchanges, tmp_path, k
     assert harness.status["phase"] == phase
     assert {etree.QName(request).localname for request, _ in exchanges} == {"get", "get-config", *requests}
     assert {error for exchange in exchanges for error in list_errors(validator, *exchange)} == {None}
+
+
+async def test_the_removal_of_a_version_is_valid(validator, exchanges):
+    session = DirectSession(MemoryDevice(add_gnoi_state(new_device("FOC1234"))), "edge-1")
+    await send_remove_version(session, ODD, operation_id="an-id")
+    assert [list_errors(validator, *exchange) for exchange in exchanges] == [[None]]
 
 
 def test_the_validator_rejects_a_wrong_request_and_a_wrong_filter(validator):

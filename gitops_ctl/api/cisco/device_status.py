@@ -321,6 +321,8 @@ class Preflight(CiscoModel):
     """Result of each check."""
     hosted_apps: Annotated[tuple[Annotated[str, Field(max_length=128)], ...], Field(max_length=32)] = ()
     """Applications on the device that gitops-ctl does not run. The approval must accept their restart."""
+    removals: Annotated[tuple[Annotated[str, Field(max_length=128)], ...], Field(max_length=32)] = ()
+    """What the upgrade removes from flash first: its own earlier copies, and versions that the approval must accept."""
 
 
 class Retirement(CiscoModel):

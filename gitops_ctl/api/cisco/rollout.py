@@ -51,6 +51,15 @@ class AcceptedRestart(CiscoModel):
     """Name of the application, as `show app-hosting list` has it."""
 
 
+class AcceptedRemoval(CiscoModel):
+    """Something that the upgrade may remove from flash."""
+
+    name: Annotated[str, Field(min_length=1, max_length=128)]
+    """A version whose packages are inactive, or the path of an image that gitops-ctl copied, as the preflight lists it."""
+    devices: Annotated[tuple[NameText, ...], Field(min_length=1, max_length=MAX_TARGETS)]
+    """Names of the CiscoDevices."""
+
+
 class Approval(CiscoModel):
     """Approval to run exactly the published plan. Immutable once set."""
 
@@ -67,6 +76,8 @@ class Approval(CiscoModel):
 
     They still hold back their redundant partners, and still count in an administrator's fleet policy.
     """
+    accepted_removals: Annotated[tuple[AcceptedRemoval, ...], Field(max_length=64)] | None = None
+    """What may be removed from flash. Any other version stays. Copies that gitops-ctl made are always removed."""
 
 
 class ReceiptRef(CiscoModel):

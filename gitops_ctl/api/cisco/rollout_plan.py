@@ -327,7 +327,7 @@ class Plan(CiscoModel):
     rollback_on_failure: bool = True
     """Activate the previous version again if the device boots into neither the target nor the previous version."""
     install_timeout_seconds: TimeoutSeconds = 3600
-    """Timeout for transferring and installing the image on one device."""
+    """Timeout for installing the image on one device. A transfer to it times out only after this long without progress."""
     reboot_timeout_seconds: TimeoutSeconds = 1800
     """Timeout for one device to activate and reboot. A device that is later is still committed while it can be."""
     maintenance_window: Window | None = None

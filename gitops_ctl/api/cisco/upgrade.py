@@ -189,11 +189,13 @@ class UpgradeStatus(CiscoModel):
     start_time: Timestamp | None = None
     """Time at which the worker started the upgrade."""
     install_start_time: Timestamp | None = None
-    """Time of the first install claim, from which `installTimeoutSeconds` is measured."""
+    """Time of the first install claim, from which `installTimeoutSeconds` is measured unless a transfer advances."""
     activation_control_start_time: Timestamp | None = None
     """Time of the first activation claim, on either supervisor."""
     activation_start_time: Timestamp | None = None
     """Time of the activation claim for the active supervisor, from which `rebootTimeoutSeconds` is measured."""
+    last_progress_time: Timestamp | None = None
+    """Time at which a transfer last advanced. The install has `installTimeoutSeconds` from then."""
     rollback_start_time: Timestamp | None = None
     """Time of the rollback claim. The rollback has its own `rebootTimeoutSeconds`."""
     completion_time: Timestamp | None = None

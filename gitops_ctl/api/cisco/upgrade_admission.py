@@ -143,6 +143,8 @@ class ManagerAdmission(CiscoModel):
     """Time at which that sample expires and no longer permits a claim."""
     accepted_restarts: Annotated[tuple[NameText, ...], Field(max_length=400)] | None = None
     """Hosted applications of the device whose restart the rollout's approval accepts."""
+    accepted_removals: Annotated[tuple[NameText, ...], Field(max_length=64)] | None = None
+    """Files and versions whose removal from the device's flash the rollout's approval accepts."""
     updated_at: Timestamp
     """Time of the last update."""
 
@@ -278,18 +280,27 @@ class RecoveredClaim(CiscoModel):
 
 
 class ManagerRecovery(CiscoModel):
-    """The outcome that at least two people attested in a recovery. Immutable once set."""
+    """The outcome that two people attested in a recovery, or that Git gave up the device. Immutable once set."""
 
     outcome: Outcome
     """The attested outcome."""
     claims: Annotated[tuple[RecoveredClaim, ...], Field(max_length=6), KeyedList("stage")]
     """The claims that the recovery released."""
-    persons: Annotated[tuple[User, ...], Field(min_length=2, max_length=8)]
-    """People who attested the outcome."""
+    persons: Annotated[tuple[User, ...], Field(max_length=8)]
+    """People who attested the outcome: at least two, or none with `removedFromGit`."""
     commit: Annotated[str, Field(min_length=1, max_length=64)]
-    """Commit that introduced the recovery."""
+    """Commit that introduced the recovery. With `removedFromGit`, the accepted commit at that time."""
+    removed_from_git: bool | None = None
+    """True if an accepted commit retired the device or replaced its chassis, which needs no attestation."""
     recorded_at: Timestamp
     """Time at which the recovery was recorded."""
+
+    @rule(
+        "self.persons.size() >= 2 || (has(self.removedFromGit) && self.removedFromGit)",
+        message="a recovery needs two persons, unless the device was removed from Git",
+    )
+    def _has_two_persons(self) -> bool:
+        return len(self.persons) >= 2 or bool(self.removed_from_git)
 
 
 class Refusal(CiscoModel):

@@ -52,8 +52,8 @@ class PreparedReceipt(CiscoModel):
     """UID of the image source's Secret, if it has one."""
     trust_identity_hash: Digest | None = None
     """Hash of the versions of the Secrets that were used to connect to the device."""
-    content_binding: Literal["source-digest-install-claim-v1"]
-    """How the receipt is tied to the image: by the source digest and the install claim."""
+    content_binding: Literal["source-digest-install-claim-v1", "source-digest-read-back-v1"]
+    """How the receipt is tied to the image: by the install claim, or by reading back the file of an earlier install."""
     target_version: VersionText
     """The requested software version."""
     validated_version: VersionText

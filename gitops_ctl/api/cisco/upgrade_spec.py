@@ -138,7 +138,7 @@ class UpgradeSpec(CiscoModel):
     max_retries: Annotated[int, Field(ge=0, le=10)] = 3
     """Deprecated and ignored."""
     install_timeout_seconds: TimeoutSeconds = 3600
-    """Timeout for transferring and installing the image on one device."""
+    """Timeout for installing the image on one device. A transfer to it times out only after this long without progress."""
     reboot_timeout_seconds: TimeoutSeconds = 1800
     """Timeout for one device to activate and reboot. A device that is later is still committed while it can be."""
     comparison: Comparison | None = None

@@ -86,6 +86,7 @@ def retire(change: DeviceEdit, names: tuple[str, ...]) -> None:
             echo(f"The stored login {login} stays: it is shared, `onboard` did not store it, or you may not read it.")
         if problem := state.describe_open_change():
             echo(f"Note that {problem}. The other devices of that change do not go on by themselves.")
+        echo(*state.describe_release())
         change.print_mentions(device.name, ())
     echo(*dict.fromkeys(wait for state in live for wait in state.waits))
     _untie_logins(change, live, keep=logins)
@@ -171,6 +172,7 @@ def rename(change: DeviceEdit, old: str, new: str, *, keep_hostname: bool) -> No
     _require_free_name(change, new)
     (live,) = change.fetch_live([device])
     _require_renamable(device, live)
+    _require_unlocked(live)
     change.require_no_apps(device, live, may_be_dead=False)
     data.rename_device(device.name, new)
     echo(f"Renaming {device.name} to {name}.", _rename_host(data, device.name, new, is_kept=keep_hostname), *live.waits)
@@ -201,6 +203,14 @@ def _require_free_name(change: DeviceEdit, new: str) -> None:
     if change.find_device(new) is not None:
         message = f"the repository already has a device {name}"
         raise Refused(message, code=ErrorCode.DUPLICATE_IDENTITY, hint="choose another name")
+
+
+def _require_unlocked(live: LiveDevice) -> None:
+    """Refuse to rename a switch during its upgrade, which would take the old name for retired."""
+    if live.upgrade_name:
+        message = f"the upgrade {live.upgrade_name} holds {live.key.name}"
+        hint = "run this again once `gitops-ctl upgrade` shows the switch as done"
+        raise Refused(message, code=ErrorCode.DEVICE_LOCKED, hint=hint)
 
 
 def _require_renamable(device: DeclaredDevice, live: LiveDevice) -> None:

@@ -388,6 +388,7 @@ class ChassisReplacement:
         if problem := self._live.describe_open_change():
             yield f"warning: {problem}. The new switch gets that change too; if it is wrong, revert it first."
             yield "Other devices that it has halted stay halted."
+        yield from self._live.describe_release()
         yield from self._live.waits
         if self._is_written:
             yield f"{self._name} gets its whole configuration. Signing also consents to changing its logins and access."
@@ -422,6 +423,8 @@ class ChassisReplacement:
         login = choose_login_name(self._name, taken)
         if not self._has_same_serial:
             change.set_field(inventory, ("spec", "physicalIdentity"), self._facts.serial)
+        # It also releases the switch from an upgrade that it can no longer finish.
+        if not self._has_same_serial or self._live.upgrade_name:
             change.annotate(inventory, ANNOTATION_RECREATE, self._live.uid or None)
         change.set_field(inventory, ("spec", "address"), endpoint.address)
         change.set_field(inventory, ("spec", "netconfPort"), None if endpoint.port == NETCONF_PORT else endpoint.port)

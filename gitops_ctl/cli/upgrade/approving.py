@@ -13,6 +13,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
 from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.upgrades.evaluate.readiness import describe_outdated, list_unchecked_targets
+from gitops_ctl.devices.upgrades.evaluate.removals import build_accepted_removals
 from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
@@ -84,6 +85,8 @@ def approve_plan(
         approval["acceptedRestarts"] = restarts
     if rollout.down_devices:
         approval["acceptedDown"] = list(rollout.down_devices)
+    if removals := build_accepted_removals(results):
+        approval["acceptedRemovals"] = removals
 
     echo("")
     if not session.request.yes:
@@ -146,6 +149,7 @@ def _encode_preflight(result: Preflight | None) -> JsonObject:
         "runs": ".".join(result.running_version.split(".")[:3]),
         "preflight": "Warned" if result.is_approvable and result.result == "Failed" else result.result,
         "hostedApplications": list(result.hosted_apps),
+        "removals": list(result.removals),
         "findings": [
             {"check": check.name, "status": check.status, "reason": check.reason, "message": check.message}
             for check in result.checks

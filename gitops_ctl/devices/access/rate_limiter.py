@@ -1,7 +1,7 @@
 """Limits the rate of the connections to a device, and of the bytes of a transfer."""
 
 import threading
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable
 from typing import Final
 
 from gitops_ctl.core.clock import Clock, SystemClock
@@ -52,12 +52,14 @@ class ByteRateLimiter:
     Args:
         rate: bytes per second; None for no limit.
         clock: measures the delays.
+        on_chunk: is told of each chunk, as a sign that the transfer advances.
     """
 
-    def __init__(self, rate: int | None, *, clock: Clock) -> None:
+    def __init__(self, rate: int | None, *, clock: Clock, on_chunk: Callable[[], None] = lambda: None) -> None:
         if rate is not None and rate < 1:
             raise ValueError("the rate must be at least one byte per second")
         self._rate = rate
+        self._on_chunk = on_chunk
         self._clock = clock
         self._started_s: float | None = None
         self._total = 0
@@ -67,6 +69,7 @@ class ByteRateLimiter:
         if self._started_s is None:
             self._started_s = self._clock.boot_s()
         self._total += size
+        self._on_chunk()
         if self._rate is None:
             return
         due_s = self._started_s + compute_delay_s(self._total, rate=self._rate)

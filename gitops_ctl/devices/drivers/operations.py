@@ -20,6 +20,7 @@ from gitops_ctl.devices.access.operational.model import (
     InstallState,
     Platform,
     SavedConfiguration,
+    SoftwareFile,
 )
 from gitops_ctl.devices.access.outcome import CallOutcome
 from gitops_ctl.devices.access.preflight import PreflightCheck
@@ -57,6 +58,7 @@ class InstallReader(StateReader, Protocol):
     async def read_install_state(self, session: NetconfSession) -> DeviceReading[InstallState]: ...
     async def read_install_history(self, session: NetconfSession) -> DeviceReading[InstallHistory]: ...
     async def read_flash_file(self, session: NetconfSession, path: str) -> DeviceReading[FlashFile]: ...
+    async def read_software_files(self, session: NetconfSession) -> DeviceReading[tuple[SoftwareFile, ...]]: ...
     async def read_hosted_apps(self, session: NetconfSession) -> DeviceReading[HostedApps]: ...
     async def read_saved_configuration(self, session: NetconfSession) -> DeviceReading[SavedConfiguration]: ...
 
@@ -83,6 +85,14 @@ class UpgradeDriver(Protocol):
     async def send_abort(self, session: NetconfSession, *, operation_id: str) -> CallOutcome:
         """Reload the device from an uncommitted version into the committed one. Send once, as `send_commit`."""
 
+    async def send_remove_version(self, session: NetconfSession, version: str, *, operation_id: str) -> CallOutcome:
+        """Start to remove the files of a version that does not run. Only a later reading proves the outcome."""
+
+    async def send_remove_file(
+        self, session: NetconfSession, path: str, *, supervisors: int, operation_id: str
+    ) -> CallOutcome:
+        """Start to remove one image or package from each of the `supervisors`, as `send_remove_version`."""
+
     async def check_next_boot(
         self, session: NetconfSession, shell: DeviceShell | None, install: InstallState
     ) -> list[PreflightCheck]:
@@ -94,10 +104,11 @@ class UpgradeDriver(Protocol):
     async def check_file_copy(self, shell: DeviceShell | None) -> list[PreflightCheck]:
         """Return a finding if an image could not be copied to the device. Write nothing."""
 
-    def check_releases(self, *, running: str, target: str) -> PreflightCheck | None:
+    def check_releases(self, *, running: str, target: str, uses_files: bool = False) -> PreflightCheck | None:
         """Return a failed check if the running or the target release is unsupported, otherwise None.
 
-        It takes the place of `check_install_mode` in the list of preflight checks.
+        It takes the place of `check_install_mode` in the list of preflight checks. With `uses_files`, the image is
+        installed from a file on flash.
         """
 
     def check_install_mode(self, install: DeviceReading[InstallState]) -> PreflightCheck: ...
@@ -110,6 +121,7 @@ class UpgradeDriver(Protocol):
         needed: int,
         target: str = "",
         present_on: tuple[str, ...] = (),
+        freed: int = 0,
     ) -> PreflightCheck: ...
 
 

@@ -65,9 +65,11 @@ def check_readiness(
     rules = require_capability(driver, UPGRADE)
     install = readiness.install
     full_running = install.value.expand_running(running)
+    uses_files = not request.uses_gnoi or bool(request.local_path)
+    too_old = rules.check_releases(running=running, target=request.target, uses_files=uses_files)
     checks = [
         check_target_not_running(full_running, request.target) if request.prepares else None,
-        rules.check_releases(running=running, target=request.target) or rules.check_install_mode(install),
+        too_old or rules.check_install_mode(install),
         check_quiescent(install, verified=running),
         rules.check_saved_configuration(readiness.saved, block=request.block_on_unsaved),
     ]

@@ -182,6 +182,10 @@ APPS_NOT_ACCEPTED: Final = "DeviceWorkloadsRunning"
 """Reason: a reload would restart a hosted application, and no approval accepts that."""
 
 
+NO_FLASH_SPACE: Final = "FlashSpaceInsufficient"
+UNKNOWN_SOURCE: Final = "ContentNotBound"
+
+
 class PreflightCheck(Record, frozen=True):
     """One preflight check. `status` is Pass, Warn, Fail or Unknown."""
 
@@ -204,12 +208,19 @@ class Preflight(Record, frozen=True):
     running_version: str
     checks: tuple[PreflightCheck, ...]
     hosted_apps: tuple[str, ...] = ()
+    removals: tuple[str, ...] = ()
+
+    @property
+    def acceptable_reasons(self) -> set[str]:
+        """The reasons of the failed checks that an approval mends, by accepting `hosted_apps` and `removals`."""
+        restarts = {APPS_NOT_ACCEPTED} if self.hosted_apps else set()
+        return restarts | {NO_FLASH_SPACE, UNKNOWN_SOURCE} if self.removals else restarts
 
     @property
     def is_approvable(self) -> bool:
-        """Whether the device passes once an approval accepts the restart of `hosted_apps`."""
+        """Whether the device passes once an approval accepts the restart of `hosted_apps`, and the `removals`."""
         reasons = {check.reason for check in self.checks if check.status in ("Fail", "Unknown")}
-        return self.result != "Failed" or (bool(self.hosted_apps) and reasons == {APPS_NOT_ACCEPTED})
+        return self.result != "Failed" or (bool(reasons) and reasons <= self.acceptable_reasons)
 
 
 class Retirement(Record, frozen=True):

@@ -14,6 +14,8 @@ from gitops_ctl.devices.model.versions import matches_target
 
 PREPARE_PROTOCOL: Final = "prepare-v1"
 CONTENT_BINDING: Final = "source-digest-install-claim-v1"
+READ_BACK_BINDING: Final = "source-digest-read-back-v1"
+"""The version was added before, from a file on the device that has the digest. So the receipt has no claim."""
 PREPARING_STAGES: Final = ("Staging", "PrimaryInstall", "StandbyInstall")
 _FIRST_STAGES: Final = frozenset({"Staging", "PrimaryInstall"})
 
@@ -149,7 +151,8 @@ def _iter_problems(receipt: JsonObject) -> Iterator[str]:
     missing = [name for name in _REQUIRED if not get_str(receipt, name)]
     if missing:
         yield f"the receipt lacks {', '.join(missing)}"
-    if get_str(receipt, "protocolVersion") != PREPARE_PROTOCOL or get_str(receipt, "contentBinding") != CONTENT_BINDING:
+    is_bound = get_str(receipt, "contentBinding") in (CONTENT_BINDING, READ_BACK_BINDING)
+    if get_str(receipt, "protocolVersion") != PREPARE_PROTOCOL or not is_bound:
         yield "the receipt uses an unsupported protocol"
     if not is_hash(get_str(receipt, "receiptHash")) or get_str(receipt, "receiptHash") != receipt_hash(receipt):
         yield "the receipt was modified: its hash does not match"
@@ -182,5 +185,6 @@ def _check_managed(receipt: JsonObject) -> Iterator[str]:
     if get_int(receipt, "deviceGeneration") < 1 or get_int(receipt, "policyEpoch") < 1:
         yield "the receipt lacks the device generation or the policy epoch"
     stages = {get_str(claim, "stage") for claim in get_objects(receipt, "managedMutationClaims")}
-    if not stages <= set(PREPARING_STAGES) or not stages & _FIRST_STAGES:
+    is_read_back = get_str(receipt, "contentBinding") == READ_BACK_BINDING
+    if not stages <= set(PREPARING_STAGES) or not (stages & _FIRST_STAGES or is_read_back):
         yield "the receipt's claims are not those of a preparation"

@@ -221,12 +221,13 @@ class RecoveredClaim(Record, frozen=True):
 
 
 class ManagerRecovery(Record, frozen=True):
-    """The outcome of an upgrade as attested by two people."""
+    """The outcome of an upgrade as attested by two people, or by the commit that gave up its device."""
 
     outcome: str
     claims: tuple[RecoveredClaim, ...]
     persons: tuple[str, ...]
     commit: str
+    removed_from_git: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -289,6 +290,11 @@ class Upgrade:
         return get_strings(get_object(self.status, "managerAdmission"), "acceptedRestarts")
 
     @property
+    def accepted_removals(self) -> tuple[str, ...]:
+        """The files and versions whose removal from flash the rollout's approval accepts."""
+        return get_strings(get_object(self.status, "managerAdmission"), "acceptedRemovals")
+
+    @property
     def over_budget(self) -> str:
         """The budget that temporarily blocks the first activation, or ""."""
         return self.annotations.get(names.OVER_BUDGET, "")
@@ -326,6 +332,11 @@ class Upgrade:
     def is_released(self) -> bool:
         """True if the admission is `Settled`: the manager has released the device from this upgrade."""
         return self.admission_state == "Settled"
+
+    @property
+    def is_device_removed(self) -> bool:
+        """True if the upgrade was ended because a commit retired its device or replaced the chassis."""
+        return self.recovery is not None and self.recovery.removed_from_git
 
     @property
     def is_abandoned(self) -> bool:
@@ -440,6 +451,12 @@ def list_accepted_restarts(rollout: JsonObject, device_name: str) -> list[str]:
     """Return the hosted applications of a device whose restart the approval in a rollout's spec accepts."""
     entries = get_objects(rollout, "spec", "approval", "acceptedRestarts")
     return sorted({get_str(entry, "application") for entry in entries if get_str(entry, "device") == device_name})
+
+
+def list_accepted_removals(rollout: JsonObject, device_name: str) -> list[str]:
+    """Return the files and versions whose removal from a device's flash the approval in a rollout's spec accepts."""
+    entries = get_objects(rollout, "spec", "approval", "acceptedRemovals")
+    return sorted({get_str(entry, "name") for entry in entries if device_name in get_strings(entry, "devices")})
 
 
 def is_stored_image(url: str) -> bool:

@@ -5,6 +5,8 @@ One device spells a release in several ways: 17.15.4 in `show version`, 17.15.04
 """
 
 import re
+import string
+from collections.abc import Iterable
 from typing import Final
 
 _LEADING_ZEROS: Final = re.compile(r"(?<![^.])0+(?=[0-9])")
@@ -31,6 +33,19 @@ def parse_named_release(location: str) -> str:
     """Return the release in the file name of a path or URL, such as 17.15.04, or "" unless it has exactly one."""
     releases: list[str] = _NAMED_RELEASE.findall(get_file_name(location))
     return releases[0] if len(releases) == 1 else ""
+
+
+def restore_letter(version: str, releases: Iterable[str]) -> str:
+    """Return `version` with the letter that one of `releases` gives its release, or "" if none does.
+
+    For example, 17.15.01.0.2059 and 17.15.1a give 17.15.01a.0.2059.
+    """
+    parts = version.split(".")
+    for release in releases:
+        number = release.rstrip(string.ascii_lowercase)
+        if number != release and _normalize(number) == _normalize(".".join(parts[:3])):
+            return ".".join((*parts[:2], parts[2] + release.removeprefix(number), *parts[3:]))
+    return ""
 
 
 def get_file_name(location: str) -> str:

@@ -14,9 +14,10 @@ from typing import Final
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.upgrades.cached import CachedRollout, get_owning_rollout, trim_rollout
 from gitops_ctl.devices.upgrades.evaluate.git_authorization import GitAuthorizer, RevocationCheck
 from gitops_ctl.devices.upgrades.fleet_view import FleetSource, FleetView, ListBusy
@@ -39,13 +40,13 @@ from gitops_ctl.devices.upgrades.reconciler import RolloutDependencies, RolloutR
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.planning import PlanningDependencies
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import PROPOSAL, ROLLOUT, UPGRADE
+from gitops_ctl.kube.resources import DEVICE, PROPOSAL, ROLLOUT, UPGRADE
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.kube.runtime.events import Emit, discard_event
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_informers
-from gitops_ctl.trust.attribution.declared import DeclarationReader, ReadDocuments
+from gitops_ctl.trust.attribution.declared import DeclarationReader, ReadDocuments, parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
 BY_DEVICE: Final = "device"
@@ -101,6 +102,7 @@ class RolloutController(ManagedController):
         thread.
         """
         self._client = client
+        self._revisions = revisions
         self._options = options
         self._fleet_source = fleet_source
         self._needed = asyncio.Event()
@@ -181,7 +183,7 @@ class RolloutController(ManagedController):
 
     def _build_reconciler_deps(self, authorizer: GitAuthorizer) -> RolloutDependencies:
         return RolloutDependencies(
-            steps=self._build_step_deps(),
+            steps=self._build_step_deps(authorizer),
             planning=self._build_planning_deps(),
             authorize=authorizer.authorize,
             emit=self._options.emit,
@@ -189,7 +191,16 @@ class RolloutController(ManagedController):
             intervals=self._options.intervals,
         )
 
-    def _build_step_deps(self) -> StepDependencies:
+    def _build_step_deps(self, authorizer: GitAuthorizer) -> StepDependencies:
+        async def find_removal_commit(key: NamespacedName, uid: str) -> str:
+            device = await self._client.find(DEVICE.path(*key)) or {}
+            owner = parse_owner(device)
+            if owner is None or get_str(device, "metadata", "uid") != uid:
+                return ""
+            is_removed = await authorizer.is_device_removed(device)
+            revision = self._revisions.get(NamespacedName(owner.namespace, owner.source))
+            return revision.commit if is_removed and revision is not None else ""
+
         return StepDependencies(
             client=self._client,
             clock=self._client.clock,
@@ -197,6 +208,8 @@ class RolloutController(ManagedController):
             fleet=self.fleet.scan,
             secrets=lambda rollout: self.read_source_secrets(rollout.obj),
             get_cached_device=self._get_device,
+            get_cached_node=self._get_node,
+            find_removal_commit=find_removal_commit,
             is_held_by_writes=self._options.is_held_by_writes,
             read_cabling=self._options.read_cabling,
         )
@@ -212,6 +225,10 @@ class RolloutController(ManagedController):
     def _get_device(self, key: NamespacedName) -> Device | None:
         result = self._fleet_source.read(key)
         return result[0] if result is not None else None
+
+    def _get_node(self, key: NamespacedName) -> DeviceNode | None:
+        result = self._fleet_source.read(key)
+        return result[1] if result is not None else None
 
     def _build_writer_deps(self, declared: DeclarationReader, read_file: ReadFile) -> ProposalWriterDependencies:
         return ProposalWriterDependencies(

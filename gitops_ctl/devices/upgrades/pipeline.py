@@ -67,6 +67,7 @@ from gitops_ctl.devices.upgrades.steps.outlook import build_outlook
 from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
 from gitops_ctl.devices.upgrades.steps.readiness import check_readiness
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
+from gitops_ctl.devices.upgrades.steps.removed_devices import release_removed_devices
 from gitops_ctl.devices.upgrades.steps.target import TargetStepResult, TargetSteps
 from gitops_ctl.kube.resources import UPGRADE
 
@@ -193,7 +194,10 @@ class RolloutPipeline:
         )
 
     async def _apply_recoveries(self) -> None:
-        """Apply the upgrade outcomes attested in `spec.recovery`."""
+        """Apply the upgrade outcomes attested in `spec.recovery`, and release the devices that Git has given up."""
+        if await release_removed_devices(self._deps, self._rollout, self._upgrades.values()):
+            self._upgrades = await self._list_upgrades()
+
         entries = await reconcile_recovery(self._deps, self._rollout, self._auth.recovery, self._upgrades)
         if entries is not None:
             self._status_fields["recoveries"] = entries

@@ -54,6 +54,20 @@ class LiveDevice:
     def uid(self) -> str:
         return view_as(CiscoDevice, self.device).metadata.uid
 
+    @property
+    def upgrade_name(self) -> str:
+        """The name of the software rollout that has locked the device, or ""."""
+        return get_str(self.device, "status", "topologyLock", "campaignName")
+
+    def describe_release(self) -> Iterator[str]:
+        """Say what retiring or replacing the device means for the rollout that has locked it, if any."""
+        if self.upgrade_name:
+            yield (
+                f"The upgrade {self.upgrade_name} holds {self.key.name}. If the old switch answers, its upgrade ends first. "
+                "Otherwise this commit releases it and halts that upgrade; `gitops-ctl upgrade IMAGE` plans the rest."
+            )
+            yield "A switch that is only reloading would later return to its old release, with a second reload."
+
     def is_named_by_pause(self) -> bool:
         """Return True if a pause lists the device by name, as paused or as resumed."""
         return any(self.key.name in pause.names | pause.resumed for pause in parse_pauses(self.sync))
@@ -96,7 +110,7 @@ async def fetch_live_devices(client: KubeClient, devices: Sequence[DeclaredDevic
         for name in list_secret_names(get_object(device.inventory.obj if device.inventory else obj, "spec")):
             with suppress(Forbidden):  # the commands say what they could not do with it
                 secrets[name] = await client.find(SECRET.path(namespace, validate_name(name))) or EMPTY
-        waits = tuple(_list_waits(client, obj, sync))
+        waits = tuple(_list_waits(client, sync))
         found.append(LiveDevice(device.key, obj, configs, sync, secrets, users[namespace], waits))
     return found
 
@@ -112,11 +126,9 @@ async def _fetch_secret_users(client: KubeClient, namespace: str) -> dict[str, f
     return {secret: frozenset(names) for secret, names in users.items()}
 
 
-def _list_waits(client: KubeClient, device: JsonObject, sync: JsonObject) -> Iterator[str]:
+def _list_waits(client: KubeClient, sync: JsonObject) -> Iterator[str]:
     if closed := evaluate_windows(get_objects(sync, "spec", "windows"), now=client.clock.wall()).closed:
         yield f"The commit takes effect in the next maintenance window: {closed}."
-    if (lock := view_as(CiscoDevice, device).status.topology_lock) and lock.campaign_name:
-        yield f"The commit takes effect once the software rollout {lock.campaign_name} has ended or is cancelled."
     if sync and not view_as(Sync, sync).spec.prune.enabled:
         yield "The controller forgets a name only with `prune: {enabled: true}` in sync.yaml."
 

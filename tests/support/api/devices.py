@@ -158,6 +158,7 @@ def a_preflight(**members: Any) -> dict[str, Any]:
         "imageSize": 1249368115,
         "runningVersion": "17.18.02",
         "hostedApps": ["agent"],
+        "removals": ["17.15.01.0.1.1"],
         "checks": [
             {
                 "name": "SavedConfiguration",

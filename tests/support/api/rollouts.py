@@ -255,7 +255,11 @@ def a_full_rollout() -> dict[str, Any]:
     counts = ("total", "planned", "admitted", "inProgress", "succeeded", "failed", "blocked", "cancelled")
     obj = a_rollout(
         plan=full_plan(),
-        approval=an_approval(acceptedRestarts=[{"device": "switch-1", "application": "agent"}], acceptedDown=["spare"]),
+        approval=an_approval(
+            acceptedRestarts=[{"device": "switch-1", "application": "agent"}],
+            acceptedRemovals=[{"name": "17.15.01.0.1.1", "devices": ["switch-1"]}],
+            acceptedDown=["spare"],
+        ),
         activationApproval=an_activation(),
         preparationInvalidation=an_invalidation(),
         recovery=a_recovery(),

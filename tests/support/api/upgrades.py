@@ -275,12 +275,13 @@ def a_full_upgrade() -> dict[str, Any]:
             protocolVersion="rollout-staged-activation-v1",
             controlRevision=1,
             acceptedRestarts=["agent"],
+            acceptedRemovals=["17.15.01.0.1.1"],
             **EVIDENCE,
         ),
         managerControl=a_manager_control(1, pause=False, cancel=True),
         managerDrain=a_drain("Settled", pods=[pod]),
         managerInvalidation=a_manager_invalidation(),
-        managerRecovery=a_manager_recovery(),
+        managerRecovery=a_manager_recovery(removedFromGit=False),
     )
 
 
@@ -303,6 +304,7 @@ def _worker_facts() -> dict[str, Any]:
         "installStartTime",
         "activationControlStartTime",
         "activationStartTime",
+        "lastProgressTime",
         "rollbackStartTime",
         "completionTime",
     )

@@ -21,7 +21,7 @@ from gitops_ctl.devices.access.gnoi.errors import classify_rpc_error, sanitize_t
 from gitops_ctl.devices.access.gnoi.libraries import grpc, os_pb2
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
-from gitops_ctl.devices.access.timeouts import run_with_timeout
+from gitops_ctl.devices.access.timeouts import ProgressDeadline, run_with_timeout
 
 InstallCall: TypeAlias = "grpc.aio.StreamStreamCall[os_pb2.InstallRequest, os_pb2.InstallResponse]"
 
@@ -82,11 +82,13 @@ class InstallLimits:
         deadline_s: when the install is aborted, as a value of `Clock.boot_s`. A stalled transfer ends earlier.
         limiter: limits the transfer rate.
         on_progress: called with each update of the progress.
+        idle_s: each progress leaves at least this long until the deadline.
     """
 
     deadline_s: float
     limiter: ByteRateLimiter
     on_progress: Callable[[InstallProgress], None] = lambda _: None
+    idle_s: float = 0.0
 
 
 class _Phase(enum.Enum):
@@ -119,12 +121,13 @@ class InstallStream:
         self._may_send = asyncio.Event()
         self._progress = InstallProgress()
         self._completed = False
+        self._deadline = ProgressDeadline(clock, seconds=limits.deadline_s - clock.boot_s(), idle_s=limits.idle_s)
 
     async def run(self) -> CallOutcome:
         """Run the install and return its outcome. Cancelling the caller aborts the stream."""
         receiver = asyncio.create_task(self._receive())
         sender = asyncio.create_task(self._send())
-        timer = asyncio.create_task(self._clock.sleep(self._limits.deadline_s - self._clock.boot_s()))
+        timer = asyncio.create_task(self._deadline.wait())
         try:
             while True:
                 waiting = [task for task in (receiver, sender, timer) if not task.done()]
@@ -252,7 +255,10 @@ class InstallStream:
         return CallUnknown(message, self._progress.sent_bytes, self._completed)
 
     def _update_progress(self, **counts: int) -> None:
-        self._progress = replace(self._progress, **counts)
+        progress = replace(self._progress, **counts)
+        if progress != self._progress:
+            self._deadline.note_progress()
+        self._progress = progress
         self._limits.on_progress(self._progress)
 
 

@@ -43,7 +43,7 @@ def check_image(image: ImageIdentity, location: str, *, target: str, install: In
         return fail_check("Source", "ImageIsPatch", PATCH_REFUSED)
 
     version = image.version or parse_named_release(location)
-    is_running = matches_target(install.running, target)
+    is_running = matches_target(install.true_running, target)
     if not version and is_running:
         message = (
             f"the device already runs {target}, and nothing shows that the image has this version: "
@@ -52,7 +52,7 @@ def check_image(image: ImageIdentity, location: str, *, target: str, install: In
         return fail_check("Source", "ImageVersionUnknown", message)
 
     # The device would count a version that it has already as the target, and the image would stay unused.
-    others = [item.name for item in install.list_matching(target) if not is_same_version(item.name, version)]
+    others = [item.name for item in install.list_matching(target) if not is_same_version(item.true_name, version)]
     fix = "set targetVersion to the image's version in a new rollout"
     if version and others:
         message = f"the image has {version}, but {target} also means {others[0]}, which the device has: {fix}"

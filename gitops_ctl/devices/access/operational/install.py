@@ -67,7 +67,7 @@ def observe_commit(reading: DeviceReading[InstallState], *, version: str) -> Ins
     state = reading.value
     if not reading.is_complete:
         return InstallCommitObservation(CommitState.UNKNOWN, reading.gap_summary)
-    if not matches_target(state.running, version):
+    if state.running != version and not matches_target(state.true_running, version):
         return InstallCommitObservation(CommitState.OTHER_VERSION, f"the device runs {state.running}, not {version}")
     if state.operation or state.pending:
         return InstallCommitObservation(CommitState.BUSY, "an install operation is in progress")

@@ -124,11 +124,25 @@ class BootMode(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class SoftwareVersion:
-    """A version on the device. `file` is its source, or empty if the device does not report one."""
+    """A version on the device.
+
+    Attributes:
+        name: as the install manager lists it, and as a request must spell it.
+        file: its source, or empty if the device does not report one.
+        packages: the names of its files, which may include its image.
+        lettered_name: the name with the letter of its release, such as 17.15.01a, if `name` lacks that.
+    """
 
     name: str
     state: VersionState
     file: str = ""
+    packages: tuple[str, ...] = field(default=(), compare=False)
+    lettered_name: str = ""
+
+    @property
+    def true_name(self) -> str:
+        """The name to compare with the version of a plan or an image."""
+        return self.lettered_name or self.name
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,6 +187,11 @@ class InstallState:
         """Versions whose activation is not finished."""
         return tuple(version.name for version in self.versions if version.state is VersionState.PENDING)
 
+    @property
+    def true_running(self) -> str:
+        """The running version with the letter of its release, even if the install manager omits that."""
+        return next((version.true_name for version in self.versions if version.name == self.running), self.running)
+
     def is_partial(self, version_name: str) -> bool:
         """Return True if only some supervisors list the version, whose name may lack its last parts."""
         return any(version.name in self.partial for version in self.list_matching(version_name))
@@ -180,21 +199,22 @@ class InstallState:
     def expand_running(self, name: str) -> str:
         """Return the full name of the running version if `name` is its first dot-separated parts, otherwise `name`.
 
-        OS.Verify may report such a short name.
+        OS.Verify may report such a short name. The result has the letter of the release.
         """
-        return self.running if matches_target(self.running, name) else name
+        is_running = matches_target(self.running, name) or matches_target(self.true_running, name)
+        return self.true_running if is_running else name
 
     def find_version(self, version_name: str, *, states: tuple[VersionState, ...]) -> str:
         """Return the full name of the one version in `states` that matches `version_name`.
 
         Returns an empty string if there are none or several.
         """
-        matches = [version.name for version in self.list_matching(version_name) if version.state in states]
+        matches = [version.true_name for version in self.list_matching(version_name) if version.state in states]
         return matches[0] if len(matches) == 1 else ""
 
     def list_matching(self, version_name: str) -> tuple[SoftwareVersion, ...]:
         """Return the versions that are `version_name` in any spelling, or extend it."""
-        return tuple(version for version in self.versions if matches_target(version.name, version_name))
+        return tuple(version for version in self.versions if matches_target(version.true_name, version_name))
 
 
 def find_installed(reading: DeviceReading[InstallState], version_name: str) -> str:
@@ -238,6 +258,15 @@ class FlashFile:
     locations: tuple[str, ...] = ()
     version: str = ""
     is_patch: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class SoftwareFile:
+    """An image, patch or package on the flash of any member. `version` is empty if the device could not read it."""
+
+    path: str
+    size: int
+    version: str = ""
 
 
 @dataclass(frozen=True, slots=True)

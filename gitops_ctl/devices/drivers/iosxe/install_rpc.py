@@ -1,4 +1,4 @@
-"""The requests of Cisco-IOS-XE-install-rpc: add, activate, commit and abort. Each is sent once.
+"""The requests of Cisco-IOS-XE-install-rpc: add, activate, commit, abort and remove. Each is sent once.
 
 An accepted request proves nothing: the device replies before it starts, and a busy one drops the request. Its install
 history later lists the result under `operation_id`.
@@ -31,8 +31,9 @@ async def send_activate(session: NetconfSession, version: str, *, operation_id: 
     The request has the form that bforejt/nautobot-upgrades found to work on 17.15. There, a release without its build
     number hung the request, and one without `issu` failed an ISSU check. The timer keeps the device's default.
     """
-    build = ".".join(version.split(".")[:_VERSION_PARTS])
-    return await _send_once(session, "activate", {"uuid": operation_id, "issu": "false", "version": build})
+    return await _send_once(
+        session, "activate", {"uuid": operation_id, "issu": "false", "version": _get_build(version)}
+    )
 
 
 async def send_commit(session: NetconfSession, *, operation_id: str, timeout_s: float = _TIMEOUT_S) -> CallOutcome:
@@ -45,12 +46,36 @@ async def send_abort(session: NetconfSession, *, operation_id: str) -> CallOutco
     return await _send_once(session, "abort", {"uuid": operation_id})
 
 
+async def send_remove_version(session: NetconfSession, version: str, *, operation_id: str) -> CallOutcome:
+    """Send `install remove version`. Unlike `install remove inactive`, it spares the files of other versions."""
+    return await _send_once(session, "remove", {"uuid": operation_id, "version": _get_build(version)})
+
+
+async def send_remove_file(session: NetconfSession, path: str, *, supervisors: int, operation_id: str) -> CallOutcome:
+    """Remove an image or package from the flash of every supervisor and stack member.
+
+    `delete` takes effect at once, but its model allows only the active supervisor's file systems.
+    """
+    if supervisors > 1:
+        return await _send_once(session, "remove", {"uuid": operation_id, "path": path})
+    return await _send_once(session, "delete", {"filename-drop-node-name": path}, namespace=f"{MODELS}rpc")
+
+
+def _get_build(version: str) -> str:
+    return ".".join(version.split(".")[:_VERSION_PARTS])
+
+
 async def _send_once(
-    session: NetconfSession, name: str, leaves: dict[str, str], *, timeout_s: float = _TIMEOUT_S
+    session: NetconfSession,
+    name: str,
+    leaves: dict[str, str],
+    *,
+    timeout_s: float = _TIMEOUT_S,
+    namespace: str = INSTALL_RPC,
 ) -> CallOutcome:
-    operation = etree.fromstring(f'<{name} xmlns="{INSTALL_RPC}"/>')
+    operation = etree.fromstring(f'<{name} xmlns="{namespace}"/>')
     for leaf, text in leaves.items():
-        etree.SubElement(operation, f"{{{INSTALL_RPC}}}{leaf}").text = text
+        etree.SubElement(operation, f"{{{namespace}}}{leaf}").text = text
 
     try:
         await session.call(operation, timeout_s=timeout_s)

@@ -21,6 +21,8 @@ _RELIED_ON: Final = {
 }
 LOWEST_RELEASE: Final = (17, 8)
 """The first release with `install-oper-hist`, which proves an install whose response was lost."""
+_LOWEST_WITH_BYTES: Final = (17, 9)
+"""The revision 2022-07-01 of Cisco-IOS-XE-platform-software-oper changed the size of a file from KB to bytes."""
 _RELEASE: Final = re.compile(r"([0-9]{1,9})\.([0-9]{1,9})")
 
 
@@ -74,3 +76,11 @@ def find_release_problem(version: str) -> str:
         f"IOS-XE {version} is older than {lowest}, the lowest supported release; use another tool to upgrade to "
         "or from it"
     )
+
+
+def find_copy_problem(version: str) -> str:
+    """Return a message if a release cannot confirm the size of an image file on its flash, or ""."""
+    match = _RELEASE.match(version)
+    if match is None or (int(match[1]), int(match[2])) >= _LOWEST_WITH_BYTES:
+        return ""
+    return f"IOS-XE {version} gives file sizes in KB, so an image on flash cannot be checked: use gNOI and a url"

@@ -27,6 +27,8 @@ from gitops_ctl.devices.drivers.iosxe.install_rpc import send_abort as send_abor
 from gitops_ctl.devices.drivers.iosxe.install_rpc import send_activate as send_activate  # noqa: PLC0414
 from gitops_ctl.devices.drivers.iosxe.install_rpc import send_add as send_add  # noqa: PLC0414
 from gitops_ctl.devices.drivers.iosxe.install_rpc import send_commit as send_commit  # noqa: PLC0414
+from gitops_ctl.devices.drivers.iosxe.install_rpc import send_remove_file as send_remove_file  # noqa: PLC0414
+from gitops_ctl.devices.drivers.iosxe.install_rpc import send_remove_version as send_remove_version  # noqa: PLC0414
 from gitops_ctl.devices.drivers.iosxe.operational.boot import (
     IGNORE_STARTUP,
     NextBoot,
@@ -34,11 +36,12 @@ from gitops_ctl.devices.drivers.iosxe.operational.boot import (
     shows_ignored_startup,
 )
 from gitops_ctl.devices.drivers.iosxe.operational.queries import read_next_boot, try_read
-from gitops_ctl.devices.drivers.iosxe.releases import find_release_problem
+from gitops_ctl.devices.drivers.iosxe.releases import find_copy_problem, find_release_problem
 
 _BOOT_COMMANDS: Final = ("show boot system", "show boot", "show bootvar")
 """Platforms differ in which of them they have, and in which one covers every member."""
-_PROVISIONING_FILE: Final = re.compile(r"(?:boot)?flash(?:-[0-9]+)?:/?packages\.conf(?:,[0-9]+)?")
+_PROVISIONING_FILE: Final = re.compile(r"(?:(?:boot)?flash(?:-[0-9]+)?:/?)?packages\.conf(?:,[0-9]+)?")
+"""`BOOT path-list` may omit the file system: https://github.com/networktocode/pyntc/issues/286"""
 _BOOT_FIELD: Final = 0x000F
 _IGNORE_NVRAM: Final = 0x8040
 _INSTALL_RPC: Final = "Cisco-IOS-XE-install-rpc"
@@ -65,17 +68,19 @@ def check_flash_space(
     needed: int,
     target: str = "",
     present_on: tuple[str, ...] = (),
+    freed: int = 0,
 ) -> PreflightCheck:
     """Return the check `FlashSpace`: every supervisor and stack member needs room for an image and its packages.
 
     That is about twice `needed`, the image's bytes. The locations in `present_on` hold the image already, and need room
-    only for the packages. It passes if `target` is installed, and is Unknown if a supervisor's flash is not reported.
+    only for the packages. Each gains `freed` bytes from removals. It passes if `target` is installed, and is Unknown if
+    a supervisor's flash is not reported.
     """
     name = "FlashSpace"
     reason = "FlashSpaceInsufficient"
     if find_installed(install, target):
         return PreflightCheck(name, CheckStatus.PASS, message=f"{target} is already installed")
-    flashes = platform.value.flash
+    flashes = [replace(flash, free=flash.free + freed) for flash in platform.value.flash]
     expected = install.value.supervisors
     required = needed * _FLASH_PERCENT // 100
     too_small = [flash for flash in flashes if flash.free + needed * (flash.location in present_on) < required]
@@ -83,9 +88,8 @@ def check_flash_space(
         required -= needed
     if too_small:
         summary = ", ".join(f"{flash.location} has {flash.free} bytes free" for flash in too_small)
-        return fail_check(
-            name, reason, f"image and packages need {required} bytes; try `install remove inactive`: {summary}"
-        )
+        fix = "delete other files, or try `install remove inactive`"
+        return fail_check(name, reason, f"image and packages need {required} bytes; {fix}: {summary}")
     known = len({flash.location for flash in flashes})  # several locations may mount the flash of one member
     if not platform.is_complete or not 0 < expected <= known:
         detail = platform.gap_summary or f"the flash of {known} of {expected or '?'} supervisors is known"
@@ -95,9 +99,11 @@ def check_flash_space(
     )
 
 
-def check_releases(*, running: str, target: str) -> PreflightCheck | None:
+def check_releases(*, running: str, target: str, uses_files: bool = False) -> PreflightCheck | None:
     """Return a failed `InstallMode` check if the running or the target release is too old to upgrade, else None."""
     problem = find_release_problem(running) or find_release_problem(target)
+    if uses_files:
+        problem = problem or find_copy_problem(running)
     return fail_check("InstallMode", "ReleaseUnsupported", problem) if problem else None
 
 

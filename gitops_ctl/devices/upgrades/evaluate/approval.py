@@ -79,7 +79,8 @@ def evaluate_approval(rollout: JsonObject, block: GitBlock) -> ApprovalDecision:
     if not block.known:
         return ApprovalDecision(ApprovalState.UNKNOWN, REQUIRED, "the accepted revision has not been read yet")
     plan_hash = get_str(live, "planHash")
-    approver = block.get_author(live, verb="approve", fields=("planHash", "acceptedRestarts", "acceptedDown"))
+    fields = ("planHash", "acceptedRestarts", "acceptedDown", "acceptedRemovals")
+    approver = block.get_author(live, verb="approve", fields=fields)
     if approver is None:
         cause = block.message or "it is not in the accepted revision"
         message = f"the approval in the cluster has no effect: {cause}"

@@ -5,12 +5,14 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_RECREATE
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
-from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration
+from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval
 
@@ -50,6 +52,18 @@ class GitAuthorizer:
             invalidation=read_block(declared, INVALIDATION),
             holds=SyncHolds.from_sync(declared.sync),
         )
+
+    async def is_device_removed(self, device: JsonObject) -> bool:
+        """Return True if the accepted revision gives up a CiscoDevice: it is pruned, or is to be created anew.
+
+        A deletion that does not come from Git counts for nothing. Raises the errors of `authorize`.
+        """
+        declared = await self._reader.read(device)
+        if declared.document is not None:
+            consent = get_str(declared.document.tree, "metadata", "annotations", ANNOTATION_RECREATE)
+            return consent == get_str(device, "metadata", "uid")
+        is_undeclared = declared.is_known and not declared.is_in_doubt and parse_owner(device) is not None
+        return is_undeclared and is_terminating(device)
 
     async def _get_approval(self, rollout: JsonObject, declared: GitDeclaration, key: str) -> GitBlock:
         """Read the approval block `key` from Git, and check whether the approval in the status has been revoked since.

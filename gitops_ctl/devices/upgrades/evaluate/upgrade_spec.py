@@ -19,7 +19,13 @@ from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.reload_window import ReloadWindow
-from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade, list_accepted_restarts
+from gitops_ctl.devices.model.upgrade import (
+    PREPARE_ONLY,
+    NetworkAuthorization,
+    Upgrade,
+    list_accepted_removals,
+    list_accepted_restarts,
+)
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
@@ -254,6 +260,8 @@ class UpgradePlan:
         # Not in the spec, because a change of the policy can create the upgrade before the approval.
         if rollout.approved and (restarts := list_accepted_restarts(rollout.obj, target.device_name)):
             admission["acceptedRestarts"] = restarts
+        if rollout.approved and (removals := list_accepted_removals(rollout.obj, target.device_name)):
+            admission["acceptedRemovals"] = removals
         return admission
 
 

@@ -10,6 +10,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.names import DEVICE_KIND, GROUP, POLICY_KEY
+from gitops_ctl.devices.upgrades.evaluate.removals import describe_removals
 from gitops_ctl.devices.upgrades.explain.preview import apply_defaults, format_forecast, preview_rollout
 from gitops_ctl.devices.upgrades.explain.preview_inputs import load_from_documents, set_default_namespace
 from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
@@ -85,6 +86,7 @@ def _describe_step(spec: JsonObject) -> Iterator[str]:
             yield f"These hosted applications restart: {format_list(names)}"
         if down := get_strings(get_object(spec, "approval"), "acceptedDown"):
             yield f"These switches may be down: {format_list(down, limit=len(down))}"
+        yield from describe_removals(get_objects(spec, "approval", "acceptedRemovals"))
 
 
 def _format_waves(devices: tuple[DeviceForecast, ...]) -> Iterator[str]:

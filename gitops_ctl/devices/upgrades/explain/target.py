@@ -38,8 +38,8 @@ NEXT_RECONCILE: Final = "NextPass"
 _DRAIN_REASONS: Final = frozenset({DRAINING, RECOVERING, TIMED_OUT, OUTSIDE_WINDOW, RolloutBlockReason.DRAIN})
 """These are shown as the manager stored them, because the user may not be allowed to read the workloads."""
 _RECOVER: Final = (
-    "if the device is dead or its outcome cannot be proven, have two people sign a recovery: `gitops-ctl "
-    "rollout recover`"
+    "if the device is dead, run `gitops-ctl device replace` or `gitops-ctl device retire`; if only its outcome cannot "
+    "be proven, have two people sign a recovery: `gitops-ctl rollout recover`"
 )
 
 
@@ -113,9 +113,10 @@ def _explain_upgrade(
 ) -> UnmetCondition | None:
     state = upgrade.admission_state
     if upgrade.recovery is not None and state == "Settled":
-        return UnmetCondition(
-            upgrade.recovery.outcome, f"settled by a recovery signed by {format_list(upgrade.recovery.persons)}"
-        )
+        cause = f"a recovery signed by {format_list(upgrade.recovery.persons)}"
+        if upgrade.is_device_removed:
+            cause = "the commit that retired or replaced the device"
+        return UnmetCondition(upgrade.recovery.outcome, f"settled by {cause}")
     if state == "Settled":
         return _explain_failure(upgrade) if upgrade.is_failed else None
     if upgrade.is_terminal:
@@ -257,7 +258,7 @@ _REMEDIES: Final = {
         "none is open (GC4111)"
     ),
     RolloutBlockReason.DRAIN: "make the Pod eligible or move it; the rollout then continues by itself",
-    RECOVERING: "repair or scale down the workload; if the device is dead, have two people sign a recovery",
+    RECOVERING: "repair or scale down the workload; if the device is dead, replace or retire it",
     TIMED_OUT: "remove the cause, then run `gitops-ctl rollout resume`",
     "DeviceRetired": "add the replacement as a new CiscoDevice, in a new rollout",
     "PreparedOwnershipRetained": "activate or invalidate the preparation of the other rollout",

@@ -55,7 +55,7 @@ class SettledProof:
 
 @dataclass(frozen=True, slots=True)
 class AttestedProof:
-    """Proof that two people declared in Git that the upgrade's device is retired."""
+    """Proof that the upgrade's device is retired: by two people, or by the commit that removed or replaced it."""
 
     child_uid: str
 

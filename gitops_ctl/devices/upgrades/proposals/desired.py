@@ -22,6 +22,7 @@ from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
 from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
 from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME
 from gitops_ctl.devices.upgrades.evaluate.readiness import list_unchecked_targets, needs_all_preflights
+from gitops_ctl.devices.upgrades.evaluate.removals import build_accepted_removals
 from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase, get_recorded_fence
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_control
@@ -166,6 +167,8 @@ def _build_approval(inputs: RolloutProposalInputs) -> JsonObject:
         approval["acceptedRestarts"] = restarts
     if down := inputs.rollout.down_devices:
         approval["acceptedDown"] = list(down)
+    if removals := build_accepted_removals(inputs.preflights):
+        approval["acceptedRemovals"] = removals
     return approval
 
 

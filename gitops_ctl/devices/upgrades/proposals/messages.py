@@ -17,6 +17,7 @@ from gitops_ctl.devices.drivers.rules import RELEASES
 from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.model.network_gate import NetworkRules
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, is_stored_image
+from gitops_ctl.devices.upgrades.evaluate.removals import COPY_IS_REMOVED, build_accepted_removals, describe_removals
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_outlook
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
@@ -57,6 +58,8 @@ def approval_text(
             for device in sorted(preflights)
             if preflights[device].hosted_apps
         ),
+        *describe_removals(build_accepted_removals(preflights)),
+        COPY_IS_REMOVED,
         "Targets in start order: wave, device, running version -> target, source, preflight",
         *_list_targets(rollout, preflights),
         (

@@ -31,6 +31,10 @@ ScanFleet = Callable[[FleetPolicy, EvidenceLimits], FleetScan | None]
 """Scans the cached fleet with a policy and evidence limits. Returns None until the informers have synced."""
 
 
+async def _find_no_commit(_device: NamespacedName, _uid: str) -> str:
+    return ""
+
+
 @dataclass(frozen=True, slots=True)
 class StepDependencies:
     """Clients and callbacks shared by all steps.
@@ -42,6 +46,8 @@ class StepDependencies:
         get_cached_device: only for display, or for values that are read again before they are acted on.
         is_held_by_writes: returns True while the cabling keeps a device apart from a configuration write.
         read_cabling: returns what the cabling means for reloads.
+        get_cached_node: the Node of a device, as `get_cached_device`.
+        find_removal_commit: returns the accepted commit if it retires or replaces the device with this UID, or "".
         ledger_size: the last observed size of the ledger.
     """
 
@@ -53,6 +59,8 @@ class StepDependencies:
     get_cached_device: Callable[[NamespacedName], Device | None]
     is_held_by_writes: Callable[[NamespacedName], bool] = lambda _device: False
     read_cabling: Callable[[], ReloadCabling] = UnknownCabling
+    get_cached_node: Callable[[NamespacedName], DeviceNode | None] = lambda _device: None
+    find_removal_commit: Callable[[NamespacedName, str], Awaitable[str]] = _find_no_commit
     ledger_size: LedgerSize = field(default_factory=LedgerSize)
 
     @property

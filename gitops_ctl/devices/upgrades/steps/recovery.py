@@ -147,7 +147,12 @@ async def accept_recovery(
                 HeldReason.SETTLED,
                 f"upgrade {upgrade.name} already has a recovery: {upgrade.recovery.outcome}",
             )
-        status = _build_status(deps, upgrade, recovery)
+        attested: JsonObject = {
+            "outcome": recovery.outcome,
+            "persons": list(recovery.persons[:8]),
+            "commit": recovery.commit,
+        }
+        status = _build_status(deps, upgrade, attested)
         written = await patch_status(deps.client, path, obj, status, manager=FIELD_MANAGER)
         return decode_upgrade(written)
 
@@ -164,14 +169,29 @@ def _has_recovery(upgrade: Upgrade, recovery: RecoveryRequest) -> bool:
     }
 
 
-def _build_status(deps: StepDependencies, upgrade: Upgrade, recovery: RecoveryRequest) -> dict[str, JsonValue]:
+async def record_removal(deps: StepDependencies, upgrade: Upgrade, *, commit: str) -> None:
+    """Record as an upgrade's recovery that Git has given up its device, and revoke its admission."""
+    path = UPGRADE.path(upgrade.namespace, upgrade.name)
+
+    async def attempt() -> None:
+        obj = await deps.client.get(path)
+        latest = decode_upgrade(obj)
+        if latest.uid != upgrade.uid or latest.is_released or latest.recovery is not None:
+            return
+        status = _build_status(
+            deps, latest, {"outcome": RETIRED, "persons": [], "commit": commit, "removedFromGit": True}
+        )
+        await patch_status(deps.client, path, obj, status, manager=FIELD_MANAGER)
+
+    await retry_on_conflict(deps.client, attempt)
+
+
+def _build_status(deps: StepDependencies, upgrade: Upgrade, recovery: JsonObject) -> dict[str, JsonValue]:
     now = to_rfc3339(deps.clock.wall())
     status: dict[str, JsonValue] = {
         "managerRecovery": {
-            "outcome": recovery.outcome,
+            **recovery,
             "claims": [{"stage": claim.stage, "claimedAt": claim.claimed_at_text} for claim in upgrade.claims],
-            "persons": list(recovery.persons[:8]),
-            "commit": recovery.commit,
             "recordedAt": now,
         }
     }
@@ -275,7 +295,7 @@ async def _finish(deps: StepDependencies, rollout: FrozenRollout, target: Frozen
 
     After any other recovery, the device is released when the upgrade settles.
     """
-    if upgrade.recovery is not None and upgrade.recovery.outcome == RETIRED:
+    if upgrade.recovery is not None and upgrade.recovery.outcome == RETIRED and not upgrade.is_device_removed:
         return isinstance(await retire(deps, rollout, target, upgrade_name=upgrade.name), Upgrade)
     return upgrade.is_released
 

@@ -194,7 +194,10 @@ def _check_network(device: Device, now: datetime, completed: datetime, rollout: 
 
 
 def prove_attested(upgrade: Upgrade) -> AttestedProof | Blocker:
-    """Return proof that two people declared the upgrade's device retired, for exactly its claims, or else a blocker."""
+    """Return proof that Git gave up the upgrade's device, or that two people declared it retired; or else a blocker."""
+    if upgrade.is_device_removed:
+        return AttestedProof(upgrade.uid)
+
     recovery = upgrade.recovery
     if recovery is None or recovery.outcome != RETIRED or len(set(recovery.persons)) < 2:
         return Blocker(
@@ -269,8 +272,8 @@ async def settle_retired(
 ) -> Upgrade | Blocker:
     """Undo any drain of a retired device, release its lock and reservation, and set its upgrade's admission to Settled.
 
-    Return the upgrade or a blocker. Two people must have declared the device retired, and the caller must set
-    `status.retired` first.
+    Return the upgrade or a blocker. Git must have given up the device, or two people have declared it retired. In
+    the second case, the caller sets `status.retired` first.
     """
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None:

@@ -19,6 +19,8 @@ A request that changes a switch is sent at most once for each claim, in this wri
 4. Record the claim in the journal.
 5. Send the request (`steps/send.py`).
 
+Copying an image (`steps/copy_image.py`) and removing files (`steps/clean_flash.py`) disrupt nothing, and have no claim.
+
 After a crash or a lost response the request is never repeated. `steps/settle.py` observes the switch instead, and
 `steps/evaluate.py` decides what the observation proves. Only a refusal allows a new claim (`refusals.py`).
 

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
+from gitops_ctl.devices.access.timeouts import ProgressDeadline
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
 from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
@@ -45,6 +46,7 @@ class StepContext:
         """The current time by the worker's wall clock."""
         return self.deps.clock.wall()
 
-    def create_limiter(self, upgrade: Upgrade) -> ByteRateLimiter:
-        """Return a limiter for one transfer at the upgrade's rate."""
-        return ByteRateLimiter(upgrade.max_bytes_per_s or None, clock=self.deps.clock)
+    def create_limiter(self, upgrade: Upgrade, deadline: ProgressDeadline | None = None) -> ByteRateLimiter:
+        """Return a limiter for one transfer at the upgrade's rate. Each chunk moves the `deadline`."""
+        on_chunk = deadline.note_progress if deadline is not None else lambda: None
+        return ByteRateLimiter(upgrade.max_bytes_per_s or None, clock=self.deps.clock, on_chunk=on_chunk)

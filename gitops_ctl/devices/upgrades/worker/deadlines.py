@@ -55,12 +55,16 @@ def _compute_gated_deadline(upgrade: Upgrade, start: datetime | None) -> datetim
 
 
 def get_install_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return the deadline for the last claimed install and its outcome, or None before the first is claimed."""
-    seconds = get_install_timeout_s(upgrade)
+    """Return the deadline for the last claimed install and its outcome, or None before the first is claimed.
+
+    The progress of its transfer moves it.
+    """
     standby = upgrade.claim("StandbyInstall")
-    if standby is not None and standby.claimed_at is not None:
-        return standby.claimed_at + timedelta(seconds=seconds)
-    return _add_to_status_time(upgrade, "installStartTime", seconds)
+    start = (standby.claimed_at if standby is not None else None) or get_time(upgrade.status, "installStartTime")
+    if start is None:
+        return None
+    advanced = get_time(upgrade.status, "lastProgressTime") or start
+    return max(start, advanced) + timedelta(seconds=get_install_timeout_s(upgrade))
 
 
 def get_transfer_deadline(upgrade: Upgrade, stage: str) -> datetime | None:

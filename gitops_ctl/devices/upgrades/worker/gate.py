@@ -9,9 +9,9 @@ from collections.abc import Coroutine
 from contextlib import suppress
 from typing import Any, TypeVar
 
-from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.devices.access.timeouts import ProgressDeadline
 from gitops_ctl.devices.model.claim_gate import (
     BindingProblems,
     ClaimGate,
@@ -23,6 +23,7 @@ from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker import status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
+from gitops_ctl.devices.upgrades.worker.deadlines import get_install_timeout_s
 from gitops_ctl.devices.upgrades.worker.model import UpgradeObservation
 
 T = TypeVar("T")
@@ -101,18 +102,17 @@ async def watch_gate(ctx: StepContext, upgrade: Upgrade, *, until_closed: bool =
 
 
 async def run_while_allowed(
-    ctx: StepContext, upgrade: Upgrade, coroutine: Coroutine[Any, Any, T], *, seconds: float
+    ctx: StepContext, upgrade: Upgrade, coroutine: Coroutine[Any, Any, T], *, deadline: ProgressDeadline
 ) -> T:
     """Await work that does not change the device, and return its result. It is cancelled on either error below.
 
     Raises:
-        StepTimeout: it did not finish within `seconds`.
+        StepTimeout: it did not finish by the deadline.
         GateClosed: the upgrade may start nothing new, as in a pause, or is gone or replaced.
     """
-    deadline_s = ctx.deps.clock.boot_s() + seconds
     task = asyncio.create_task(coroutine)
     gate = asyncio.create_task(watch_gate(ctx, upgrade, until_closed=True))
-    timer = asyncio.create_task(_sleep_until(ctx.deps.clock, deadline_s))
+    timer = asyncio.create_task(deadline.wait())
     try:
         await asyncio.wait((task, gate, timer), return_when=asyncio.FIRST_COMPLETED)
         if task.done():
@@ -125,6 +125,6 @@ async def run_while_allowed(
         await cancel_tasks(task, gate, timer)
 
 
-async def _sleep_until(clock: Clock, deadline_s: float) -> None:
-    while (left_s := deadline_s - clock.boot_s()) > 0:
-        await clock.sleep(left_s)
+def start_deadline(ctx: StepContext, upgrade: Upgrade, seconds: float) -> ProgressDeadline:
+    """Return a deadline in `seconds`. A transfer that is given it has the install timeout after each chunk."""
+    return ProgressDeadline(ctx.deps.clock, seconds=seconds, idle_s=get_install_timeout_s(upgrade))

@@ -29,6 +29,7 @@ class NetconfSoftwareSession:
         self._shell = shell
         self._driver = driver
         self._runs_uncommitted = False
+        self._listed_names: dict[str, str] = {}
         self._has_sent_mutation = False
 
     async def verify(self) -> VerifyResult:
@@ -40,6 +41,7 @@ class NetconfSoftwareSession:
             raise UnusableResponse(message, subject=self._session.name)
 
         self._runs_uncommitted = install.is_complete and not install.value.committed
+        self._listed_names = {item.true_name: item.name for item in install.value.versions}
         return VerifyResult(version, "", StandbySupervisor(StandbyState.UNSUPPORTED), individual_installs=False)
 
     async def hash_file(self, path: str, *, limiter: ByteRateLimiter) -> str:
@@ -65,7 +67,8 @@ class NetconfSoftwareSession:
         driver = require_capability(self._driver, UPGRADE)
         if self._runs_uncommitted:
             return await driver.send_abort(self._session, operation_id=operation_id)
-        return await driver.send_activate(self._session, version, operation_id=operation_id)
+        listed = self._listed_names.get(version, version)
+        return await driver.send_activate(self._session, listed, operation_id=operation_id)
 
 
 def require_shell(shell: DeviceShell | None) -> DeviceShell:

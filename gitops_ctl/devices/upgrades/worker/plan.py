@@ -57,6 +57,10 @@ def plan_action(  # noqa: C901, PLR0911  one return for each step
     if journal.lost_follow_up is not None:
         return UpgradeAction(UpgradeStep.RESTORE_FOLLOW_UP, journal=journal)
 
+    # Another chassis, or the same one after an erase, may answer at the address.
+    if upgrade.is_device_removed:
+        return UpgradeAction(UpgradeStep.DONE)
+
     # No stage starts if people have attested the outcome, the upgrade has ended, or the gate is closed.
     is_attested = upgrade.recovery is not None and upgrade.recovery.outcome == VERIFIED_BY_HAND
     if is_attested and (upgrade.has_unresolved_claim or not upgrade.is_terminal):
@@ -138,7 +142,7 @@ def _plan_end_of_preparation(upgrade: Upgrade) -> UpgradeAction:
         return UpgradeAction(UpgradeStep.FINISH_PREPARATION)
     # A receipt binds the plan's bytes to the device's package, so a package that was already there gets none.
     version = get_str(upgrade.status, "validatedVersion")
-    return _give_up("ContentNotBound", f"the device already had {version}: remove it there before the next attempt")
+    return _give_up("ContentNotBound", f"the device already had {version}: a new plan offers to remove it")
 
 
 def _get_next_stage(upgrade: Upgrade) -> str:

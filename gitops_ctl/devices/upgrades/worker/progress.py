@@ -5,6 +5,7 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.gnoi.install_stream import InstallProgress
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker.status import report_waiting, set_progress
@@ -49,7 +50,8 @@ class ProgressReporter:
             await self._changed.wait()
             self._changed.clear()
             self._reported_s = self._clock.boot_s()
+            patch = set_progress(self._sent, self._total) | {"lastProgressTime": to_rfc3339(self._clock.wall())}
             try:
-                await self._store.patch_status_unchecked(self._upgrade, set_progress(self._sent, self._total))
+                await self._store.patch_status_unchecked(self._upgrade, patch)
             except GitopsError:
                 continue

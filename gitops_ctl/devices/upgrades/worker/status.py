@@ -50,6 +50,8 @@ INSTALL_STAGES: Final = ("PrimaryInstall", "StandbyInstall")
 """The stages that add the package on one supervisor each."""
 PRESENT_BEFORE: Final = "PresentBefore"
 """A reason of the condition Transferred: the device already had the version and took no bytes."""
+READ_BACK: Final = "ReadBack"
+"""Another one: the version was added earlier, from a file on the device that has the plan's digest."""
 CLAIM_BLOCKED: Final = "ClaimBlocked"
 """Condition that is True while the next claim is denied; its transition time starts the deadline of that wait."""
 _CLAIM_FIELDS: Final = ("stage", "reservationID", "policyEpoch", "controlRevision", "claimedAt")
@@ -205,7 +207,7 @@ def get_last_stage(upgrade: Upgrade) -> str:
 
 def was_present_before(upgrade: Upgrade) -> bool:
     """Return True if the device had the target version installed before this upgrade."""
-    return get_str(get_condition(upgrade.status, "Transferred") or {}, "reason") == PRESENT_BEFORE
+    return get_str(get_condition(upgrade.status, "Transferred") or {}, "reason") in (PRESENT_BEFORE, READ_BACK)
 
 
 def get_add_id(upgrade: Upgrade) -> str:

@@ -17,7 +17,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.client import VerifyResult
-from gitops_ctl.devices.access.images.flash_copy import build_copy_path, list_whole_copies
+from gitops_ctl.devices.access.images.flash_copy import build_copy_path
 from gitops_ctl.devices.access.images.identity import ImageIdentity, check_image
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.operational.install import resolve_running
@@ -28,10 +28,9 @@ from gitops_ctl.devices.access.operational.model import (
     InstallState,
     Platform,
     SavedConfiguration,
-    find_installed,
+    SoftwareFile,
 )
 from gitops_ctl.devices.access.preflight import (
-    CheckStatus,
     PreflightCheck,
     check_flash_file,
     check_gnoi,
@@ -43,16 +42,16 @@ from gitops_ctl.devices.access.preflight import (
     warn_check,
 )
 from gitops_ctl.devices.access.shell import DeviceShell
+from gitops_ctl.devices.drivers.flash_plan import FlashContents, FlashPlan, FlashRequest, plan_flash
 from gitops_ctl.devices.drivers.operations import (
     INSTALL,
     UPGRADE,
-    UpgradeDriver,
     require_capability,
 )
 from gitops_ctl.devices.drivers.readiness import Readiness, UpgradeRequest, check_readiness, read_readiness
 from gitops_ctl.devices.drivers.snapshot import SNAPSHOT
 from gitops_ctl.devices.model.apps import is_app_name
-from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.device import NO_FLASH_SPACE, UNKNOWN_SOURCE, Device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
@@ -70,6 +69,7 @@ _UNKNOWN_SIZE: Final = "the image size is unknown"
 _UNREAD_FILE: Final = DeviceReading(FlashFile(), ("the files of the device were not read",))
 _MIN_RETRY_S: Final = 60.0
 _MAX_APPS: Final = 32
+_MAX_REMOVALS: Final = 32
 _POD_UID: Final = re.compile(r"[0-9a-f]{32}$")
 """Ends the name of an application that another kubelet runs for a Pod."""
 
@@ -96,6 +96,7 @@ class PreflightObservation:
     verified: VerifyResult | None = None
     gnoi_error: GitopsError | None = None
     unsupported_call: str = ""
+    software_files: tuple[SoftwareFile, ...] = ()
 
     @property
     def running(self) -> str:
@@ -167,7 +168,10 @@ class PreflightRunner:
         elif observed.file.value.size:
             entry["imageSize"] = observed.file.value.size
         if observed.running:
-            entry["runningVersion"] = observed.running
+            state = observed.readiness.install.value
+            entry["runningVersion"] = state.true_running if observed.running == state.running else observed.running
+        if removals := list_removals(observed, image, request):
+            entry["removals"] = removals[:_MAX_REMOVALS]
         if apps := _list_foreign_apps(observed.apps.value, request):
             entry["hostedApps"] = apps[:_MAX_APPS]
         entry["checks"] = [_encode_check(check) for check in checks]
@@ -234,7 +238,7 @@ async def read_device(
     readiness = await read_readiness(request.driver, session, shell)
     file = await state.read_flash_file(session, request.local_path) if request.local_path else _UNREAD_FILE
     access = [check_netconf(None)]
-    if matches_target(readiness.install.value.running, request.version):
+    if matches_target(readiness.install.value.true_running, request.version):
         # Nothing is sent to this device, and no application restarts.
         return PreflightObservation(tuple(access), readiness, DeviceReading(HostedApps()), file)
 
@@ -248,7 +252,8 @@ async def read_device(
             file = await state.read_flash_file(session, build_copy_path(request.sha256))
         if not file.is_complete:
             access.append(fail_check("Source", "SourceUnreachable", file.gap_summary, unknown=True))
-    return PreflightObservation(tuple(access), readiness, apps, file)
+    files = () if request.preinstalled else (await state.read_software_files(session)).value
+    return PreflightObservation(tuple(access), readiness, apps, file, software_files=files)
 
 
 async def _check_comparable(session: NetconfSession, driver: str) -> list[PreflightCheck]:
@@ -286,30 +291,75 @@ def build_checks(
     if observed.uses_gnoi:
         checks.append(check_gnoi(observed.gnoi_error, running=running, unsupported_call=observed.unsupported_call))
 
-    driver = require_capability(request.driver, UPGRADE)
     identity = image.identity
     if request.local_path:
-        checks += _check_file(driver, observed, request)
+        # The digest is compared only after the approval, because reading the file is a transfer and needs the budget.
+        checks.append(check_flash_file(observed.file, request.local_path))
         identity = ImageIdentity(observed.file.value.version, observed.file.value.is_patch)
     elif not request.preinstalled:
-        checks += [*image.checks, _check_flash(driver, observed, image, request.version)]
+        checks += image.checks
     if not request.preinstalled:
         install = observed.readiness.install.value
         checks.append(check_image(identity, request.url, target=request.version, install=install))
 
     # Last, so that a finding which an approval can accept never hides another one.
-    return merge_checks(
-        [*checks, *_check_not_added(observed.readiness.install, request), *_check_apps(observed.apps, request)]
+    return merge_checks([*checks, *_check_flash(observed, image, request), *_check_apps(observed.apps, request)])
+
+
+def list_removals(observed: PreflightObservation, image: ImageCheckResult, request: PreflightRequest) -> list[str]:
+    """Return the files and versions that the upgrade would remove from flash, or [] if that would not suffice."""
+    plan = _plan_flash(observed, image, request, accepted=None)
+    return [removal.name for removal in plan.removals] if plan is not None and plan.is_feasible else []
+
+
+def _plan_flash(
+    observed: PreflightObservation,
+    image: ImageCheckResult,
+    request: PreflightRequest,
+    *,
+    accepted: tuple[str, ...] | None,
+) -> FlashPlan | None:
+    """Return None if there is no image to install, or its size is unknown."""
+    size = image.size
+    path = "" if observed.uses_gnoi else build_copy_path(request.sha256)
+    if request.local_path:
+        size = observed.file.value.size if observed.file.value.locations else None
+        path = request.local_path
+    if request.preinstalled or size is None:
+        return None
+
+    readiness = observed.readiness
+    contents = FlashContents(readiness.platform, readiness.install, observed.software_files, observed.file.value)
+    wanted = FlashRequest(
+        request.version,
+        size,
+        path,
+        is_copied=not request.local_path,
+        prepares=request.prepares,
+        has_separate_standby=observed.verified is not None and observed.verified.individual_installs,
     )
+    return plan_flash(require_capability(request.driver, UPGRADE), contents, wanted, accepted=accepted)
 
 
-def _check_not_added(install: DeviceReading[InstallState], request: PreflightRequest) -> list[PreflightCheck]:
-    """A preparation must add the image itself, or its receipt would not prove which file was added."""
-    added = find_installed(install, request.version)
-    if not request.prepares or added in ("", install.value.running):
-        return []
-    message = f"{added} was added earlier, from an unknown file: run `install remove inactive`"
-    return [fail_check("Source", "ContentNotBound", message)]
+def _check_flash(
+    observed: PreflightObservation, image: ImageCheckResult, request: PreflightRequest
+) -> list[PreflightCheck]:
+    """Check that the image fits after the accepted removals, and that a preparation can prove which file was added."""
+    plan = _plan_flash(observed, image, request, accepted=request.accepted_removals)
+    if plan is None:
+        is_due = not request.preinstalled and not request.local_path
+        return [fail_check("FlashSpace", NO_FLASH_SPACE, _UNKNOWN_SIZE, unknown=True)] if is_due else []
+
+    removals = format_list(list_removals(observed, image, request), limit=3)
+    fix = f"accept the removal of {removals} in approval.acceptedRemovals"
+    checks = [plan.space]
+    if plan.space.is_blocking and removals:
+        checks = [fail_check("FlashSpace", NO_FLASH_SPACE, f"the image does not fit: {fix}")]
+    if plan.unproven:
+        fix = fix if removals else "run `install remove inactive`"
+        message = f"{plan.unproven} was added earlier, from an unknown file: {fix}"
+        checks.append(fail_check("Source", UNKNOWN_SOURCE, message))
+    return checks
 
 
 def _list_foreign_apps(apps: HostedApps, request: PreflightRequest) -> list[str]:
@@ -337,41 +387,6 @@ def _build_unread(error: GitopsError) -> PreflightObservation:
         DeviceReading(SavedConfiguration(saved=False), gaps),
     )
     return PreflightObservation((check_netconf(error),), readiness, DeviceReading(HostedApps(), gaps))
-
-
-def _check_file(
-    driver: UpgradeDriver, observed: PreflightObservation, request: PreflightRequest
-) -> list[PreflightCheck]:
-    """Check that an image file exists on the device, and that the flash has space to install it.
-
-    The digest is compared only after the approval, because reading the file is a transfer and needs the budget.
-    """
-    source = check_flash_file(observed.file, request.local_path)
-    file = observed.file.value
-    if source.is_blocking:
-        return [source]
-    space = driver.check_flash_space(
-        observed.readiness.platform,
-        observed.readiness.install,
-        needed=file.size,
-        target=request.version,
-        present_on=file.locations,
-    )
-    return [source, space]
-
-
-def _check_flash(
-    driver: UpgradeDriver, observed: PreflightObservation, image: ImageCheckResult, target: str
-) -> PreflightCheck:
-    if image.size is None:
-        return PreflightCheck("FlashSpace", CheckStatus.UNKNOWN, "FlashSpaceInsufficient", _UNKNOWN_SIZE)
-    return driver.check_flash_space(
-        observed.readiness.platform,
-        observed.readiness.install,
-        needed=image.size,
-        target=target,
-        present_on=list_whole_copies(observed.file.value, image.size),
-    )
 
 
 def merge_entry(stored: Iterable[JsonObject], entry: JsonObject, *, ended: frozenset[str]) -> tuple[JsonObject, ...]:

@@ -18,6 +18,7 @@ from gitops_ctl.devices.model.upgrade import (
     Upgrade,
     decode_upgrade,
     get_local_path,
+    list_accepted_removals,
     list_accepted_restarts,
 )
 
@@ -61,6 +62,7 @@ class PreflightRequest:
         prepares: the version is only installed, and activated later.
         local_path: the image file on the device; empty if the image is downloaded.
         accepted_restarts: the hosted applications whose restart the approval accepts.
+        accepted_removals: the files and versions whose removal from flash it accepts.
         drains: the plan moves the device's Pods away first.
         compares: the plan requires a comparison of the device before and after its reload.
     """
@@ -82,6 +84,7 @@ class PreflightRequest:
     accepted_restarts: tuple[str, ...] = ()
     drains: bool = False
     compares: bool = False
+    accepted_removals: tuple[str, ...] = ()
 
 
 class CachedRollouts(NamedTuple):
@@ -189,6 +192,7 @@ def _build_request(
         local_path="" if activates else get_local_path(get_str(source, "url")),
         no_reboot=get_str(spec_plan, "strategy") == "NoReboot",
         accepted_restarts=tuple(list_accepted_restarts(rollout, get_str(targets[0], "deviceName"))),
+        accepted_removals=tuple(list_accepted_removals(rollout, get_str(targets[0], "deviceName"))),
         drains=bool(get_object(spec_plan, "workloads", "drain")),
         compares=get_bool(spec_plan, "health", "comparison", "enabled"),
     )

@@ -171,7 +171,7 @@ def _store(device: dict[str, Any], version: str, *, standby: bool, size: int, fa
     if standby:
         gnoi["standbyVersions"].append(version)
     elif version not in list_installed(device):
-        package = {"version": version, "state": "added", "file": f"flash:{file}", "addedAt": now}
+        package = {"version": version, "state": "added", "file": f"flash:{file}", "addedAt": now, "size": size}
         device["packages"].append(package)
     device.setdefault("history", []).append({"file": file, "begun": now, "ended": now, "status": "succ"})
     for receiver in _list_receivers(device, standby):

@@ -13,6 +13,7 @@ from typing import Any, Final
 
 from lxml import etree
 
+from gitops_ctl.lab.simulators.iosxe import flash
 from gitops_ctl.lab.simulators.iosxe.models import CISCO, sum_reserved
 from gitops_ctl.lab.simulators.netconf.errors import RpcFailure
 
@@ -89,6 +90,8 @@ def put_file(device: dict[str, Any], path: str, content: bytes) -> None:
 def delete_file(device: dict[str, Any], request: etree._Element) -> str:
     """Delete the uploaded file that a `delete` RPC names. Return "", or IOS's error text if it does not exist."""
     path = request.findtext("{*}filename-drop-node-name") or ""
+    if flash.remove_file(device, path, is_everywhere=False):
+        return ""
     if device.get("flashFiles", {}).pop(path, None) is None:
         return f"%Error deleting {path} (No such file or directory)"
     device["appRequests"].append(["delete", path])

@@ -78,6 +78,13 @@ def show_boot_settings(state: dict[str, Any], command: str) -> Iterator[str]:
     if command == "show romvar":
         yield from (f'{name}="{value}"' for name, value in members[1].items())
         return
+    if state.get("showsPathList"):  # https://github.com/networktocode/pyntc/issues/286
+        for number, variables in members.items():
+            yield from ("-" * 19, f"Switch {number}", "-" * 19) if number > 1 else ()
+            yield f"BOOT path-list      : {variables['BOOT']}"
+            yield "Config file         : flash:/config.text"
+            yield f"Manual Boot         : {variables.get('MANUAL_BOOT', 'no')}"
+        return
     for number, variables in members.items():
         yield from ("-" * 27, f"Switch {number}", "-" * 27, "Boot Variables on next reload:")
         yield f"BOOT variable = {variables['BOOT']}" if variables["BOOT"] else "BOOT variable does not exist"

@@ -1,8 +1,9 @@
-"""The files on the flash of a simulated switch, and `install add` for one of them.
+"""The files on the flash of a simulated switch, `install add` for one of them, and their removal.
 
 The key `files` of the device maps a name below flash: to {"content", "size", "header", "modified"}. An add follows what
 cisco-open/cisco-virtual-kubelet and nautobot-upgrades report: the reply comes at once, a busy device drops the request
 without an error, the version is listed as soon as the add starts, and the history repeats the request's UUID.
+An add copies the image to every stack member. The key `removed` lists the files and versions that were removed.
 """
 
 import base64
@@ -12,6 +13,8 @@ from gitops_ctl.lab.simulators.gnoi.package import PackageError, PackageReceiver
 
 MOUNT = "/mnt/sd3/user"
 _KEPT_BYTES = 2**24
+_PACKAGES_BYTES = 508_000_000
+"""The packages of a Catalyst 9200, for a version whose size is not known from its image."""
 _BOOT_FILE = b"# The packages that the simulated switch boots.\n"
 
 
@@ -97,23 +100,93 @@ def finish_add(device: dict[str, Any], now: float) -> None:
     version = add["version"]
     device["operation"] = None
     # A version that ran earlier is only present, and is added again for a downgrade.
-    device["packages"] = [
-        item for item in device["packages"] if (item["version"], item["state"]) != (version, "inactive")
-    ]
+    file = _get_file(device, path)
+    size = get_size(file)
+    for package in device["packages"] if version else ():
+        package.setdefault("size", size)  # the releases of one platform are of about the same size
+    for package in [item for item in device["packages"] if (item["version"], item["state"]) == (version, "inactive")]:
+        device["packages"].remove(package)
+        _free(_list_receivers(device), package["size"])
     is_new = bool(version) and all(package["version"] != version for package in device["packages"])
     record = {"file": path, "begun": add["startedAt"], "ended": add["until"], "uuid": add["uuid"]}
     device.setdefault("history", []).append(record | {"status": "succ" if is_new else "fail"})
     if not is_new:
         return
-    device["packages"].append({"version": version, "state": "added", "file": path, "addedAt": add["until"]})
+    device["packages"].append(
+        {"version": version, "state": "added", "file": path, "addedAt": add["until"], "size": size}
+    )
     if device.get("gnoi", {}).get("layout") == "individual":
         device["gnoi"]["standbyVersions"].append(version)
-    file = _get_file(device, path)
     if file.get("header", {}).get("fail_activation"):
         device["gnoi"]["failing"].append(version)
-    size = get_size(file)
-    for index, receiver in enumerate((*device["supervisors"], *device.get("members", ()))):
-        receiver["flashFree"] -= 2 * size if index else size
+    for index, receiver in enumerate(_list_receivers(device)):
+        has_image = not index or file.get("isDistributed")
+        receiver["flashFree"] -= size if has_image else 2 * size
+    file["isDistributed"] = True
+
+
+def get_package_name(version: str) -> str:
+    """Return the name of the one package that stands for all of a version's."""
+    return f"cat9k-rpbase.{'.'.join(version.split('.')[:3])}.SPA.pkg"
+
+
+def get_packages_size(package: dict[str, Any]) -> int:
+    """Return the size of an entry of `packages` on each supervisor and stack member."""
+    return int(package.get("size", _PACKAGES_BYTES))
+
+
+def remove_version(device: dict[str, Any], version: str) -> bool:
+    """Remove the packages and the image of a version that is neither running nor committed. Return True on success."""
+    found = [item for item in _list_unused(device) if item["version"] == version]
+    for package in found:
+        _remove_packages(device, package)
+        remove_file(device, package["file"], is_everywhere=True)
+    return bool(found)
+
+
+def remove_inactive(device: dict[str, Any]) -> bool:
+    """Remove each unused version, and every image, whoever copied it (nautobot-upgrades). Return True."""
+    for package in _list_unused(device):
+        _remove_packages(device, package)
+    for name in [name for name in device.get("files", {}) if name.endswith(".bin")]:
+        remove_file(device, f"flash:{name}", is_everywhere=True)
+    return True
+
+
+def remove_file(device: dict[str, Any], path: str, *, is_everywhere: bool) -> bool:
+    """Remove a file or an unused package from the active supervisor, or from all. Return True if it existed."""
+    name = get_name(path)
+    if package := next((item for item in _list_unused(device) if get_package_name(item["version"]) == name), None):
+        _remove_packages(device, package)
+        return True
+
+    file = device.get("files", {}).pop(name, None)
+    if file is None:
+        return False
+    receivers = _list_receivers(device)
+    _free(receivers if is_everywhere and file.get("isDistributed") else receivers[:1], get_size(file))
+    device.setdefault("removed", []).append(path)
+    return True
+
+
+def _list_unused(device: dict[str, Any]) -> list[dict[str, Any]]:
+    used = (device["running"], device["committed"], device["pending"])
+    return [package for package in device["packages"] if package["version"] not in used]
+
+
+def _remove_packages(device: dict[str, Any], package: dict[str, Any]) -> None:
+    device["packages"].remove(package)
+    _free(_list_receivers(device), get_packages_size(package))
+    device.setdefault("removed", []).append(package["version"])
+
+
+def _list_receivers(device: dict[str, Any]) -> list[dict[str, Any]]:
+    return [*device["supervisors"], *device.get("members", ())]
+
+
+def _free(receivers: list[dict[str, Any]], size: int) -> None:
+    for receiver in receivers:
+        receiver["flashFree"] = min(receiver["flashFree"] + size, receiver["flashTotal"])
 
 
 def _get_file(device: dict[str, Any], path: str) -> dict[str, Any]:

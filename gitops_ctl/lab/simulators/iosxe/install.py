@@ -1,4 +1,4 @@
-"""The install RPCs of a simulated switch: add, activate, commit and abort.
+"""The install RPCs of a simulated switch: add, activate, commit, abort and remove.
 
 They follow what bforejt/nautobot-upgrades and stratoweave/stratoweave (pull request 554) saw on devices:
 
@@ -18,7 +18,7 @@ from gitops_ctl.lab.simulators.netconf.errors import RpcFailure
 
 _NAMESPACE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-install-rpc"
 INSTALL_REQUESTS: Final = tuple(
-    f"{{{_NAMESPACE}}}{name}" for name in ("install", "activate", "install-commit", "abort")
+    f"{{{_NAMESPACE}}}{name}" for name in ("install", "activate", "install-commit", "abort", "remove")
 )
 
 
@@ -35,6 +35,8 @@ def run_install_request(device: dict[str, Any], request: etree._Element, *, now:
             _activate(device, leaves, now)
         case "install-commit":
             _commit(device, leaves["uuid"], now, commit_s)
+        case "remove":
+            _remove(device, leaves, now)
         case _:
             _abort(device, leaves["uuid"], now)
 
@@ -47,8 +49,7 @@ def _add(device: dict[str, Any], leaves: dict[str, str], now: float) -> None:
 
 
 def _activate(device: dict[str, Any], leaves: dict[str, str], now: float) -> None:
-    builds = {".".join(name.split(".")[:5]): name for name in software.list_installed(device)}
-    version = builds.get(leaves.get("version", ""), "")
+    version = _find_version(device, leaves.get("version", ""))
     software.record(device, "Activate", {"version": version, "standby": False, "noReboot": False}, now=now)
     if _is_busy(device):
         return
@@ -83,6 +84,29 @@ def _abort(device: dict[str, Any], uuid: str, now: float) -> None:
     if is_uncommitted:
         device["autoAbort"] = None
         software.activate(device, device["committed"], standby=False, no_reboot=False, now=now)
+
+
+def _remove(device: dict[str, Any], leaves: dict[str, str], now: float) -> None:
+    if len(leaves.keys() & {"version", "path", "inactive"}) != 1:
+        raise RpcFailure("invalid-value", "give one of version, path and inactive")
+    if _is_busy(device):
+        return
+
+    if device.get("failsRemoval"):
+        succeeded = False
+    elif "version" in leaves:
+        succeeded = flash.remove_version(device, _find_version(device, leaves["version"]))
+    elif "path" in leaves:
+        succeeded = flash.remove_file(device, leaves["path"], is_everywhere=True)
+    else:
+        succeeded = flash.remove_inactive(device)
+    _record_result(device, leaves["uuid"], now, succeeded=succeeded)
+
+
+def _find_version(device: dict[str, Any], build: str) -> str:
+    """Return the installed version that the install manager lists under this name, or ""."""
+    names = software.list_installed(device)
+    return next((name for name in names if state.spell_version(device, name).split(".")[:5] == build.split(".")), "")
 
 
 def _is_busy(device: dict[str, Any]) -> bool:

@@ -21,6 +21,7 @@ from lxml import etree
 
 from gitops_ctl.lab.simulators.iosxe import flash
 from gitops_ctl.lab.simulators.iosxe.protocol_models import PROTOCOLS
+from gitops_ctl.lab.simulators.iosxe.state import spell_version
 from gitops_ctl.lab.simulators.iosxe.xml_builder import CISCO, XmlBuilder
 
 __all__ = ["CISCO", "build_configuration", "build_operational_data", "list_rommon", "sum_reserved"]
@@ -135,9 +136,10 @@ def _build_install(device: dict[str, Any]) -> etree._Element:
         location = xml.add_child(xml.root, "install-location-information")
         xml.add_leaves(location, fru="fru-rp", slot=slot, bay=0, chassis=chassis)
         if (chassis, slot) == (1, 0):
-            _add_image_files(xml, location, device)
+            _add_software_files(xml, location, device)
         for name, state, file in packages:
-            _add_version(xml, location, name, state=state, file=file)
+            entry = _add_version(xml, location, spell_version(device, name), state=state, file=file)
+            _add_package_states(xml, entry, name, state=state, file=file)
         oper = xml.add_child(location, "oper-state")
         timer = xml.add_child(oper, "auto-abort-timer")
         if running := device["autoAbort"]:
@@ -160,26 +162,47 @@ def _build_install(device: dict[str, Any]) -> etree._Element:
     return xml.root
 
 
-def _add_image_files(xml: XmlBuilder, location: etree._Element, device: dict[str, Any]) -> None:
-    """List each image on flash with its version (live-data). No capture has an image that was never added."""
-    for name, file in device.get("files", {}).items():
-        if header := file.get("header"):
-            entry = xml.add_path(
-                location, "install-packages", pkg_dir=_FLASH_DIRECTORY, pkg_name=name, ios_dir="flash:"
-            )
-            xml.add_path(entry, "pkg-data", version=f"{header['version']}..IOSXE", pkg_size=flash.get_size(file))
-            xml.add_leaves(entry, cisco_image_name=header.get("name", name), pkg_action="install-package-action-none")
+def _add_software_files(xml: XmlBuilder, location: etree._Element, device: dict[str, Any]) -> None:
+    """List each image and package at the top of flash with its size and version, even if unverified (live-data).
+
+    No capture has an image that was never added, or one that is cut off.
+    """
+    for name, file in _list_files(device).items():
+        header = file.get("header", {})
+        if "/" in name or not (header or name.endswith(".bin")):
+            continue
+        entry = xml.add_path(location, "install-packages", pkg_dir=_FLASH_DIRECTORY, pkg_name=name, ios_dir="flash:")
+        version = f"{spell_version(device, header['version'])}..IOSXE" if header else ""
+        xml.add_path(entry, "pkg-data", version=version, pkg_size=flash.get_size(file))
+        xml.add_leaves(entry, cisco_image_name=header.get("name", name), pkg_action="install-package-action-none")
 
 
-def _add_version(xml: XmlBuilder, location: etree._Element, name: str, *, state: str, file: str) -> None:
+def _list_files(device: dict[str, Any]) -> dict[str, Any]:
+    """Return the files on the active supervisor's flash by name, with the packages of its versions."""
+    packages = {
+        flash.get_package_name(item["version"]): {
+            "size": flash.get_packages_size(item),
+            "header": {"version": item["version"]},
+            "modified": item["addedAt"],
+        }
+        for item in device["packages"]
+    }
+    return {**packages, **device.get("files", {})}
+
+
+def _add_version(xml: XmlBuilder, location: etree._Element, name: str, *, state: str, file: str) -> etree._Element:
     version, _, extension = name.rpartition(".")
     entry = xml.add_child(location, "install-version-info")
     xml.add_leaves(
         entry, version=version, version_extension=extension, current=f"install-version-state-{_STATES[state]}"
     )
     xml.add_leaves(entry, src_filename=file)
+    return entry
+
+
+def _add_package_states(xml: XmlBuilder, entry: etree._Element, name: str, *, state: str, file: str) -> None:
     # The image is listed beside the packages unpacked from it (cisco-virtual-kubelet, swim/install.json).
-    for kind, package in (("img", file.rpartition(":")[2]), ("pkg", f"cat9k-rpbase.{version}.SPA.pkg")):
+    for kind, package in (("img", file.rpartition(":")[2]), ("pkg", flash.get_package_name(name))):
         if package:
             info = xml.add_child(entry, "install-package-state-info")
             xml.add_leaves(info, package_type=f"install-pkg-{kind}", pkg_dir=_FLASH_DIRECTORY, pkg_name=package)
@@ -242,7 +265,7 @@ def _build_filesystems(device: dict[str, Any]) -> etree._Element:
             xml.add_leaves(partition, name=name, total_size=total, used_size=total - free)
             xml.add_leaves(partition, is_primary=str(name == "flash:").lower(), is_writable="true")
             if name == "flash:":
-                _add_files(xml, partition, device, device.get("files", {}) if slot == 0 else {})
+                _add_files(xml, partition, device, _list_files(device) if slot == 0 else {})
     return xml.root
 
 
@@ -251,9 +274,11 @@ def _add_files(xml: XmlBuilder, partition: etree._Element, device: dict[str, Any
 
     Paths start with the mount point (cisco-virtual-kubelet, swim/flash.json).
     """
+    # Sizes were in KB until the model's revision of July 2022.
+    unit = 1024 if device["running"].startswith("17.08.") else 1
     for name, file in {"packages.conf": {"modified": 0}, **files}.items():
         entry = xml.add_child(partition, "partition-content")
-        size = flash.get_size(file)
+        size = flash.get_size(file) // unit
         xml.add_leaves(entry, full_path=f"{flash.MOUNT}/{name}", size=size, type="file")
         xml.add_leaves(entry, modified_time=_format_time(device, file["modified"]))
 

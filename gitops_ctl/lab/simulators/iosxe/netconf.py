@@ -142,6 +142,7 @@ class OperationalSession:
             for details in fault["errors"]:
                 _add_error(reply, details)
         elif name == "get":
+            self._log_listing(operation)
             trees = models.build_operational_data(
                 self._file.read(), now=self._now(), roots=_list_filter_roots(operation)
             )
@@ -163,6 +164,12 @@ class OperationalSession:
             etree.SubElement(reply, f"{{{NETCONF}}}ok")
         else:
             _add_error(reply, {"tag": "operation-not-supported", "message": f"{name} is not supported"})
+
+    def _log_listing(self, operation: etree._Element) -> None:
+        """Count a read of a partition's files without their keys, for which a Catalyst 9300 logs SELinux denials."""
+        if any(not entry.findtext("{*}full-path") for entry in operation.iterfind(".//{*}partition-content")):
+            with self._file.change() as device:
+                device["listings"] = device.get("listings", 0) + 1
 
     def _add_data(
         self, reply: etree._Element, trees: list[etree._Element], operation: etree._Element, fault: dict[str, Any]

@@ -12,7 +12,7 @@ from gitops_ctl.devices.access.netconf.reply import BASE
 from gitops_ctl.devices.drivers.iosxe.config.facts import PLATFORM_MODULES
 from gitops_ctl.devices.drivers.iosxe.operational.ping import PING_RPC
 from gitops_ctl.devices.drivers.iosxe.session import CISCO_IA, CLI_RPC
-from gitops_ctl.lab.simulators.iosxe import models
+from gitops_ctl.lab.simulators.iosxe import app_hosting, models
 from gitops_ctl.lab.simulators.iosxe.command_line import is_reachable
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
 from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
@@ -42,6 +42,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
             f"{{{CISCO_IA}}}save-config": self._save_config,
             f"{{{CLI_RPC}}}config-ios-cli-rpc": self._enter_cli,
             f"{{{PING_RPC}}}ip-ping-action": self._start_ping,
+            f"{{{app_hosting.RPC}}}delete": self._delete_file,
             **dict.fromkeys(INSTALL_REQUESTS, self._run_install),
         }
 
@@ -93,6 +94,11 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         with self._device.change_software() as device:
             run_install_request(device, request, now=self._device.clock.wall().timestamp())
         return OK
+
+    def _delete_file(self, _datastores: SwitchDatastores, request: etree._Element) -> str:
+        with self._device.change_software() as device:
+            result = app_hosting.delete_file(device, request)
+        return f'<result xmlns="{app_hosting.RPC}">{escape(result)}</result>'
 
     def _start_ping(self, datastores: SwitchDatastores, request: etree._Element) -> str:
         if tuple(map(int, self._device.profile.release.split(".")[:2])) < (17, 15):

@@ -7,6 +7,7 @@ and sizes are bytes.
 
 import fcntl
 import os
+import re
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -191,6 +192,11 @@ def _build_uplinks() -> dict[str, Any]:
             for number, name in enumerate(names, start=1)
         ],
     }
+
+
+def spell_version(device: dict[str, Any], version: str) -> str:
+    """Return a version as the install manager lists it. A Catalyst 9400 omits the letter of 17.15.01a."""
+    return re.sub(r"[a-z]", "", version) if device["platform"].startswith("C94") else version
 
 
 def advance_time(device: dict[str, Any], now: float) -> None:

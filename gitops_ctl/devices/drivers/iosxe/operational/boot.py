@@ -16,10 +16,10 @@ IGNORE_STARTUP: Final = "SWITCH_IGNORE_STARTUP_CFG"
 VARIABLES: Final = ("BOOT", "MANUAL_BOOT", "BOOTMODE", IGNORE_STARTUP, "BAUD")
 """BAUD is always set. It tells a device without a BOOT variable from one that lists no variables."""
 
-_SHOWN_NAMES: Final = {"Manual Boot": "MANUAL_BOOT", "Boot Mode": "BOOTMODE"}
+_SHOWN_NAMES: Final = {"BOOT path-list": "BOOT", "Manual Boot": "MANUAL_BOOT", "Boot Mode": "BOOTMODE"}
 _SHOWN_MEMBER: Final = re.compile(r"Switch ([0-9]+)")
 _SHOWN_VARIABLE: Final = re.compile(
-    r"(BOOT|MANUAL_BOOT|BOOTMODE|Manual Boot|Boot Mode)(?: variable)? *(?:= *(.*)|does not exist)"
+    r"(BOOT|BOOT path-list|MANUAL_BOOT|BOOTMODE|Manual Boot|Boot Mode)(?: variable)? *(?:[=:] *(.*)|does not exist)"
 )
 _SHOWN_REGISTER: Final = re.compile(r"Configuration register is .*0x([0-9a-f]+)", re.IGNORECASE)
 _ROMVAR: Final = re.compile(rf'^ *{IGNORE_STARTUP} *= *"?1', re.MULTILINE)

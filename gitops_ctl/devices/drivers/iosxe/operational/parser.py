@@ -39,6 +39,7 @@ from gitops_ctl.devices.model.neighbors import (
     NeighborRole,
     select_addresses,
 )
+from gitops_ctl.devices.model.versions import parse_named_release, restore_letter
 
 NOT_IN_MODEL: Final = ("unknown-element", "unknown-namespace")
 """The error tags with which a device refuses a node that its models lack."""
@@ -200,7 +201,7 @@ def parse_install_state(trees: XmlTrees) -> DeviceReading[InstallState]:
     state = InstallState(
         running=running,
         committed=bool(running) and all(location.committed for location in locations),
-        versions=_merge_versions(reader, locations),
+        versions=_name_booted(_merge_versions(reader, locations), running, booted[1] if booted else ""),
         operation=any(location.operation for location in locations),
         timer=any(location.timer for location in locations),
         mode=mode,
@@ -212,6 +213,14 @@ def parse_install_state(trees: XmlTrees) -> DeviceReading[InstallState]:
         now=_parse_time(_get_system_leaf(hardware, "current-time")),
     )
     return DeviceReading(state, tuple(reader.gaps))
+
+
+def _name_booted(versions: tuple[SoftwareVersion, ...], running: str, booted: str) -> tuple[SoftwareVersion, ...]:
+    """Give the running version the letter of the booted release, if the install manager omits it."""
+    lettered = restore_letter(running, [booted])
+    return tuple(
+        replace(item, lettered_name=lettered) if lettered and item.name == running else item for item in versions
+    )
 
 
 def _get_system_leaf(hardware: etree._Element | None, name: str) -> str:
@@ -282,7 +291,13 @@ def _parse_version(reader: LeafReader, row: etree._Element, subject: str, *, is_
     if state is VersionState.PENDING and is_idle and packages == {"install-state-added"}:
         # IOS-XE lists an added image as in-progress until it is activated; only its packages tell the two apart.
         state = VersionState.ADDED
-    return SoftwareVersion(name, state, get_leaf(row, "src-filename")) if base and state is not None else None
+    if not base or state is None:
+        return None
+
+    # A Catalyst 9400 lists 17.15.1a as 17.15.01. The names of the packages, unlike that of the image, are Cisco's.
+    files = tuple(get_leaf(package, "pkg-name") for package in iter_entries(row, "install-package-state-info"))
+    lettered = restore_letter(name, (parse_named_release(file) for file in files if file.endswith(".pkg")))
+    return SoftwareVersion(name, state, get_leaf(row, "src-filename"), files, lettered)
 
 
 def get_version_name(row: etree._Element) -> str:

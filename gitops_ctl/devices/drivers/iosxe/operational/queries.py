@@ -22,11 +22,18 @@ from gitops_ctl.devices.access.operational.model import (
     InstallState,
     Platform,
     SavedConfiguration,
+    SoftwareFile,
 )
 from gitops_ctl.devices.drivers.iosxe.operational import health
 from gitops_ctl.devices.drivers.iosxe.operational.addressing import ADDRESSING_FILTER, parse_addressing
 from gitops_ctl.devices.drivers.iosxe.operational.boot import VARIABLES, NextBoot, parse_next_boot
-from gitops_ctl.devices.drivers.iosxe.operational.files import add_package_details, parse_flash_file
+from gitops_ctl.devices.drivers.iosxe.operational.files import (
+    add_package_details,
+    build_files_filter,
+    list_probe_paths,
+    parse_flash_file,
+    parse_software_files,
+)
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     DISCOVERY_FILTERS,
     MODELS,
@@ -61,10 +68,6 @@ _FILTERS: Final = {
 _UNSAVED_FILTER: Final = (
     "<device-hardware-data{ns}><device-hardware><device-system-data><unsaved-config/></device-system-data>"
     "</device-hardware></device-hardware-data>"
-)
-_FILES_FILTER: Final = (
-    "<cisco-platform-software{ns}><q-filesystem><fru/><slot/><bay/><chassis/><partitions><name/><partition-content>"
-    "<full-path/><size/><type/><modified-time/></partition-content></partitions></q-filesystem></cisco-platform-software>"
 )
 _PACKAGES_FILTER: Final = (
     "<install-oper-data{ns}><install-location-information><fru/><slot/><bay/><chassis/><install-packages/>"
@@ -139,11 +142,28 @@ async def read_platform_info(session: NetconfSession, declared: str = "") -> Dev
 
 
 async def read_flash_file(session: NetconfSession, path: str) -> DeviceReading[FlashFile]:
-    """Read the size and modification time of a file, and what the install manager knows about it."""
-    files = _build_filter("platform-software-oper", _FILES_FILTER)
-    trees, error_text = await try_read(session.get(files, _build_filter("install-oper", _PACKAGES_FILTER)))
-    reading = _add_gap(parse_flash_file(trees, path), error_text)
-    return DeviceReading(add_package_details(reading.value, trees, get_basename(path)), reading.gaps)
+    """Read the size and modification time of a file, and what the install manager knows about it.
+
+    The file is asked for by its key. Only if that proves nothing is its partition listed.
+    """
+    packages = _build_filter("install-oper", _PACKAGES_FILTER)
+    known, error_text = await try_read(session.get(*_build_filters("platform-software-oper"), packages))
+    reading = _add_gap(parse_flash_file(known, path), error_text)
+
+    probes = list_probe_paths(known, path)
+    for keys in (probes, []) if probes else ([],):
+        subtree = build_files_filter(known, path, keys)
+        if subtree is None or reading.is_complete:
+            break
+        trees, error_text = await try_read(session.get(subtree))
+        reading = _add_gap(parse_flash_file(trees, path), error_text)
+    return DeviceReading(add_package_details(reading.value, known, get_basename(path)), reading.gaps)
+
+
+async def read_software_files(session: NetconfSession) -> DeviceReading[tuple[SoftwareFile, ...]]:
+    """Read the images, patches and packages on flash from the install manager, which lists no partition."""
+    trees, error_text = await try_read(session.get(_build_filter("install-oper", _PACKAGES_FILTER)))
+    return _add_gap(parse_software_files(trees), error_text)
 
 
 async def read_next_boot(session: NetconfSession) -> DeviceReading[list[NextBoot]]:

@@ -1,25 +1,29 @@
 """Copies the image to the flash of a device without gNOI, before the install is claimed.
 
 The copy has no claim, because repeating it does no harm. So a pause stops it, and a lost connection only delays the
-upgrade.
+upgrade. Only a lack of progress times it out: https://github.com/ktbyers/netmiko/issues/491 reports three hours.
 """
 
 import asyncio
+from collections.abc import Callable, Coroutine
 from contextlib import aclosing
 from dataclasses import replace
+from typing import Any, Final, TypeAlias
 
-from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.conditions import Condition, get_condition
 from gitops_ctl.core.errors import Conflict, GitopsError, Unavailable
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.gnoi.install_stream import InstallParameters
 from gitops_ctl.devices.access.images.flash_copy import build_copy_path
 from gitops_ctl.devices.access.operational.model import FlashFile, find_installed
+from gitops_ctl.devices.access.timeouts import ProgressDeadline
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker import status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
 from gitops_ctl.devices.upgrades.worker.deadlines import get_install_timeout_s
 from gitops_ctl.devices.upgrades.worker.flash_path import COPIED
-from gitops_ctl.devices.upgrades.worker.gate import GateClosed, StepTimeout, run_while_allowed
+from gitops_ctl.devices.upgrades.worker.gate import GateClosed, StepTimeout, run_while_allowed, start_deadline
 from gitops_ctl.devices.upgrades.worker.model import ClaimDenial, PatchBuilder, StepResult, UpgradeObservation
 from gitops_ctl.devices.upgrades.worker.netconf_session import iter_verified_chunks, require_shell
 from gitops_ctl.devices.upgrades.worker.progress import ProgressReporter
@@ -28,37 +32,50 @@ from gitops_ctl.devices.upgrades.worker.steps.observe import connect_netconf, co
 from gitops_ctl.devices.upgrades.worker.steps.preconditions import check_before_claim
 from gitops_ctl.devices.upgrades.worker.steps.start import get_image_spec
 
+Transfer: TypeAlias = Callable[
+    [StepContext, Upgrade, ProgressDeadline], Coroutine[Any, Any, PatchBuilder | ClaimDenial]
+]
+_COPY_FAILED: Final = "CopyFailed"
+
 
 async def copy_image(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
     """Put the image on the device, if `stage` could be claimed now. The result records the file, or has a denial."""
+    return await run_transfer(ctx, observed, stage, _copy_if_missing)
+
+
+async def run_transfer(ctx: StepContext, observed: UpgradeObservation, stage: str, transfer: Transfer) -> StepResult:
+    """Run a transfer that has no claim, if `stage` could be claimed now. It may take hours, as long as it advances."""
     observed, denial = await check_before_claim(ctx, observed, stage)
     if denial:
         return StepResult(finding=denial, observed=observed)
 
     upgrade = observed.upgrade
     limit_s = get_install_timeout_s(upgrade)
+    deadline = start_deadline(ctx, upgrade, limit_s)
     try:
-        response = await run_while_allowed(ctx, upgrade, _copy_if_missing(ctx, upgrade), seconds=limit_s)
+        outcome = await run_while_allowed(ctx, upgrade, transfer(ctx, upgrade, deadline), deadline=deadline)
     except GateClosed:
         return StepResult()
     except StepTimeout:
-        message = f"the copy took over {limit_s} s: raise installTimeoutSeconds, or configure `ip ssh bulk-mode`"
-        denial = ClaimDenial("InstallTimeout", message, is_final=True)
+        outcome = ClaimDenial("InstallTimeout", f"the copy did not advance for {limit_s} s", is_final=True)
     except Conflict:
         raise
     except GitopsError as error:
-        denial = ClaimDenial("CopyFailed", error.message)
-    else:
-        return StepResult(response=response, observed=observed)
+        # A wait for something else, before a long copy, must not use up the time for its next attempts.
+        blocked = get_condition(upgrade.status, status.CLAIM_BLOCKED) or {}
+        has_waited = get_str(blocked, "status") == "True" and get_str(blocked, "reason") != _COPY_FAILED
+        outcome = ClaimDenial(_COPY_FAILED, error.message, is_timed=not has_waited)
+    if not isinstance(outcome, ClaimDenial):
+        return StepResult(response=outcome, observed=observed)
 
     # The progress has changed the status, and a denial is only written to the latest version.
     latest = await ctx.store.get_upgrade(upgrade.namespace, upgrade.name)
     if latest is None or latest.uid != upgrade.uid:
         return StepResult()
-    return StepResult(finding=denial, observed=replace(observed, upgrade=latest))
+    return StepResult(finding=outcome, observed=replace(observed, upgrade=latest))
 
 
-async def _copy_if_missing(ctx: StepContext, upgrade: Upgrade) -> PatchBuilder:
+async def _copy_if_missing(ctx: StepContext, upgrade: Upgrade, deadline: ProgressDeadline) -> PatchBuilder:
     spec = get_image_spec(upgrade)
     path = build_copy_path(spec.sha256)
     async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
@@ -70,8 +87,8 @@ async def _copy_if_missing(ctx: StepContext, upgrade: Upgrade) -> PatchBuilder:
         raise Unavailable(earlier.gap_summary, subject=upgrade.device_name)
 
     # A long copy can succeed and still lose its connection, so a file of the right size is read back first.
-    if earlier.value.size != spec.size or await _hash_file(ctx, upgrade, path) != spec.sha256:
-        await _upload(ctx, upgrade, path)
+    if earlier.value.size != spec.size or await _hash_file(ctx, upgrade, path, deadline) != spec.sha256:
+        await _upload(ctx, upgrade, path, deadline)
 
     async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
         file = await ctx.access.state_reader.read_flash_file(session, path)
@@ -81,21 +98,22 @@ async def _copy_if_missing(ctx: StepContext, upgrade: Upgrade) -> PatchBuilder:
     return lambda latest: _record_copy(ctx, latest, path, file.value)
 
 
-async def _hash_file(ctx: StepContext, upgrade: Upgrade, path: str) -> str:
+async def _hash_file(ctx: StepContext, upgrade: Upgrade, path: str, deadline: ProgressDeadline) -> str:
     async with connect_software(ctx.deps, ctx.access) as session:
-        return await session.hash_file(path, limiter=ctx.create_limiter(upgrade))
+        return await session.hash_file(path, limiter=ctx.create_limiter(upgrade, deadline))
 
 
-async def _upload(ctx: StepContext, upgrade: Upgrade, path: str) -> None:
+async def _upload(ctx: StepContext, upgrade: Upgrade, path: str, deadline: ProgressDeadline) -> None:
     """Send the image from the spool with SCP, and publish the progress. The device's lock is not held."""
     shell = require_shell(ctx.access.shell)
     spec = get_image_spec(upgrade)
-    async with ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=ctx.create_limiter(upgrade)) as image:
+    limiter = ctx.create_limiter(upgrade, deadline)
+    async with ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=limiter) as image:
         reporter = ProgressReporter(ctx.store, upgrade, total=image.size, clock=ctx.deps.clock)
         await reporter.report_start(f"copying the image to {path}")
 
         parameters = InstallParameters(upgrade.target_version, image.size, spec.sha256)
-        limiter = ctx.create_limiter(upgrade)
+        limiter = ctx.create_limiter(upgrade, deadline)
         chunks = iter_verified_chunks(parameters, image, limiter=limiter, on_progress=reporter.on_progress)
         reporting = asyncio.create_task(reporter.run())
         try:

@@ -293,7 +293,9 @@ def _find_foreign_activity(upgrade: Upgrade, stage: str, device: DeviceObservati
     if stage in ACTIVATIONS:
         return device.quiescence_problem
     state = device.install.value
-    others = tuple(version for version in state.versions if not matches_target(version.name, upgrade.target_version))
+    others = tuple(
+        version for version in state.versions if not matches_target(version.true_name, upgrade.target_version)
+    )
     return replace(device, install=DeviceReading(replace(state, versions=others), ())).quiescence_problem
 
 

@@ -41,13 +41,13 @@ async def release_abandoned(ctx: StepContext, observed: UpgradeObservation, _act
 async def release_foreign(ctx: StepContext, observed: UpgradeObservation) -> None:
     """Settle the journal claims and release the Lease of an upgrade that is not bound to this worker.
 
-    The claims are settled once its outcome is proven or attested. The Lease is released once the outcome is proven, or
-    the upgrade was stopped before its first claim.
+    The claims are settled once its outcome is proven or attested. The Lease is released once the outcome is proven, Git
+    gave up the device, or the upgrade was stopped before its first claim.
     """
     upgrade = observed.upgrade
     if upgrade.is_outcome_resolved or upgrade.recovery is not None:
         await _settle_journal(ctx.deps.journal, upgrade)
-    if upgrade.is_outcome_resolved or is_abandoned(ctx.deps.journal, observed):
+    if upgrade.is_outcome_resolved or upgrade.is_device_removed or is_abandoned(ctx.deps.journal, observed):
         await ctx.access.maintenance.release(upgrade)
 
 

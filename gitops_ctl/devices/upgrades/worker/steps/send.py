@@ -25,16 +25,19 @@ from gitops_ctl.devices.upgrades.worker import responses, status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
 from gitops_ctl.devices.upgrades.worker.deadlines import get_install_timeout_s, get_transfer_deadline
 from gitops_ctl.devices.upgrades.worker.flash_path import get_flash_path
+from gitops_ctl.devices.upgrades.worker.flash_work import FLASH_CLEANED, STAGED_CHECKED, is_pending
 from gitops_ctl.devices.upgrades.worker.gate import (
     GateClosed,
     StepTimeout,
     reobserve_upgrade,
     run_while_allowed,
+    start_deadline,
     watch_gate,
 )
 from gitops_ctl.devices.upgrades.worker.model import ClaimDenial, Requeue, StepResult, UpgradeAction, UpgradeObservation
 from gitops_ctl.devices.upgrades.worker.progress import ProgressReporter
 from gitops_ctl.devices.upgrades.worker.steps.claim import claim_commit, claim_stage
+from gitops_ctl.devices.upgrades.worker.steps.clean_flash import clean_flash
 from gitops_ctl.devices.upgrades.worker.steps.compare import record_baseline
 from gitops_ctl.devices.upgrades.worker.steps.copy_image import copy_image
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import MEMBER_MISSING, find_missing_members
@@ -47,6 +50,7 @@ from gitops_ctl.devices.upgrades.worker.steps.preconditions import (
     check_unchanged,
     check_unexpired,
 )
+from gitops_ctl.devices.upgrades.worker.steps.staged_image import verify_staged
 from gitops_ctl.devices.upgrades.worker.steps.start import get_image_spec
 
 
@@ -60,13 +64,22 @@ async def send_stage(ctx: StepContext, observed: UpgradeObservation, action: Upg
         if denial := await record_baseline(ctx, observed.upgrade):
             return StepResult(finding=denial)
         return await send_activation(ctx, observed, action.stage)
+    return await _advance_install(ctx, observed, action.stage)
 
-    # An install. Without gNOI, the image is first copied to the flash, and a later step adds it from there.
+
+async def _advance_install(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
+    # The image's first check has found what earlier upgrades have left on flash.
+    if is_pending(observed.upgrade, FLASH_CLEANED):
+        return await clean_flash(ctx, observed, stage)
+    if is_pending(observed.upgrade, STAGED_CHECKED):
+        return await verify_staged(ctx, observed, stage)
+
+    # Without gNOI, the image is first copied to the flash, and a later step adds it from there.
     if get_flash_path(observed.upgrade):
-        return await send_add(ctx, observed, action.stage)
+        return await send_add(ctx, observed, stage)
     if ctx.access.uses_gnoi:
-        return await send_install(ctx, observed, action.stage)
-    return await copy_image(ctx, observed, action.stage)
+        return await send_install(ctx, observed, stage)
+    return await copy_image(ctx, observed, stage)
 
 
 async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
@@ -242,9 +255,10 @@ async def _open_image(ctx: StepContext, upgrade: Upgrade, stack: AsyncExitStack,
     `stack` closes it. Raises the errors of `run_while_allowed`.
     """
     spec = get_image_spec(upgrade)
+    deadline = start_deadline(ctx, upgrade, timeout_s)
     limiter = ctx.create_limiter(upgrade)
     image = ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=limiter)
-    return await run_while_allowed(ctx, upgrade, stack.enter_async_context(image), seconds=timeout_s)
+    return await run_while_allowed(ctx, upgrade, stack.enter_async_context(image), deadline=deadline)
 
 
 async def _stream_image(
@@ -259,7 +273,8 @@ async def _stream_image(
     parameters = InstallParameters(upgrade.target_version, image.size, get_image_spec(upgrade).sha256, standby=standby)
     left_s = _get_install_time_left_s(ctx, upgrade, stage)
     reporter = ProgressReporter(ctx.store, upgrade, total=image.size, clock=clock)
-    limits = InstallLimits(clock.boot_s() + left_s, ctx.create_limiter(upgrade), reporter.on_progress)
+    idle_s = get_install_timeout_s(upgrade)
+    limits = InstallLimits(clock.boot_s() + left_s, ctx.create_limiter(upgrade), reporter.on_progress, idle_s)
 
     background = (asyncio.create_task(reporter.run()), asyncio.create_task(watch_gate(ctx, upgrade)))
     try:

@@ -1,4 +1,7 @@
-"""Steps that settle a sent request, or end an upgrade, by observing the device. None of them changes it."""
+"""Steps that settle a sent request, or end an upgrade, by observing the device.
+
+None of them changes it, except that a success removes the image's copy from flash.
+"""
 
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -30,6 +33,7 @@ from gitops_ctl.devices.upgrades.worker.model import (
 from gitops_ctl.devices.upgrades.worker.refusals import is_resend_due
 from gitops_ctl.devices.upgrades.worker.responses import record_commit
 from gitops_ctl.devices.upgrades.worker.status import INSTALL_STAGES, StatusPatch, get_last_stage
+from gitops_ctl.devices.upgrades.worker.steps.clean_flash import remove_used_copy
 from gitops_ctl.devices.upgrades.worker.steps.compare import compare_with_baseline
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import (
     REACHABLE,
@@ -76,7 +80,7 @@ async def settle_install(ctx: StepContext, observed: UpgradeObservation, action:
         return _build_result(upgrade, device, verdict, phase=phase, now=ctx.now)
 
     installed = "standbySupervisorInstalled" if is_standby else "primarySupervisorInstalled"
-    version = device.install.value.list_matching(upgrade.target_version)[0].name
+    version = device.install.value.list_matching(upgrade.target_version)[0].true_name
     was_present = is_standby and not is_true(upgrade.status, "Transferred")
     types = ("Validated",) if was_present else ("Transferred", "Validated")
     conditions = [Condition(name, "True", reason, verdict.message) for name in types]
@@ -112,6 +116,9 @@ async def settle_activation(ctx: StepContext, observed: UpgradeObservation, _act
         return StepResult(refusal)
 
     verdict, comparison = await _compare_and_evaluate(ctx, observed, device)
+    if isinstance(verdict, EndUpgrade) and verdict.phase == "Succeeded":
+        await remove_used_copy(ctx, upgrade, device.install)
+
     phase = "RollingBack" if "installAbort" in upgrade.status else "AwaitingReachability"
     result = _build_result(upgrade, device, verdict, phase=phase, now=ctx.now)
     return replace(result, patch={**result.patch, **comparison})

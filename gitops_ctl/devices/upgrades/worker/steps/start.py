@@ -4,7 +4,7 @@ A failure to connect is retried until `installTimeoutSeconds` have passed. A fai
 """
 
 from collections.abc import Callable
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
@@ -13,11 +13,11 @@ from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.access.chassis import ChassisMismatch, ChassisUnknown
 from gitops_ctl.devices.access.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
-from gitops_ctl.devices.access.images.flash_copy import build_copy_path, list_whole_copies
 from gitops_ctl.devices.access.images.identity import ImageIdentity, check_image, read_identity
 from gitops_ctl.devices.access.images.spool import ImageSpec
 from gitops_ctl.devices.access.operational.model import get_inventory_state
 from gitops_ctl.devices.access.preflight import CheckStatus, PreflightCheck
+from gitops_ctl.devices.drivers.flash_plan import plan_flash, read_flash_contents
 from gitops_ctl.devices.drivers.readiness import UpgradeRequest, check_readiness
 from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import ACTIVATIONS, PREPARE_ONLY, Upgrade
@@ -32,7 +32,8 @@ from gitops_ctl.devices.upgrades.worker.deadlines import (
     has_passed,
 )
 from gitops_ctl.devices.upgrades.worker.flash_path import COPIED
-from gitops_ctl.devices.upgrades.worker.gate import GateClosed, StepTimeout, run_while_allowed
+from gitops_ctl.devices.upgrades.worker.flash_work import build_flash_request, list_flash_work
+from gitops_ctl.devices.upgrades.worker.gate import GateClosed, StepTimeout, run_while_allowed, start_deadline
 from gitops_ctl.devices.upgrades.worker.model import Requeue, StepResult, UpgradeAction, UpgradeObservation
 from gitops_ctl.devices.upgrades.worker.status import StatusPatch
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import find_missing_members
@@ -40,6 +41,15 @@ from gitops_ctl.devices.upgrades.worker.steps.observe import DeviceObservation, 
 from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
 
 _UNSUPPORTED_STRATEGIES: Final = ("ISSU",)
+
+
+@dataclass(frozen=True, slots=True)
+class _CheckedImage:
+    """An image in the spool, the checks of its version and of the flash, and the `work` that precedes its install."""
+
+    size: int
+    checks: tuple[PreflightCheck, ...]
+    work: tuple[Condition, ...]
 
 
 async def restore_claims(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
@@ -102,15 +112,18 @@ async def pin_image(ctx: StepContext, observed: UpgradeObservation, _action: Upg
     return await _check_download(ctx, observed.upgrade, partial(_record_image, ctx, observed.upgrade))
 
 
-async def _check_download(ctx: StepContext, upgrade: Upgrade, proceed: Callable[[int], StepResult]) -> StepResult:
-    """Get the image into the spool and check it. If it passes, return what `proceed` makes of its size."""
+async def _check_download(
+    ctx: StepContext, upgrade: Upgrade, proceed: Callable[[_CheckedImage], StepResult]
+) -> StepResult:
+    """Get the image into the spool and check it. If it passes, return what `proceed` makes of it."""
     spec = get_image_spec(upgrade)
     limit_s = get_install_timeout_s(upgrade)
     # A pinned image may be checked again long after the deadline, when the maintenance window opens.
     left_s = limit_s if spec.size else get_readiness_left_s(upgrade, ctx.now)
+    deadline = start_deadline(ctx, upgrade, left_s)
 
     try:
-        size, checks = await run_while_allowed(ctx, upgrade, _fetch_image(ctx, upgrade, spec), seconds=left_s)
+        image = await run_while_allowed(ctx, upgrade, _fetch_image(ctx, upgrade, spec), deadline=deadline)
     except GateClosed:
         return StepResult()
     except StepTimeout:
@@ -120,20 +133,20 @@ async def _check_download(ctx: StepContext, upgrade: Upgrade, proceed: Callable[
     except GitopsError as error:
         return retry_until_deadline(ctx, upgrade, error)
 
-    if failed := next((check for check in checks if check.is_blocking), None):
+    if failed := next((check for check in image.checks if check.is_blocking), None):
         return fail_preflight(ctx, upgrade, failed.reason, failed.message)
-    return proceed(size)
+    return proceed(image)
 
 
-def _record_image(ctx: StepContext, upgrade: Upgrade, size: int) -> StepResult:
-    pinned = Condition("ImageResolved", "True", "ImagePinned", f"{size} bytes with the plan's SHA-256")
+def _record_image(ctx: StepContext, upgrade: Upgrade, image: _CheckedImage) -> StepResult:
+    pinned = Condition("ImageResolved", "True", "ImagePinned", f"{image.size} bytes with the plan's SHA-256")
     patch: StatusPatch = {
         "phase": "Staging",
         "sourceDigest": f"sha256:{get_image_spec(upgrade).sha256}",
-        "sourceSize": size,
+        "sourceSize": image.size,
         "message": "",
     }
-    return StepResult(patch | status.set_conditions(upgrade, pinned, now=ctx.now))
+    return StepResult(patch | status.set_conditions(upgrade, pinned, *image.work, now=ctx.now))
 
 
 def get_image_spec(upgrade: Upgrade) -> ImageSpec:
@@ -181,7 +194,7 @@ async def _run_preflight(ctx: StepContext, upgrade: Upgrade) -> StepResult:
     if is_done and (upgrade.local_path or upgrade.is_preinstalled):
         return _succeed_without_change(ctx, upgrade, device.running)
     if is_done:
-        return await _check_download(ctx, upgrade, lambda _size: _succeed_without_change(ctx, upgrade, device.running))
+        return await _check_download(ctx, upgrade, lambda _image: _succeed_without_change(ctx, upgrade, device.running))
 
     patch = _describe_device(upgrade, device)
     if upgrade.is_preinstalled:
@@ -215,25 +228,18 @@ def _describe_device(upgrade: Upgrade, device: DeviceObservation) -> StatusPatch
     }
 
 
-async def _fetch_image(ctx: StepContext, upgrade: Upgrade, spec: ImageSpec) -> tuple[int, list[PreflightCheck]]:
-    """Download the image to the spool if needed. Return its size, and the checks of its version and of the flash."""
+async def _fetch_image(ctx: StepContext, upgrade: Upgrade, spec: ImageSpec) -> _CheckedImage:
+    """Download the image to the spool if needed, and check it against the device."""
     async with ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=ctx.create_limiter(upgrade)) as image:
         identity = await read_identity(image)
+    request = build_flash_request(upgrade, size=image.size, uses_gnoi=ctx.access.uses_gnoi)
     async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
-        install = await ctx.access.state_reader.read_install_state(session)
-        platform = await ctx.access.state_reader.read_platform_info(session)
-        copies: tuple[str, ...] = ()
-        if not ctx.access.uses_gnoi:
-            copy = await ctx.access.state_reader.read_flash_file(session, build_copy_path(spec.sha256))
-            copies = list_whole_copies(copy.value, image.size)
+        contents = (await read_flash_contents(ctx.access.driver, session, request.path)).value
 
-    target = upgrade.target_version
-    return image.size, [
-        check_image(identity, get_str(upgrade.spec, "imageSource", "url"), target=target, install=install.value),
-        ctx.access.upgrade_driver.check_flash_space(
-            platform, install, needed=image.size, target=target, present_on=copies
-        ),
-    ]
+    url = get_str(upgrade.spec, "imageSource", "url")
+    version = check_image(identity, url, target=request.target, install=contents.install.value)
+    plan = plan_flash(ctx.access.upgrade_driver, contents, request, accepted=upgrade.accepted_removals)
+    return _CheckedImage(image.size, (version, plan.space), tuple(list_flash_work(contents, request, plan)))
 
 
 def _succeed_without_change(ctx: StepContext, upgrade: Upgrade, running: str) -> StepResult:

@@ -98,6 +98,7 @@ class Run:
         *,
         rate: int | None = None,
         limit_s: float = 3600.0,
+        idle_s: float = 0.0,
         content: Bytes | None = None,
         sha256: str = "",
         known: tuple[str, ...] = (),
@@ -105,7 +106,9 @@ class Run:
         self.device, self.clock = Device(), SteppedClock()
         self.told: list[InstallProgress] = []
         order = InstallParameters("17.18.03", len(IMAGE), sha256 or hashlib.sha256(IMAGE).hexdigest())
-        terms = InstallLimits(self.clock.boot_s() + limit_s, ByteRateLimiter(rate, clock=self.clock), self.told.append)
+        terms = InstallLimits(
+            self.clock.boot_s() + limit_s, ByteRateLimiter(rate, clock=self.clock), self.told.append, idle_s
+        )
         image, call = content or Bytes(IMAGE), cast("InstallCall", self.device)
         stream = InstallStream(call, order, image, limits=terms, clock=self.clock, secrets=known)
         self.task = asyncio.create_task(stream.run())
@@ -304,3 +307,12 @@ async def test_cancelling_the_caller_tears_the_stream() -> None:
     with pytest.raises(asyncio.CancelledError):
         await run.task
     assert run.device.is_cancelled
+
+
+async def test_a_transfer_that_advances_outlasts_its_deadline() -> None:
+    run = Run(rate=len(IMAGE) // 400, limit_s=150, idle_s=150)
+    run.device.say(READY)
+    for _ in range(9):
+        await run.clock.advance(50)
+    assert not run.task.done()
+    assert isinstance(await run.outcome(VALIDATED), CallAccepted)

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 import yaml
 
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_RECREATE
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.upgrades.evaluate.approval import ApprovalState, evaluate_approval
@@ -203,3 +204,37 @@ async def test_a_refused_commit_that_is_pinned_is_asked_again_who_is_revoked() -
     assert not (await authority.authorize(RUNNING)).approval.revoked
     reader.found = pinned
     assert (await authority.authorize(RUNNING)).approval.revoked
+
+
+def declare_device(**annotations: str) -> GitDeclaration:
+    tree = {
+        "apiVersion": "cisco.vk/v1alpha1",
+        "kind": "CiscoDevice",
+        "metadata": {"name": "a", "annotations": annotations},
+    }
+    (document,) = load(yaml.safe_dump(tree).encode(), file="a.yaml").documents
+    return GitDeclaration(document, declared().revision)
+
+
+@pytest.mark.parametrize(
+    ("declaration", "is_deleted", "is_owned", "expected"),
+    [
+        (declare_device(**{ANNOTATION_RECREATE: "old-uid"}), False, True, True),
+        (declare_device(**{ANNOTATION_RECREATE: "earlier-uid"}), False, True, False),
+        (declare_device(), True, True, False),
+        (GitDeclaration(message="not declared"), True, True, True),
+        (GitDeclaration(message="not declared"), False, True, False),
+        (GitDeclaration(message="rejected", is_in_doubt=True), True, True, False),
+        (GitDeclaration(), True, True, False),
+        (GitDeclaration(message="no Sync"), True, False, False),
+    ],
+    ids=["replaced", "replaced before", "kubectl", "retired", "prune held", "in doubt", "not read", "not from Git"],
+)
+async def test_only_the_accepted_revision_gives_up_a_device(declaration, is_deleted, is_owned, expected) -> None:
+    metadata: Any = {"name": "a", "namespace": "prod", "uid": "old-uid"}
+    if is_deleted:
+        metadata["deletionTimestamp"] = "2026-11-02T12:00:00Z"
+    if is_owned:
+        metadata["annotations"] = {ANNOTATION_OWNER_ID: "cluster/prod/network/main:cisco.vk/CiscoDevice:prod/a"}
+    device = {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": metadata}
+    assert await GitAuthorizer(Reader(declaration)).is_device_removed(device) is expected  # type: ignore[arg-type]

@@ -218,3 +218,10 @@ def test_protected_labels_and_approvals_of_a_locked_device_are_held_and_others_a
     assert held(obj, locked(a_device()))[1] == place
     obj["metadata"][part] = {"example.net/team": "new"}
     assert held(obj, locked(a_device())) == FREE
+
+
+def test_the_replacement_of_a_locked_device_only_waits():
+    old = locked(a_device(port=22))
+    new = a_device(port=443)
+    new["metadata"]["annotations"] = {"gitops-ctl.dev/recreate": old["metadata"]["uid"]}
+    assert held(new, old)[:2] == ("DependencyNotReady", "/spec/port")
