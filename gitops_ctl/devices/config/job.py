@@ -81,9 +81,12 @@ class DeviceDescription(KindDescription):
 
     def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
         from gitops_ctl.devices.model.apps import describe_hosting_risks  # noqa: PLC0415 - `status` does not need it
+        from gitops_ctl.devices.model.handoff import describe_handoff_risks  # noqa: PLC0415 - the same
 
-        changed = change.list_changed(self.resource)
-        risks = [risk for name, old, new in changed for risk in describe_hosting_risks(name.name, old, new)]
+        risks: list[str] = []
+        for name, old, new in change.list_changed(self.resource):
+            risks += describe_hosting_risks(name.name, old, new)
+            risks += describe_handoff_risks(name.name, old, new)
         for plan in super().plan_change(change):
             yield replace(plan, risks=(*plan.risks, *risks))
 

@@ -1,6 +1,7 @@
 """Reads how far a CiscoDevice has come in its handoff, which releases it from the manager and the workers."""
 
 import enum
+from collections.abc import Iterator
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
@@ -13,10 +14,14 @@ NODE_MARKER: Final = "topology.cisco.vk/legacy-handoff"
 RECORD: Final = "legacyHandoff"
 RECORDED_BY: Final = "gitops-ctl"
 """Tells our records from those of cisco-virtual-kubelet, which uses the same status field."""
+CAN_RETURN: Final = "canReturn"
+"""Field of the record: removing the request takes the device back. Up to release 0.3.0, that left it with its owner."""
+RETURNED_AT: Final = "returnedAt"
+"""Field of the record: the device is managed again. The record stays until its Node is bound."""
 
 
 class HandoffPhase(enum.StrEnum):
-    """The phases of a handoff, in their order. A handoff never returns to an earlier one."""
+    """The phases of a handoff, in their order. Only from `COMPLETE` can a device return to `NONE`."""
 
     NONE = ""
     PREPARING = "Preparing"
@@ -38,6 +43,19 @@ def get_request(device: JsonObject) -> str:
     return get_str(device, "metadata", "annotations", REQUEST)
 
 
+def is_returning(device: JsonObject) -> bool:
+    """Return True if a released device is managed again, and still has the record that names its Node."""
+    return RETURNED_AT in get_object(device, "status", RECORD)
+
+
+def describe_handoff_risks(name: str, old: JsonObject, new: JsonObject) -> Iterator[str]:
+    """Say if a change of a CiscoDevice releases it or takes it back. `new` is empty if it is deleted."""
+    if get_request(new) and not get_request(old):
+        yield f"{name} is released: gitops-ctl no longer configures, checks or upgrades it."
+    elif new and get_request(old) and not get_request(new):
+        yield f"{name} is managed again. If another program has taken it over, stop that program first."
+
+
 def get_handoff_phase(device: JsonObject) -> HandoffPhase:
     """Return how far a CiscoDevice has come in its release from the manager and the workers; `NONE` if not begun.
 
@@ -45,6 +63,8 @@ def get_handoff_phase(device: JsonObject) -> HandoffPhase:
     Git has no status, and must not take the device back.
     """
     status = get_object(device, "status")
+    if is_returning(device):
+        return HandoffPhase.NONE
     if get_str(status, RECORD, "recordedBy") == RECORDED_BY:
         return _PHASES.get(get_str(status, RECORD, "phase"), HandoffPhase.PREPARING)
     if not get_request(device) or "nodeIdentity" in status:

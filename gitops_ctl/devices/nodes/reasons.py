@@ -41,6 +41,7 @@ class DeviceReason(enum.StrEnum):
     HANDOFF_IN_PROGRESS = "HandoffInProgress"
     SHARED_WRITER_PENDING = "SharedWriterPending"
     HANDOFF_COMPLETE = "HandoffComplete"
+    HANDOFF_REVERSED = "HandoffReversed"
     NOT_ENROLLED = "NotEnrolled"
 
 

@@ -4,6 +4,8 @@ Preparing: no rollout can lock the device, and its Node is tainted. The workers 
 Releasing: the mutation Lease is deleted, so nothing can change the device. The workers drop it, and the Node is unbound.
 SharedWriterPending: the next owner has yet to report the Node as Ready. Without one, an administrator deletes the Node.
 Complete: the finalizer is removed. Nothing is sent to the device in any phase.
+
+Removing the request after that takes the device back. It is enrolled like a new one, and adopts the Node that it left.
 """
 
 from collections.abc import Callable, Sequence
@@ -14,7 +16,14 @@ from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.handoff import RECORD, HandoffPhase, get_handoff_phase, get_request
+from gitops_ctl.devices.model.handoff import (
+    RECORD,
+    RECORDED_BY,
+    HandoffPhase,
+    get_handoff_phase,
+    get_request,
+    is_returning,
+)
 from gitops_ctl.devices.model.identity import device_key
 from gitops_ctl.devices.model.lease import is_mutation_lease
 from gitops_ctl.devices.nodes.lifecycle.plan import handoff as plan
@@ -53,6 +62,8 @@ class DeviceHandoff:
     async def advance(self, device: JsonObject) -> HandoffStep:
         """Take the next step in releasing a device from management. Without a request or a handoff, do nothing."""
         match get_handoff_phase(device):
+            case HandoffPhase.NONE if is_returning(device) and get_object(device, "status", "nodeIdentity"):
+                return await self._end_return(device)
             case HandoffPhase.NONE:
                 return await self._accept(device) if get_request(device) else HandoffStep()
             case HandoffPhase.PREPARING:
@@ -105,10 +116,20 @@ class DeviceHandoff:
             path = DEVICE.path(*NamespacedName.from_object(device))
             self._require_leader()
             return HandoffStep(await self._client.patch_merge(path, change, manager=FIELD_MANAGER_TOPOLOGY))
-        if get_object(device, "status", RECORD):
-            return HandoffStep()
-        patch = plan.plan_not_enrolled(device, now=self._client.clock.wall())
+
+        now = self._client.clock.wall()
+        record = get_object(device, "status", RECORD)
+        patch = None
+        if not record:
+            patch = plan.plan_not_enrolled(device, now=now)
+        elif get_str(record, "recordedBy") == RECORDED_BY:
+            patch = plan.plan_after_completion(device, now=now)
         return HandoffStep() if patch is None else await self._write_status(device, patch)
+
+    async def _end_return(self, device: JsonObject) -> HandoffStep:
+        step = await self._write_status(device, {RECORD: None})
+        self._emit(device, "Normal", DeviceReason.HANDOFF_REVERSED, "the device and its Node are managed again")
+        return step
 
     async def _find_rollout_blocker(self, device: JsonObject) -> str:
         upgrades = await self._client.list_all(UPGRADE.path(get_str(device, "metadata", "namespace")))

@@ -8,7 +8,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import is_node_optional
-from gitops_ctl.devices.model.handoff import get_request
+from gitops_ctl.devices.model.handoff import get_request, is_returning
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.lifecycle import leases
 from gitops_ctl.devices.nodes.lifecycle.plan.handoff import find_rollout_blocker
@@ -27,7 +27,8 @@ class NodeDemand:
 
     async def is_needed(self, device: JsonObject) -> bool:
         """Return True if the device must have a Node now."""
-        if not is_node_optional(device):
+        # A device that returns from a handoff takes its Node back, which may then be removed.
+        if not is_node_optional(device) or is_returning(device):
             return True
 
         is_bound = bool(get_object(device, "status", "nodeIdentity"))

@@ -108,7 +108,6 @@ def test_a_released_device_leaves_its_node_and_stays_released() -> None:
         assert not (await harness.admin.list_all("/apis/coordination.k8s.io/v1/leases")).items
         assert await read_uids(harness) == {}
 
-        await harness.device()
         await harness.stop()
         harness.writes.clear()
         await harness.start()

@@ -1,4 +1,4 @@
-"""Plans the release of a device from management: what it waits for, its status record, and the Node it leaves."""
+"""Plans the release of a device from management: what it waits for, its record, the Node it leaves, and its return."""
 
 from collections.abc import Iterable, Sequence
 from datetime import datetime
@@ -7,13 +7,23 @@ from typing import Final
 from gitops_ctl.api.names import ANNOTATION_NODE, NODE_ALWAYS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_bool, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps, is_device_clean, is_run_by_worker
 from gitops_ctl.devices.model.device import is_node_optional
-from gitops_ctl.devices.model.handoff import NODE_MARKER, RECORD, RECORDED_BY, REQUEST, HandoffPhase, get_request
+from gitops_ctl.devices.model.handoff import (
+    CAN_RETURN,
+    NODE_MARKER,
+    RECORD,
+    RECORDED_BY,
+    REQUEST,
+    RETURNED_AT,
+    HandoffPhase,
+    get_request,
+)
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD, plan_taints
 from gitops_ctl.devices.nodes.reasons import DeviceReason
@@ -43,7 +53,14 @@ _CONDITIONS: Final = {
         RELEASED, "True", DeviceReason.HANDOFF_COMPLETE, "the device and its Node are not managed"
     ),
 }
-_MANAGED_FIELDS: Final = ("phase", "topologyProjection", "workerRevision", "networkWorkerRevision")
+_MANAGED_FIELDS: Final = (
+    "phase",
+    "nodeIdentity",
+    "topologyProjection",
+    "healthObservation",
+    "workerRevision",
+    "networkWorkerRevision",
+)
 _BINDING: Final = (
     names.MANAGED,
     names.DEVICE_NAMESPACE,
@@ -138,18 +155,33 @@ def build_blocked_condition(message: str) -> Condition:
 def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> JsonObject:
     """Return the status patch that moves a device's handoff to `phase` and records the time.
 
-    From `Releasing` on, it also removes the device's phase, label hash and worker revisions, and leaves only the
-    `Released` condition.
+    From `Releasing` on, it also removes the device's phase, identity, label hash, health and worker revisions, and
+    leaves only the `Released` condition.
     """
     old = get_object(device, "status")
     record: JsonObject = get_object(old, RECORD)
     if phase is HandoffPhase.PREPARING:
         record = {"recordedBy": RECORDED_BY, **get_object(old, "nodeIdentity")}
-    status: dict[str, JsonValue] = {**old, RECORD: {**record, "phase": phase.value, _TIMES[phase]: to_rfc3339(now)}}
+    record = {**record, "phase": phase.value, _TIMES[phase]: to_rfc3339(now), CAN_RETURN: True}
+    status: dict[str, JsonValue] = {**old, RECORD: record}
     if phase.is_released:
         status = {name: value for name, value in status.items() if name not in _MANAGED_FIELDS}
         status["conditions"] = _build_conditions(device, _CONDITIONS[phase], now=now)
     return build_merge_patch(old, status)
+
+
+def plan_after_completion(device: JsonObject, *, now: datetime) -> JsonObject | None:
+    """Return the status patch that takes a released device back once its request is removed; None for no change.
+
+    It also removes what the other owner left in our fields. An earlier release left a device with that owner when the
+    request was removed. So its record allows a return only after this release has seen it with the request.
+    """
+    can_return = get_bool(device, "status", RECORD, CAN_RETURN)
+    if get_request(device):
+        return None if can_return else {"nodeIdentity": None, "healthObservation": None, RECORD: {CAN_RETURN: True}}
+    if not can_return or is_terminating(device):
+        return None
+    return {**dict.fromkeys(_MANAGED_FIELDS), "conditions": None, RECORD: {RETURNED_AT: to_rfc3339(now)}}
 
 
 def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None:

@@ -1,7 +1,7 @@
 """Plans the creation, adoption, labels, binding and taints of a device's Node.
 
 When in doubt, the Node is left alone or tainted. A Node is ours if it is annotated with the device's UID. A foreign
-Node is adopted only if the device names its exact UID.
+Node is adopted only if the device names its exact UID, or released it and has returned.
 """
 
 from dataclasses import dataclass
@@ -13,7 +13,7 @@ from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.model.handoff import NODE_MARKER
+from gitops_ctl.devices.model.handoff import NODE_MARKER, RECORD, is_returning
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.projection import LabelProjection, ProjectionProblem, projected_labels
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
@@ -91,7 +91,8 @@ def _check_adoption(device: JsonObject, node: JsonObject, *, belongs_to_other: b
         return DeviceProblem(
             DeviceReason.NODE_OCCUPIED, f"Node {name} belongs to CiscoDevice {other}: set spec.nodeName"
         )
-    if _annotations(device).get(names.ADOPT_NODE_UID) != uid:
+    is_own_again = is_returning(device) and get_str(device, "status", RECORD, "nodeUID") == uid
+    if not is_own_again and _annotations(device).get(names.ADOPT_NODE_UID) != uid:
         return DeviceProblem(
             DeviceReason.NODE_OCCUPIED,
             f"Node {name} was not created for this device: to adopt it, annotate the device with "
