@@ -13,13 +13,14 @@ from typing import Any
 import helm_python
 import yaml
 
-from gitops_ctl.api.kinds import ALL_KINDS
+from gitops_ctl.api.kinds import ALL_KINDS, get_crd_name
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.generate import to_yaml
 from gitops_ctl.lab.demo.chart_objects import DRAIN_FILE, DRAIN_VALUES, MODEL_FILE, MODEL_VALUES
 from gitops_ctl.server.managed_topology import QUARANTINE_FILE, QUARANTINE_VALUES, TOPOLOGY_FILE, TOPOLOGY_VALUES
 from gitops_ctl.server.network_controllers import CONTROLLER_FILE, CONTROLLER_VALUES
+from gitops_ctl.workflows.crds import list_needed_crds
 
 ROOT = Path(__file__).resolve().parents[1]
 CHART = ROOT / "charts" / "gitops-ctl"
@@ -46,7 +47,8 @@ _ORDER = (
 def chart_objects(
     values: dict[str, Any] | None = None, *, name: str = "gitops-ctl", namespace: str = SYSTEM_NAMESPACE
 ) -> list[dict[str, Any]]:
-    """The objects of the chart with `values` over its defaults, in the order of their application."""
+    """The objects of the chart with `values` over its defaults, in the order of their application. The CRDs are left out."""
+    values = {"crds": {"install": False}, **(values or {})}
     with helm_python.Chart.load(CHART) as chart:
         files = chart.render(values=values, name=name, namespace=namespace)
     texts = [text for path, text in sorted(files.items()) if path.endswith(".yaml")]
@@ -69,7 +71,7 @@ def install_objects() -> list[dict[str, Any]]:
     }
     return [
         namespace,
-        *(dict(build_crd(model)) for model in ALL_KINDS),
+        *(dict(build_crd(model)) for model in ALL_KINDS if get_crd_name(model) in list_needed_crds(["topology"])),
         *(_without_helm(tree) for tree in chart_objects()),
     ]
 

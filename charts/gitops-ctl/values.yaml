@@ -90,6 +90,13 @@ scheduling:
   #  admission-checks: [provisioning]
   #  model-namespaces: [serving]  # whoever may write a ModelDeployment there can run Pods there
 
+# The chart installs the CRDs of the features that are turned on, and stops at one that is another program's.
+crds:
+  # Set to false if you apply them yourself, with `gitops-ctl crds`.
+  install: true
+  # The CRDs of topology-aware scheduling. Set to false beside GPUStack's operator, which has a TopologySource too.
+  topology: true
+
 # Managed topology: a Node for each CiscoDevice, and software rollouts. Enabling it changes who may write Nodes.
 managedTopology:
   enabled: false

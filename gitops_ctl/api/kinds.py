@@ -42,7 +42,7 @@ OPTIONAL_KINDS: tuple[type[Model], ...] = (
     NetworkControllerConfig,
     DeviceOperation,
 )
-"""Kinds that the manager starts without, because `helm upgrade` installs no new CRD."""
+"""Kinds whose CRD is checked on first use, and not when the manager starts."""
 
 
 def get_crd_name(model: type[Model]) -> str:

@@ -78,7 +78,7 @@ async def run_manager(settings: ManagerSettings) -> int:
     leader = _build_leadership(KubeClient(config, component="lease"), settings)
     async with KubeClient(config, component="manager", require_leader=leader.require) as client:
         await run_unless_shutdown(shutdown, step=wait_for_start(client.clock))
-        await run_unless_shutdown(shutdown, step=require_crds(client))
+        await run_unless_shutdown(shutdown, step=require_crds(client, has_devices=settings.devices is not None))
         events = EventRecorder(client, instance=settings.identity, require_leader=leader.require)
         metrics = Metrics(requests=lambda: client.calls)
         transport = ChildTransport(keeps_spare=True)

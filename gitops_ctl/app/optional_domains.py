@@ -4,11 +4,12 @@ List every kind that a domain must act on even if no other of its kinds exists. 
 """
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING
 
+from gitops_ctl.app.lifecycle import wait_for_first
 from gitops_ctl.app.on_demand import DomainControllers, OnDemandDomain, Trigger, wait_for_group, wait_for_object
 from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.wiring.shared import SharedDependencies
@@ -17,6 +18,7 @@ from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube import resources
 from gitops_ctl.network_controllers.options import NetworkOptions
+from gitops_ctl.workflows.crds import wait_for_own_crd
 
 if TYPE_CHECKING:
     from gitops_ctl.app.wiring.devices import ShardedDevices
@@ -87,15 +89,24 @@ def _watch_for(shared: SharedDependencies, *kinds: resources.Resource, namespace
     return [partial(wait_for_object, shared.client, kind, namespace=namespace, timing=shared.timing) for kind in kinds]
 
 
+def _await_own_crd(shared: SharedDependencies, triggers: Sequence[Trigger], kind: resources.Resource) -> list[Trigger]:
+    """Hold the triggers back until the kind's CRD is ours, so that no controller acts on another program's objects."""
+
+    async def wait() -> None:
+        await wait_for_first(triggers)
+        await wait_for_own_crd(shared.client, f"{kind.plural}.{kind.gvk.group}")
+
+    return [wait]
+
+
 def _prepare_cluster_operations(shared: SharedDependencies) -> "OnDemandDomain[TalosClusterController]":
     def build() -> "TalosClusterController":
         from gitops_ctl.app.wiring.cluster_operations import build_cluster_operations  # noqa: PLC0415
 
         return build_cluster_operations(shared)
 
-    return OnDemandDomain(
-        "cluster_operations", build, _watch_for(shared, resources.TALOS_CLUSTER, namespace=shared.namespace)
-    )
+    triggers = _watch_for(shared, resources.TALOS_CLUSTER, namespace=shared.namespace)
+    return OnDemandDomain("cluster_operations", build, _await_own_crd(shared, triggers, resources.TALOS_CLUSTER))
 
 
 def _prepare_scheduling(
@@ -109,7 +120,9 @@ def _prepare_scheduling(
     # Kueue alone starts it, to find managed queues and to report an unsupported version.
     kueue = partial(wait_for_group, shared.client, resources.KUEUE_GROUP)
     kinds = (resources.TOPOLOGY_SOURCE, *([resources.MODEL_DEPLOYMENT] if options.model_namespaces else []))
-    return OnDemandDomain("scheduling", build, [*_watch_for(shared, *kinds), kueue])
+    return OnDemandDomain(
+        "scheduling", build, _await_own_crd(shared, [*_watch_for(shared, *kinds), kueue], resources.TOPOLOGY_SOURCE)
+    )
 
 
 def _prepare_models(shared: SharedDependencies) -> OnDemandDomain[DomainControllers]:

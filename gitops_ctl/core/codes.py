@@ -110,6 +110,7 @@ class ErrorCode(enum.Enum):
     CRD_OUTDATED = ErrorSpec(2013, "crd-outdated", "CrdOutdated", "apply the CustomResourceDefinitions of this release")
     GONE = ErrorSpec(2014, "version-expired", "Unavailable", "no action needed: the objects are listed again")
     STATUS_REFUSED = ErrorSpec(2015, "status-refused", "StatusRefused", "apply the CustomResourceDefinitions of this release, or correct the admission policy that the message names")
+    CRD_FOREIGN = ErrorSpec(2016, "crd-foreign", "CrdForeign", "leave this feature to the other program, or uninstall that program and delete its CRD")
 
     # 21xx: sync
     OWNED_ELSEWHERE = ErrorSpec(2101, "owned-elsewhere", "OwnedElsewhere", "remove the object from the other Sync first")

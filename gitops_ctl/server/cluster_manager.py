@@ -37,12 +37,26 @@ _TOKEN_S: Final = 24 * 3600
 _RENEW_S: Final = 600.0
 _POLL_S: Final = 0.05
 _KUBECONFIG: Final = "manager.kubeconfig"
+_LOGIN: Final = "administrator.json"
 _TOKEN: Final = "manager.token"  # noqa: S105 - a file name
 
 
 def get_manager_directory(host: str) -> SystemDirectory:
     """Return the state directory for the manager of the API server at the URL `host`. `down` stops it by that name."""
     return SystemDirectory(get_state_home() / "clusters" / re.sub(r"[^\w.]+", "-", host.removeprefix("https://")))
+
+
+def list_manager_directories() -> list[SystemDirectory]:
+    """Return the state directories of the managers that have run on this machine."""
+    return [SystemDirectory(path) for path in sorted((get_state_home() / "clusters").glob("*"))]
+
+
+def read_login(directory: SystemDirectory) -> tuple[Path, str] | None:
+    """Return the kubeconfig and the context with which the manager was last started, if that is recorded."""
+    if not (file := directory.certs / _LOGIN).is_file():
+        return None
+    kubeconfig, context = json.loads(file.read_bytes())
+    return Path(kubeconfig), context
 
 
 async def start_manager(client: KubeClient, directory: SystemDirectory, *, kubeconfig: Path, context: str) -> None:
@@ -58,6 +72,7 @@ async def start_manager(client: KubeClient, directory: SystemDirectory, *, kubec
         "current-context": "manager",
     }
     write_private(directory.certs / _KUBECONFIG, yaml.safe_dump(config).encode())
+    write_private(directory.certs / _LOGIN, json.dumps([str(kubeconfig), context]).encode())
 
     log = directory.logs / "supervisor.log"
     pid = spawn_detached(__name__, json.dumps([str(directory.path), str(kubeconfig), context]), log=log)

@@ -25,6 +25,7 @@ from gitops_ctl.server.processes import (
     ProcessSpec,
 )
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.workflows.bootstrap.crd_plan import CrdPlan
 from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 
 _COMPILED_KINDS: Final = ("CustomResourceDefinition", "ValidatingAdmissionPolicy")
@@ -33,16 +34,17 @@ _SOLE_LEASE_S: Final = 40
 _DIGEST: Final = f"{GROUP}/manifest-digest"
 
 
-async def install_product(client: KubeClient) -> None:
+async def install_product(client: KubeClient, crds: CrdPlan | None = None) -> None:
     """Apply gitops-ctl's manifests to a local system, and wait until its CRDs are established.
 
-    The Deployment is left out, since the manager runs as a local process.
+    The Deployment is left out, since the manager runs as a local process. A user's cluster needs `crds`.
 
     Raises:
         GitopsError: the server rejects an object.
     """
     mapper = RestMapper(client)
-    for obj in load_product_objects():
+    objects = load_product_objects()
+    for obj in crds.select_objects(objects) if crds else objects:
         if get_str(obj, "kind") != "Deployment":
             await install_object(client, mapper, obj)
     await wait_until_established(client, mapper)

@@ -1,9 +1,14 @@
-"""Check that the cluster's CRDs have every field of this release.
+"""Which CRDs a feature needs, whose an installed one is, and whether it has every field of this release.
 
-The fields come from the shipped CRDs, because building them from the models would import every domain.
+Several kinds have the group and name that GPUStack, Cisco's virtual kubelet or Ichor gave them, so a cluster may have
+that program's CRD. The fields come from the shipped CRDs, because building them from the models would import every
+domain.
 """
 
+from collections.abc import Collection
 from typing import Final
+
+import structlog
 
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.names import CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
@@ -12,32 +17,81 @@ from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, NotFound
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
+from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 
-REQUIRED_CRDS: Final = {
-    GROUP: ("gitsources", "syncs", "inventories", "proposals"),
-    ICHOR_GROUP: ("talosclusters", "talosmachines", "talosconfigpatches", "talosoperations"),
-    WORKER_GROUP: ("topologysources",),
-    CISCO_GROUP: ("ciscodevices",),
-    OPS_GROUP: ("iosxesoftwarerollouts", "iosxesoftwareupgrades"),
+CRDS_PATH: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+CORE_CRDS: Final = tuple(f"{plural}.{GROUP}" for plural in ("gitsources", "syncs", "inventories", "proposals"))
+SOURCE_CRD: Final = f"topologysources.{WORKER_GROUP}"
+TALOS_CRDS: Final = tuple(
+    f"{plural}.{ICHOR_GROUP}" for plural in ("talosclusters", "talosmachines", "talosconfigpatches", "talosoperations")
+)
+DEVICE_CRD: Final = f"ciscodevices.{CISCO_GROUP}"
+_FLEET_CRDS: Final = (DEVICE_CRD, f"iosxesoftwarerollouts.{OPS_GROUP}", f"iosxesoftwareupgrades.{OPS_GROUP}")
+
+CRDS_BY_FEATURE: Final = {
+    "topology": (SOURCE_CRD, f"modeldeployments.{GROUP}"),
+    "devices": (
+        *_FLEET_CRDS,
+        f"deviceoperations.{OPS_GROUP}",
+        f"iosxeconfigs.config.{CISCO_GROUP}",
+        f"iosxrconfigs.config.{CISCO_GROUP}",
+        f"deviceconfigs.config.{CISCO_GROUP}",
+    ),
+    "controllers": (DEVICE_CRD, f"networkcontrollers.{CISCO_GROUP}", f"networkcontrollerconfigs.config.{CISCO_GROUP}"),
+    "talos": TALOS_CRDS,
 }
-"""The plurals by group. Any newer CRD is optional, because `helm upgrade` does not install it."""
+"""What each feature needs besides `CORE_CRDS`. The chart has the same table in templates/_crds.tpl."""
+CHECKED_CRDS: Final = (*CORE_CRDS, *TALOS_CRDS, SOURCE_CRD, *_FLEET_CRDS)
+"""Those that the manager checks when it starts. The controller of any other kind checks its CRD on first use."""
+
+_OWNER_POLL_S: Final = 30.0
+
+log = structlog.get_logger(__name__)
 
 
-async def require_crds(client: KubeClient) -> None:
-    """Require that the CRDs which the manager cannot start without are installed with all fields of this release.
+def list_needed_crds(features: Collection[str]) -> frozenset[str]:
+    """Return the names of the CRDs that an installation with these features needs."""
+    return frozenset(CORE_CRDS).union(*(CRDS_BY_FEATURE[feature] for feature in features))
 
-    The controller of an optional kind checks its CRD on first use.
+
+def list_used_features(crds: Collection[str]) -> set[str]:
+    """Return the features that these kinds belong to. A kind of several features counts for the first."""
+    owners = {name: feature for feature, names in reversed(CRDS_BY_FEATURE.items()) for name in names}
+    return {owners[name] for name in crds if name in owners}
+
+
+def is_own_crd(crd: JsonObject) -> bool:
+    """Return True if an installed CRD is that of gitops-ctl. Every release has labeled its CRDs."""
+    is_labeled = get_str(crd, "metadata", "labels", "app.kubernetes.io/part-of") == "gitops-ctl"
+    return is_labeled or get_str(crd, "metadata", "name").endswith(f".{GROUP}")
+
+
+def build_foreign_error(crd: JsonObject, *, hint: str = "") -> Refused:
+    """Build the error for a needed CRD that is another program's. `hint` says how to do without it."""
+    entries = get_objects(crd, "metadata", "managedFields")
+    writers = sorted({get_str(entry, "manager") for entry in entries if not get_str(entry, "subresource")})
+    owner = get_str(crd, "metadata", "annotations", "meta.helm.sh/release-name") or ", ".join(writers)
+    return Refused(
+        "gitops-ctl needs its own CRD of this name, but the cluster has that of " + (owner or "another program"),
+        code=ErrorCode.CRD_FOREIGN,
+        subject=f"CustomResourceDefinition/{get_str(crd, 'metadata', 'name')}",
+        hint=hint,
+    )
+
+
+async def require_crds(client: KubeClient, *, has_devices: bool = False) -> None:
+    """Require the CRDs that the manager cannot start without, and that those of its other features are current.
 
     Raises:
-        BlockedError: a CRD is missing.
-        Refused: a CRD lacks a field.
+        BlockedError: a required CRD is missing.
+        Refused: a CRD lacks a field, or a required one is another program's.
     """
-    for group, plurals in REQUIRED_CRDS.items():
-        for plural in plurals:
-            await _require_served(client, group, plural)
+    required = (*CORE_CRDS, *(_FLEET_CRDS if has_devices else ()))
+    for name in CHECKED_CRDS:
+        if name in required or await _is_installed(client, name):
+            await _require_served(client, name)
 
 
 async def require_crd(client: KubeClient, kind: type[Model]) -> None:
@@ -45,24 +99,45 @@ async def require_crd(client: KubeClient, kind: type[Model]) -> None:
 
     Raises:
         BlockedError: it is missing.
-        Refused: it lacks a field.
+        Refused: it lacks a field, or is another program's.
     """
     names = get_custom_kind(kind)
-    await _require_served(client, names.group, names.plural)
+    await _require_served(client, f"{names.plural}.{names.group}")
 
 
-async def _require_served(client: KubeClient, group: str, plural: str) -> None:
-    name = f"{plural}.{group}"
+async def wait_for_own_crd(client: KubeClient, name: str) -> None:
+    """Return once the cluster has gitops-ctl's CRD of this name. Until then, its objects are another program's."""
+    while True:
+        try:
+            if await _is_installed(client, name):
+                return
+        except GitopsError as error:
+            log.warning("cannot read a CRD", crd=name, error=error.message)
+        await client.clock.sleep(_OWNER_POLL_S)
+
+
+async def _is_installed(client: KubeClient, name: str) -> bool:
     try:
-        served = await client.get(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
+        return is_own_crd(await client.get(f"{CRDS_PATH}/{name}"))
+    except NotFound:
+        return False
+
+
+async def _require_served(client: KubeClient, name: str) -> None:
+    try:
+        served = await client.get(f"{CRDS_PATH}/{name}")
     except NotFound as error:
         raise BlockedError(
             "the CRD is not installed", code=ErrorCode.CRD_OUTDATED, subject=f"CustomResourceDefinition/{name}"
         ) from error
-    require_fields(served, needed=_load_shipped_crd(group, plural))
+    if not is_own_crd(served):
+        raise build_foreign_error(served)
+    require_fields(served, needed=load_shipped_crd(name))
 
 
-def _load_shipped_crd(group: str, plural: str) -> JsonObject:
+def load_shipped_crd(name: str) -> JsonObject:
+    """Return this release's CRD of this name."""
+    plural, _, group = name.partition(".")
     text = (find_manifest("crds") / f"{group}_{plural}.yaml").read_bytes()
     crd: JsonObject = load_all(text)[0]
     return crd

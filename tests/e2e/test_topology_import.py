@@ -11,6 +11,7 @@ import pytest
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
+from gitops_ctl.workflows.crds import CRDS_PATH, TALOS_CRDS
 from tests.support.cli.installed import ROOT
 from tests.support.cli.terminal import YES, open_terminal
 from tests.support.clusters.scheduling.control_planes import started_plane, stopped_plane
@@ -76,6 +77,17 @@ def test_imported_racks_label_the_nodes_and_give_a_queue_that_admits_a_job_into_
     (pods,) = admission["podSetAssignments"]
     assert (admission["clusterQueue"], pods["resourceUsage"]) == ("gpu", {"nvidia.com/gpu": "16"})
     assert pods["topologyAssignment"]
+
+    # After a reboot, the hint of `status` starts the manager again.
+    (manager,) = terminal.directory.parent.glob(".local/state/gitops-ctl/clusters/*")
+    asyncio.run(stop_supervisor(SystemDirectory(manager)))
+    terminal.enter(re.search(r"`(gitops-ctl up)`", terminal.enter("gitops-ctl status", code=None))[1])
+    assert SystemDirectory(manager).is_locked()
+    assert not (manager.parents[1] / "local").exists()
+
+    # The commands work without the CRDs of the other features.
+    assert {crd["metadata"]["name"] for crd in plane.request("GET", CRDS_PATH).body["items"]}.isdisjoint(TALOS_CRDS)
+    assert "crds" not in re.findall(r"(?m)^(?:Problem|Warning)\s+(\w+)", terminal.enter("gitops-ctl doctor", code=None))
 
     # Another rack evicts nothing.
     add_nodes(plane, "gpu05", "gpu06")

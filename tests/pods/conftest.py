@@ -102,7 +102,7 @@ async def _install_unless_current(cluster: PodCluster) -> None:
     if names := _list_namespaces(yaml.safe_load(VALUES.read_text())):
         await cluster.apply(*({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}} for name in names))
     if stamp.exists():
-        await cluster.kubectl("apply --server-side --force-conflicts -f schemas/crds/")
+        await cluster.run("gitops-ctl crds")
     (install,) = read_commands("howto/install.md", "Helm chart")
     await cluster.run(f"{install} --values {VALUES}")
     if stamp.exists():

@@ -10,6 +10,13 @@
 {{- end }}
 {{- $controllers := include "gitops-ctl.controllerNamespaces" . | fromJsonArray }}
 {{- $namespaces = concat $namespaces $controllers }}
+{{- /* The policies leave alone the objects of a kind whose CRD is another program's. */}}
+{{- $foreign := list }}
+{{- range include "gitops-ctl.crds" . | fromJsonArray }}
+{{- if eq .state "foreign" }}
+{{- $foreign = append $foreign (dict "apiGroups" (list .group) "apiVersions" (list "*") "operations" (list "*") "resources" (list .plural (printf "%s/*" .plural))) }}
+{{- end }}
+{{- end }}
 {{- range $path, $file := .Files.Glob "policies/*.yaml" }}
 {{- $policy := $.Files.Get $path | fromYaml }}
 {{- $name := $policy.metadata.name }}
@@ -37,8 +44,14 @@ spec:
     namespace: {{ $.Release.Namespace | quote }}
     parameterNotFoundAction: {{ if or $ofInstallation (hasPrefix "gitops-ctl-device-foreign-" $name) }}Allow{{ else }}Deny{{ end }}
   {{- end }}
-  {{- if or $ofAccounts $ofInstallation (eq $name "gitops-ctl-controller-leases") }}
+  {{- $ofNamespaces := or $ofAccounts $ofInstallation (eq $name "gitops-ctl-controller-leases") }}
+  {{- if or $foreign $ofNamespaces }}
   matchResources:
+  {{- end }}
+  {{- with $foreign }}
+    excludeResourceRules: {{ toJson . }}
+  {{- end }}
+  {{- if $ofNamespaces }}
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name

@@ -12,7 +12,7 @@ from gitops_ctl.clusters.scheduling.validation.queues import (
     build_initial_apply,
     build_release_apply,
     is_managed_queue,
-    move_policy_to_annotation,
+    move_requests_to_annotations,
 )
 from gitops_ctl.clusters.scheduling.validation.rules import CLUSTER_QUEUE
 from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE
@@ -39,7 +39,7 @@ def register() -> None:
     register_hold(CLUSTER_QUEUE, rules.check_stays_managed)
     for name, check in rules.ANNOTATION_CHECKS.items():
         register_annotation(name, check)
-    register_transform(CLUSTER_QUEUE, move_policy_to_annotation)
+    register_transform(CLUSTER_QUEUE, move_requests_to_annotations)
     creation = CreateHook(
         FIELD_MANAGER_SCHEDULING, is_managed_queue, build_initial_apply, build_release_apply, build_adoption_apply
     )

@@ -37,6 +37,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.server.state import SystemDirectory, default_directory
+from gitops_ctl.workflows.bootstrap.crd_plan import CrdPlan, plan_crds
 from gitops_ctl.workflows.bootstrap.grant import plan_grant
 from gitops_ctl.workflows.bootstrap.install import (
     TENANT_MANAGER,
@@ -62,6 +63,7 @@ from gitops_ctl.workflows.bootstrap.update import (
     has_sync,
     merge_existing_settings,
 )
+from gitops_ctl.workflows.crds import list_used_features
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +76,7 @@ class _BootstrapFlags(TenantOptions):
     expect_digest: str
     yes: bool
     no_install: bool
+    no_topology: bool
     image: str
     grant: bool
     wait: bool
@@ -98,6 +101,7 @@ class BootstrapOptions:
     given: frozenset[str]
     grant: bool = False
     wait_s: float = 0.0
+    topology: bool = True
 
 
 @click.command()
@@ -128,6 +132,7 @@ class BootstrapOptions:
     is_flag=True,
     help="Do not install the CRDs and the manager, for example because the Helm chart does.",
 )
+@click.option("--no-topology", is_flag=True, help="Do not install the CRDs for Kueue's topology, as beside GPUStack.")
 @click.option(
     "--image",
     default="",
@@ -207,6 +212,7 @@ def _parse_options(options: _BootstrapFlags, *, given: frozenset[str] = frozense
         given=given,
         grant=options.grant,
         wait_s=options.timeout if options.wait else 0.0,
+        topology=not options.no_topology,
     )
 
 
@@ -269,7 +275,8 @@ async def _set_up(client: KubeClient, settings: BootstrapOptions, *, tenant: Ten
         objects = await _add_grant(client, settings, tenant=tenant, objects=objects, resources=resources)
     mapper = RestMapper(client)
     if settings.install and not await _is_managed_by_helm(client, image=settings.image):
-        product = await _build_product_objects(client, image=settings.image)
+        crds = await _plan_crds(client, settings, resources)
+        product = crds.select_objects(await _build_product_objects(client, image=settings.image))
         await _install(client, mapper, settings=settings, objects=product, manager=PRODUCT_MANAGER)
         await wait_until_established(client, mapper)
     # A Sync that is created before its source is accepted starts with a warning.
@@ -334,6 +341,16 @@ async def _is_managed_by_helm(client: KubeClient, *, image: str) -> bool:
         raise Refused("the manager belongs to a Helm release", code=ErrorCode.USAGE, hint=hint)
     echo("the manager belongs to a Helm release and is left unchanged", err=True)
     return True
+
+
+async def _plan_crds(client: KubeClient, settings: BootstrapOptions, resources: Resources) -> CrdPlan:
+    """Choose the CRDs of the chart's default values, and those of each feature that the repository uses."""
+    used = {f"{resource.plural}.{resource.gvk.group}" for resource in resources.values()}
+    features = list_used_features(used) - {"topology"}
+    if settings.topology:
+        features.add("topology")
+    hint = "beside GPUStack, pass --no-topology; other kinds must not be among the Sync's documents, or need another cluster"
+    return await plan_crds(client, features, hint=hint)
 
 
 async def _build_product_objects(client: KubeClient, *, image: str) -> list[JsonObject]:

@@ -11,6 +11,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.cli.setup.restart import restart_cluster_manager
 from gitops_ctl.cli.system_options import (
     SystemFlags,
     override_options,
@@ -112,12 +113,19 @@ def up(  # noqa: PLR0913 - one parameter per option
     with --foreground, or with --audit, --nodes, --forge, --devices, --controllers, --history, --listen or the options
     for image sources, notifications and metrics, which are remembered for the next start. To run for good, use
     `gitops-ctl server install`.
+
+    After `gitops-ctl topology import`, it starts the manager that the import ran on this machine again.
     """
     is_elsewhere = kubeconfig is not None or provider == Provider.KIND.value
     _require_compatible({"foreground": foreground, **asdict(flags)}, is_elsewhere=is_elsewhere, manager=manager)
     if context and kubeconfig is None:
         raise click.UsageError("--context requires --kubeconfig")
     system = SystemDirectory(directory.absolute())
+    is_plain = provider == Provider.AUTO.value and manager and not (foreground or reset or any(asdict(flags).values()))
+    if is_plain and (state := restart_cluster_manager(system, kubeconfig, context)):
+        write_result(_build_result(state), form=output)
+        return
+
     require_no_server(system)
     options = SystemOptions() if is_elsewhere else _choose_options(system, flags, reset=reset)
     if not is_elsewhere:

@@ -10,12 +10,14 @@ import click
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.view import view_as
+from gitops_ctl.cli.connection import connect
 from gitops_ctl.cli.onboard.system import TargetSystem, require_usable
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.setup.commit_plan import CommitPlan
 from gitops_ctl.cli.tenant_options import GitAccess, TenantOptions, parse_tenant
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.server.cluster_install import plan_device_crds
 from gitops_ctl.workflows.bootstrap.install import Tenant
 from gitops_ctl.workflows.checkout.cluster import choose_cluster, read_checkout_cluster, record_checkout_cluster
 from gitops_ctl.workflows.checkout.repository import push_branch
@@ -103,6 +105,9 @@ class SystemSetup:
         if not self.tenant.url:
             raise click.UsageError("a cluster needs --url, the address at which it reads this repository")
         require_usable(self.system, self.live, self.tenant, self.layout, self._request.image)
+        if self.needs_installing:
+            async with connect(self.system.target) as client:
+                await plan_device_crds(client)
 
     def _is_recorded(self) -> bool:
         return read_checkout_cluster(self._repository.checkout) == self.system.build_record(self.layout.namespace)

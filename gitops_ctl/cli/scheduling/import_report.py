@@ -9,7 +9,7 @@ from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
 from gitops_ctl.clusters.scheduling.importing.documents import TopologyFiles
 from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
 from gitops_ctl.clusters.scheduling.importing.model import Location
-from gitops_ctl.clusters.scheduling.importing.planner import ImportPlan
+from gitops_ctl.clusters.scheduling.importing.planner import ImportedNode, ImportPlan
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import get_str
 
@@ -23,11 +23,16 @@ def format_racks(plan: ImportPlan) -> Iterator[str]:
 
     columns = (*(key.rpartition("/")[2].upper() for key in levels), "GPUS", "NODES")
     rows = tuple(
-        (*location, str(sum(plan.nodes[name].resources.gpus for name in names)), format_hostlist(names))
+        (*location, str(sum(_count_gpus(plan.nodes[name]) for name in names)), format_hostlist(names))
         for location, names in sorted(racks.items())
     )
     yield from format_table(Table(columns, rows), wide=True, width=None).splitlines()
     yield from (f"note: {note}" for note in plan.notes)
+
+
+def _count_gpus(node: ImportedNode) -> int:
+    # A maker may offer the same devices under several names.
+    return node.resources.gpus or max(node.other_accelerators.values(), default=0)
 
 
 def format_effect(expected: Forecast, live: LiveCluster, files: TopologyFiles) -> Iterator[str]:

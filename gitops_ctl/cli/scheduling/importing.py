@@ -25,6 +25,7 @@ from gitops_ctl.clusters.scheduling.explain.checkout import load_checkout_docume
 from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, LiveCluster, ProposedDocuments, forecast
 from gitops_ctl.clusters.scheduling.explain.live_cluster import by_name, read_live_cluster
 from gitops_ctl.clusters.scheduling.importing.cluster import (
+    require_no_overlap,
     require_no_takeover,
     require_prerequisites,
     require_same_cluster,
@@ -54,6 +55,7 @@ from gitops_ctl.kube.kubeconfig import (
 from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, require_no_rehearsal
 from gitops_ctl.workflows.checkout.repository import find_user_repository
+from gitops_ctl.workflows.crds import CRDS_PATH, SOURCE_CRD, build_foreign_error, is_own_crd
 
 _SYNC: Final = "topology"
 _KINDS: Final = ("TopologySource", "ConfigMap", "ClusterQueue", "LocalQueue")
@@ -143,6 +145,10 @@ def _pin_cluster(target: ClusterTarget, directory: Path) -> CheckoutCluster:
 
 
 async def _read_cluster(client: KubeClient) -> tuple[LiveCluster, SchedulingOptions]:
+    # First, because the sources and queues of another program mean something else.
+    if (crd := await client.find(f"{CRDS_PATH}/{SOURCE_CRD}")) and not is_own_crd(crd):
+        raise build_foreign_error(crd)
+
     options = SchedulingOptions()
     if await fetch_installed_image(client):
         options = await read_manager_options(client, SchedulingOverrides({}))
@@ -164,6 +170,7 @@ def _draft_files(
     sync = (request.namespace, _SYNC)
     plan = plan_import(live.nodes, choices, files)
     require_no_takeover(live, plan, files, sync=sync)
+    require_no_overlap(live, plan)
     proposed = replace(_load_valid(files, options), syncs=frozenset({sync}))
     expected = forecast(live, proposed, now=SystemClock().wall(), options=options)
 

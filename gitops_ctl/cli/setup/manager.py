@@ -7,6 +7,7 @@ from typing import Final, Literal
 from gitops_ctl.api.names import MANAGER_LEASE, PRODUCT_MANAGER, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.cli.installation import find_system_at
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, get_str
 from gitops_ctl.kube.client import KubeClient
@@ -16,8 +17,9 @@ from gitops_ctl.server.cluster_manager import get_manager_directory, start_manag
 from gitops_ctl.server.manager import install_product
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
+from gitops_ctl.workflows.bootstrap.crd_plan import CrdPlan, plan_crds
 from gitops_ctl.workflows.bootstrap.install import fetch_installed_image, with_image
-from gitops_ctl.workflows.bootstrap.manifests import force_apply, load_product_objects
+from gitops_ctl.workflows.bootstrap.manifests import apply_crds, force_apply, load_product_objects
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster
 from gitops_ctl.workflows.status.manager import describe_manager_absence
 
@@ -31,10 +33,13 @@ class ManagerSetup:
     action: Literal["keep", "deploy", "run here"]
     image: str
     directory: SystemDirectory
+    crds: CrdPlan
 
     def describe(self, where: str) -> Iterator[str]:
         """Yield a phrase for each thing that `apply` will do. `where` names the cluster."""
         if self.action == "keep":
+            if self.crds.missing:
+                yield f"install the CRDs {format_list(sorted(self.crds.missing))} into {where}"
             return
         yield f"install the CRDs, namespaces, roles and admission policies of gitops-ctl into {where}"
         if self.action == "run here":
@@ -46,8 +51,9 @@ class ManagerSetup:
 
     async def apply(self, client: KubeClient, cluster: CheckoutCluster) -> None:
         if self.action == "keep":
+            await apply_crds(client, self.crds.missing)
             return
-        await install_product(client)
+        await install_product(client, self.crds)
         if self.action == "run here":
             await start_manager(client, self.directory, kubeconfig=cluster.kubeconfig, context=cluster.context)
             return
@@ -61,6 +67,7 @@ async def plan_manager(
     client: KubeClient, cluster: CheckoutCluster, *, host: str, image: str, url: str
 ) -> ManagerSetup:
     """Decide how the cluster at `host` gets a manager that can read the repository at `url`. An installed one stays."""
+    crds = await plan_crds(client, ["topology"])
     directory = get_manager_directory(host)
     installed = await fetch_installed_image(client)
     role = await client.find(_ROLE_PATH) or EMPTY
@@ -77,15 +84,15 @@ async def plan_manager(
         raise Refused("gitops-ctl is already installed in this cluster", code=ErrorCode.USAGE, hint=hint)
 
     if image and not is_deployed:
-        return ManagerSetup("deploy", image, directory)
+        return ManagerSetup("deploy", image, directory, crds)
     if is_deployed or directory.is_locked():
-        return ManagerSetup("keep", "", directory)
+        return ManagerSetup("keep", "", directory, crds)
     if directory.is_ours():  # a Lease that still looks held may be that of the stopped manager
-        return ManagerSetup("run here", "", directory)
+        return ManagerSetup("run here", "", directory, crds)
 
     # A local system may have started its manager so recently that it has no Lease yet.
     system = find_system_at(host, None, cluster.kubeconfig)
     state = system.state() if system else None
     lease = await client.find(LEASE.path(SYSTEM_NAMESPACE, MANAGER_LEASE)) or EMPTY
     is_running = bool(state and state.manager) or not describe_manager_absence(lease, now=client.clock.wall())
-    return ManagerSetup("keep" if is_running else "run here", "", directory)
+    return ManagerSetup("keep" if is_running else "run here", "", directory, crds)

@@ -30,7 +30,7 @@ from gitops_ctl.clusters.scheduling.topologies.plan import get_levels, topology_
 from gitops_ctl.clusters.scheduling.topologies.reconciler import TopologyReconciler
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.ids import NamespacedName, is_terminating
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.cache import CacheChange
 
@@ -170,6 +170,8 @@ class EventHandlers:
         else:
             self._pools[change.key] = ManagedQueue.from_json(new)
         self._enqueue_dependents(known, self._pools.get(change.key))
+        if change.key not in self._pools and (old or EMPTY).get("spec") != (new or EMPTY).get("spec"):
+            self._enqueue_all_queues()  # another's queue may give out the same Nodes
         if (
             old is None
             or new is None

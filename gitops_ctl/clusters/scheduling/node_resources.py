@@ -7,6 +7,7 @@ from functools import lru_cache
 from sys import intern
 from typing import Final, NamedTuple, Self
 
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.kube.quantity import parse_quantity
 
@@ -38,11 +39,13 @@ class NodeResources:
         allocatable: the amount of each resource that has one above zero.
         gpus: the capacity of NVIDIA GPUs. Unlike the allocatable amount, it includes unhealthy ones.
         taints: the taints that keep Pods away.
+        is_out_of_service: it is cordoned or not ready, so Kueue places nothing on it, whatever a job tolerates.
     """
 
     allocatable: Mapping[str, Fraction] = field(default_factory=dict)
     gpus: int = 0
     taints: tuple[Taint, ...] = ()
+    is_out_of_service: bool = False
 
     @classmethod
     def from_json(cls, node: JsonObject) -> Self:
@@ -51,7 +54,10 @@ class NodeResources:
         capacity = _parse_amounts(get_object(node, "status", "capacity"))
         gpus = int(capacity.get(NVIDIA_GPU) or allocatable.get(NVIDIA_GPU) or 0)
         taints = map(Taint.from_json, get_objects(node, "spec", "taints"))
-        return cls(allocatable, gpus, tuple(taint for taint in taints if taint.effect != "PreferNoSchedule"))
+        blocking = tuple(taint for taint in taints if taint.effect != "PreferNoSchedule")
+        ready = get_condition(get_object(node, "status"), "Ready") or {}
+        is_cordoned = get_object(node, "spec").get("unschedulable") is True
+        return cls(allocatable, gpus, blocking, is_cordoned or get_str(ready, "status") in ("False", "Unknown"))
 
 
 NO_RESOURCES: Final = NodeResources()

@@ -245,11 +245,14 @@ class Informer(Generic[T]):
             delay_s = max(backoff_s, self._list_ended_s + first_s - self._client.clock.boot_s())
         else:
             delay_s = draw_delay_s(before + 1)
+        # The kind of a feature that is off stays absent for good, so that is logged once.
+        is_still_absent = state is self.health.state is InformerState.ABSENT
         self.health = InformerHealth(state, error, before + 1)
         self.counts[type(error).__name__] += 1
         if state is not InformerState.BACKOFF:
             self.settled.set()
-        self._log(error)
+        if not is_still_absent:
+            self._log(error)
         await self._client.clock.sleep(delay_s)
 
     def _log(self, error: GitopsError) -> None:

@@ -1,24 +1,37 @@
 """Load and apply the manifests that install gitops-ctl."""
 
+from collections.abc import Iterable
 from typing import Final
 
-from gitops_ctl.api.names import API_VERSION
+from gitops_ctl.api.names import API_VERSION, PRODUCT_MANAGER
 from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
+from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, CRDS_PATH, list_needed_crds, load_shipped_crd
 
 _ESTABLISH_S: Final = 30.0
 _POLL_S: Final = 0.1
 
 
 def load_product_objects() -> tuple[JsonObject, ...]:
-    """Return the CRDs, manager, RBAC objects and admission policies of this release in apply order."""
+    """Return the CRDs, manager, RBAC objects and admission policies of this release in apply order.
+
+    The CRDs are those of every feature. For a user's cluster, a `CrdPlan` chooses among them.
+    """
     text = find_manifest("install.yaml").read_text(encoding="utf-8")
-    return tuple(obj for obj in load_all(text) if isinstance(obj, dict))
+    namespace, *defaults = (obj for obj in load_all(text) if isinstance(obj, dict))
+    others = list_needed_crds(CRDS_BY_FEATURE) - {get_str(obj, "metadata", "name") for obj in defaults}
+    return (namespace, *map(load_shipped_crd, sorted(others)), *defaults)
+
+
+async def apply_crds(client: KubeClient, names: Iterable[str]) -> None:
+    """Apply this release's CRDs of these names, which a `CrdPlan` has chosen."""
+    for name in sorted(names):
+        await client.apply(f"{CRDS_PATH}/{name}", load_shipped_crd(name), manager=PRODUCT_MANAGER, force=True)
 
 
 async def force_apply(client: KubeClient, mapper: RestMapper, *, obj: JsonObject, manager: str) -> None:

@@ -14,7 +14,15 @@ from gitops_ctl.devices.nodes.admission_check import load_shipped_policies
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
-from gitops_ctl.workflows.crds import REQUIRED_CRDS
+from gitops_ctl.workflows.crds import (
+    CORE_CRDS,
+    CRDS_BY_FEATURE,
+    CRDS_PATH,
+    DEVICE_CRD,
+    is_own_crd,
+    list_needed_crds,
+    list_used_features,
+)
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
 from gitops_ctl.workflows.status.manager import describe_manager_absence
 
@@ -40,17 +48,21 @@ async def check_kubernetes(installation: CheckedInstallation) -> AsyncIterator[D
 
 
 async def check_crds(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
-    """Yield a finding for each CRD of this release that is missing or lacks a field. A missing optional one warns."""
-    apply = "run `kubectl apply --server-side --force-conflicts -f schemas/crds/`"
+    """Yield a finding for each CRD that lacks a field, or is missing although its feature has others installed."""
+    found = {name: await installation.client.find(f"{CRDS_PATH}/{name}") for name in list_needed_crds(CRDS_BY_FEATURE)}
+    own = {name: crd for name, crd in found.items() if crd and is_own_crd(crd)}
+    # Network controllers need CiscoDevice too, so that kind alone proves no feature.
+    features = list_used_features(own.keys() - {DEVICE_CRD})
+    apply = f"run `{' '.join(['gitops-ctl crds', *sorted(features)])}`"
     fix = _SAME_RELEASE + installation.choose_fix(cluster=apply, embedded=_RESTART)
+
     for name, shipped in _find_shipped("CustomResourceDefinition").items():
-        served = await installation.client.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
-        plural, _, group = name.partition(".")
-        if served is None and plural in REQUIRED_CRDS.get(group, ()):
+        served = own.get(name)
+        if served is None and name in CORE_CRDS:
             yield DoctorFinding(name, "it is not installed, so the manager does not start", fix)
-        elif served is None:
+        elif served is None and name in list_needed_crds(features):
             yield DoctorFinding(name, "it is not installed, so its feature is off", fix, CheckOutcome.WARNING)
-        else:
+        elif served is not None:
             try:
                 require_fields(served, needed=shipped)
             except Refused as error:

@@ -22,14 +22,16 @@ from gitops_ctl.server.job import SupervisorJob
 from gitops_ctl.server.programs.conda import HELM_PACKAGES, install_package
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import start_supervisor, stop_supervisor
+from gitops_ctl.workflows.crds import list_needed_crds
 from tests.support.api.documents import a_sync
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.controllers import ADMIN, PLATFORM, config_map, make_keys, policy_text
+from tests.support.cluster.foreign_crds import build_foreign_crd
 from tests.support.cluster.plain_api import CRDS_PATH, PlainApi
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
 from tests.support.waiting import block_until
-from tools.render_install import CHART, ROOT
+from tools.render_install import CHART
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -58,20 +60,26 @@ class Site:
         self.namespace = SYSTEM
         self.chart = directory / "chart"
         shutil.copytree(CHART, self.chart)
-        (directory / "schemas").mkdir()
-        (directory / "schemas/crds").symlink_to(self.chart / "crds")
 
-    def run(self, *argv):
+    def run(self, *argv, code=0):
         homes = {f"HELM_{kind}_HOME": str(self.directory / "helm") for kind in ("CACHE", "CONFIG", "DATA")}
         environment = {**os.environ, **homes, "KUBECONFIG": str(self.plane.kubeconfig)}
         done = subprocess.run(argv, env=environment, cwd=self.directory, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
+        assert done.returncode == code, done.stderr
+        return done.stderr
 
-    def helm(self, verb, *arguments):
-        self.run(self._helm, verb, "gitops-ctl", *arguments, "--namespace", self.namespace)
+    def helm(self, verb, *arguments, code=0):
+        return self.run(self._helm, verb, "gitops-ctl", *arguments, "--namespace", self.namespace, code=code)
 
-    def install(self, *arguments):
-        self.helm("upgrade", self.chart, "--install", "--create-namespace", *arguments)
+    def install(self, *arguments, code=0):
+        return self.helm("upgrade", self.chart, "--install", "--create-namespace", *arguments, code=code)
+
+    def update_crds(self):
+        done = asyncio.run(run_cli("crds", kubeconfig=self.plane.kubeconfig))
+        assert done.code == 0, done.err
+
+    def list_crds(self):
+        return {crd["metadata"]["name"]: crd for crd in self.api.get(CRDS_PATH).body["items"]}
 
     def bootstrap(self, *options):
         keys = make_keys(self.directory, (PLATFORM, ADMIN))
@@ -128,10 +136,9 @@ def test_install_bootstrap_upgrade_rollback_uninstall_and_install_again(site):
     site.bootstrap()
     assert site.api.get(MANAGER).body["spec"]["replicas"] == 2
 
-    crd = site.directory / "schemas/crds/gitops-ctl.dev_syncs.yaml"
+    assert site.list_crds().keys() == list_needed_crds(["topology", "talos"])
+    crd = site.chart / "definitions/gitops-ctl.dev_syncs.yaml"
     crd.write_text(crd.read_text().replace("description: ", "description: Changed. ", 1))
-    documented = re.search("kubectl (apply.*schemas/crds/)", (ROOT / "docs/howto/install.md").read_text())
-    site.run(site.plane.kubectl, *documented[1].split())
     site.install("--reuse-values", *tenant("first"))
     assert "Changed. " in str(site.api.get(f"{CRDS_PATH}/syncs.gitops-ctl.dev").body["spec"])
     block_until(lambda: site.may_consent(user("first")) and not site.may_consent("person"), timeout_s=20)
@@ -141,6 +148,7 @@ def test_install_bootstrap_upgrade_rollback_uninstall_and_install_again(site):
     block_until(lambda: not site.may_consent(user("first")), timeout_s=20)
     assert site.may_consent(BOOTSTRAPPED)
 
+    site.update_crds()
     site.helm("uninstall")
     block_until(lambda: site.may_consent("person"), timeout_s=20)
     site.install(*tenant("second"), *DEVICES)
@@ -157,10 +165,15 @@ def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and
     values = site.chart / "values.yaml"
     values.write_text(re.sub("(?m)^ *(runAsUser|selfManaged):.*", "", values.read_text()))
     values.write_text(values.read_text().replace("quarantine: auto", "quarantine: false"))
+    (site.chart / "templates/crds.yaml").unlink()
+    (site.chart / "definitions").rename(site.chart / "crds")
+    values.write_text(re.sub(r"(?m)^crds:\n(  .*\n)+", "", values.read_text()))
     site.install(*tenant("first"), *DEVICES)
     site.bootstrap()
 
-    shutil.copytree(CHART, site.chart, dirs_exist_ok=True)
+    shutil.rmtree(site.chart)
+    shutil.copytree(CHART, site.chart)
+    site.update_crds()
     site.install("--reuse-values")
     assert not site.has_quarantine()
     site.install("--reuse-values", "--set", "tenants[0].namespace=default,tenants[0].serviceAccounts={first,second}")
@@ -171,6 +184,35 @@ def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and
 
     site.install(*DEVICES)
     assert not site.has_quarantine()
+
+
+def test_the_chart_stops_at_a_needed_foreign_crd_and_leaves_the_objects_of_the_others_alone(site):
+    for kind, name in (
+        ("TopologySource", "topologysources.worker.gpustack.ai"),
+        ("CiscoDevice", "ciscodevices.cisco.vk"),
+    ):
+        assert site.api.post(CRDS_PATH, build_foreign_crd(kind, name)).status == 201
+    before = {name: crd["spec"] for name, crd in site.list_crds().items()}
+
+    assert "crds.topology=false" in site.install(code=1)
+    assert "ciscodevices.cisco.vk" in site.install("--set", "crds.topology=false", *DEVICES, code=1)
+    assert site.list_crds().keys() == before.keys()
+    assert site.api.get(f"/api/v1/namespaces/{SYSTEM}").status == 404
+
+    site.install("--set", "crds.topology=false")
+    site.update_crds()
+    crds = site.list_crds()
+    assert crds.keys() == before.keys() | list_needed_crds([])
+    assert {name: crds[name]["spec"] for name in before} == before
+
+    # Of our own CiscoDevice, only the manager and its workers may write the status.
+    site.api.post("/api/v1/namespaces", {"metadata": {"name": "team-a"}})
+    block_until(lambda: not site.may_consent("person"), timeout_s=20)
+    devices = "/apis/cisco.vk/v1alpha1/namespaces/team-a/ciscodevices"
+    device = {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": {"name": "theirs"}, "spec": {}}
+    created = site.api.post(devices, device).body
+    written = site.plane.request("PUT", f"{devices}/theirs/status", {**created, "status": {"phase": "Ready"}})
+    assert written.status == 200, written.body
 
 
 def test_on_openshift_the_platform_assigns_the_user(helm):

@@ -84,7 +84,7 @@ def test_the_checksums_cover_wheel_sdist_chart_image_and_sboms(dist):
 def test_the_chart_holds_the_files_that_the_checkout_links_to(dist):
     with tarfile.open(next(dist.glob("*.tgz"))) as chart:
         packed = {member.name for member in chart if member.isfile()}
-    for source, target in (("schemas/crds", "crds"), ("policies", "policies")):
+    for source, target in (("schemas/crds", "definitions"), ("policies", "policies")):
         assert {f"gitops-ctl/{target}/{path.name}" for path in (ROOT / source).iterdir()} <= packed
 
 

@@ -20,7 +20,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import run_informers
-from gitops_ctl.workflows.crds import REQUIRED_CRDS
+from gitops_ctl.workflows.crds import CHECKED_CRDS
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.peer_crds import install, kueue_crds
@@ -97,9 +97,8 @@ def test_an_idle_manager_has_every_rule_and_no_optional_controller(tmp_path):
     assert unwanted & set(done.stdout.split()) == set()
 
 
-def test_the_required_crds_are_those_of_the_kinds_that_are_not_optional():
-    listed = {f"{plural}.{group}" for group, plurals in REQUIRED_CRDS.items() for plural in plurals}
-    assert listed == {get_crd_name(kind) for kind in ALL_KINDS if kind not in OPTIONAL_KINDS}
+def test_the_checked_crds_are_those_of_the_kinds_that_are_not_optional():
+    assert set(CHECKED_CRDS) == {get_crd_name(kind) for kind in ALL_KINDS if kind not in OPTIONAL_KINDS}
 
 
 async def test_any_one_trigger_starts_the_domain_and_ends_the_others():
@@ -156,7 +155,7 @@ def build_open_crd(kind):
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{kind.plural}.{kind.gvk.group}"},
+        "metadata": {"name": f"{kind.plural}.{kind.gvk.group}", "labels": {"app.kubernetes.io/part-of": "gitops-ctl"}},
         "spec": {
             "group": kind.gvk.group,
             "names": {"kind": kind.gvk.kind, "plural": kind.plural},
@@ -195,6 +194,8 @@ async def test_the_first_object_of_a_kind_that_is_installed_later_starts_only_it
         running = asyncio.gather(*(domain.run() for domain in domains))
         try:
             await client.create("/api/v1/namespaces", {"metadata": {"name": "team"}})
+            if kind is resources.MODEL_DEPLOYMENT:
+                install(server.api, [build_open_crd(resources.TOPOLOGY_SOURCE)])
             await until(lambda: client.calls["list", kind.plural], what="the kind is asked for")
             await client.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", build_open_crd(kind))
             await until(lambda: client.calls["watch", kind.plural], what="the kind is watched")

@@ -72,6 +72,7 @@ OURS = {
     "NotFound",
     "Conflict",
     "LeadershipLost",
+    "CrdForeign",
     "CrdOutdated",
     "StatusRefused",
     "Fighting",

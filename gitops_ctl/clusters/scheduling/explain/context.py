@@ -24,7 +24,7 @@ from gitops_ctl.clusters.scheduling.profiles.plan import NodeProfile, compute_pr
 from gitops_ctl.clusters.scheduling.queues.drain import vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, DesiredQueue, UnsettledNodes
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas, parse_managed_queues
-from gitops_ctl.clusters.scheduling.queues.notes import has_usable_node, list_notes
+from gitops_ctl.clusters.scheduling.queues.notes import describe_overlaps, has_usable_node, list_notes
 from gitops_ctl.clusters.scheduling.queues.pending import find_pending_changes, list_left_flavors, list_pinned_flavors
 from gitops_ctl.clusters.scheduling.queues.plan import QueueInputs, QueuePlan, plan_queue, pool_nodes
 from gitops_ctl.clusters.scheduling.queues.workload import (
@@ -120,8 +120,10 @@ def compute_desired(
     awaited = {name: profile for name, profile in profiles.items() if name not in changes.pinned}
     unsettled = _find_unsettled({name: pool[name] for name in pool if name in staying}, awaited, live, now)
     notes = list_notes(queue, plan, inputs, options=options)
+    is_usable = has_usable_node(plan, inputs)
+    overlaps = describe_overlaps(live.queues, plan, inputs)
     return DesiredQueue(
-        plan, unsettled, queue.managed.checks, vacated, bool(pool), changes.drain, notes, has_usable_node(plan, inputs)
+        plan, unsettled, queue.managed.checks, vacated, bool(pool), changes.drain, notes, is_usable, overlaps
     )
 
 

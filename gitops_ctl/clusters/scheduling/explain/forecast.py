@@ -53,7 +53,7 @@ from gitops_ctl.clusters.scheduling.sources.snapshot_rules import is_writable
 from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
 from gitops_ctl.clusters.scheduling.sources.triggers import get_references
 from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, profile_in_flavor_name
-from gitops_ctl.clusters.scheduling.validation.queues import move_policy_to_annotation
+from gitops_ctl.clusters.scheduling.validation.queues import move_requests_to_annotations
 from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_fields import (
     get_str_map,
@@ -209,7 +209,7 @@ def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, o
     selected = tuple(
         replace(TopologySource.from_json(obj), ready=evaluated[name].ready).as_of(now) for name, obj in objects.items()
     )
-    queues = dict(_merge(live.queues, tuple(map(move_policy_to_annotation, proposed.queues)), owners))
+    queues = dict(_merge(live.queues, tuple(map(move_requests_to_annotations, proposed.queues)), owners))
     workloads = tuple(map(KueueWorkload.from_json, live.workloads))
     staying = [
         count_workloads(ManagedQueue.from_json(obj), workloads)

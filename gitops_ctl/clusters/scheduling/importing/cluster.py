@@ -9,7 +9,9 @@ from gitops_ctl.clusters.scheduling.health import queue_pending_reason, source_p
 from gitops_ctl.clusters.scheduling.importing.documents import SOURCE_NAME, TopologyFiles
 from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
 from gitops_ctl.clusters.scheduling.importing.planner import ImportPlan
+from gitops_ctl.clusters.scheduling.names import MANAGED, PROFILE
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas
+from gitops_ctl.clusters.scheduling.queues.overlap import find_overlaps
 from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.codes import ErrorCode
@@ -81,6 +83,24 @@ def require_no_takeover(live: LiveCluster, plan: ImportPlan, files: TopologyFile
         if shared and name != SOURCE_NAME:
             message = f"the TopologySource {name} already describes {format_hostlist(shared)}"
             raise Refused(message, code=ErrorCode.USAGE, hint="edit that source, or choose other Nodes with --selector")
+
+
+def require_no_overlap(live: LiveCluster, plan: ImportPlan) -> None:
+    """Refuse to put Nodes into the queues that another queue gives out. Those of an earlier import do not count."""
+    new = {name: node for name, node in plan.nodes.items() if PROFILE not in node.labels or MANAGED not in node.labels}
+    labels = {name: node.labels for name, node in new.items()}
+    resources = {name: node.resources for name, node in new.items()}
+    if not (overlaps := list(find_overlaps(live.queues, live.flavors or (), labels, resources))):
+        return
+
+    found = [f"{item.queue} has {format_hostlist(item.nodes)} in its flavor {item.flavor}" for item in overlaps]
+    queues = " ".join(sorted({item.queue for item in overlaps}))
+    hold = f"""kubectl patch clusterqueue {queues} --type merge -p '{{"spec":{{"stopPolicy":"Hold"}}}}'"""
+    raise Refused(
+        f"Kueue would give out the same Nodes twice: the queue {'; '.join(found)}",
+        code=ErrorCode.USAGE,
+        hint=f"choose other Nodes with --selector; or run `{hold}`, and import when the jobs there have ended",
+    )
 
 
 async def wait_for_queues(client: KubeClient, expected: Forecast, files: TopologyFiles, *, timeout_s: float) -> None:

@@ -9,7 +9,14 @@ from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
 from gitops_ctl.clusters.scheduling.importing.editing import format_yaml, set_entries
 from gitops_ctl.clusters.scheduling.importing.model import RackLayout
 from gitops_ctl.clusters.scheduling.importing.node_labels import read_location
-from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, RESOURCE_TYPE, SOURCE_KIND, WORKER_API_VERSION, fnv64
+from gitops_ctl.clusters.scheduling.names import (
+    ACCELERATABLE,
+    DETECTED,
+    RESOURCE_TYPE,
+    SOURCE_KIND,
+    WORKER_API_VERSION,
+    fnv64,
+)
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.snapshot import decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import SNAPSHOT_API_VERSION
@@ -21,6 +28,12 @@ from gitops_ctl.documents.loader import Document, load
 
 SOURCE_NAME: Final = "racks"
 """The name of the TopologySource, and of its ConfigMap."""
+POOL_LABELS: Final[Mapping[str, JsonObject]] = {
+    "gpu": {RESOURCE_TYPE: "instancetypes", ACCELERATABLE: "true"},
+    "cpu": {RESOURCE_TYPE: "instancetypes", ACCELERATABLE: "false"},
+    "all": {RESOURCE_TYPE: "instancetypes", DETECTED: "true"},
+}
+"""The labels of a queue, by the Nodes that it has."""
 _KEY: Final = "snapshot.yaml"
 
 
@@ -119,13 +132,16 @@ class TopologyFiles:
         # With a space at the end of a line, the snapshot could not be written as a block.
         self._edit(config_map, "data", {_KEY: "".join(f"{line.rstrip()}\n" for line in text.splitlines())})
 
-    def add_cluster_queue(self, name: str, *, has_gpus: bool, taints: Iterable[str]) -> None:
-        """Add a managed ClusterQueue. The manager writes its flavors and quotas."""
-        labels = {RESOURCE_TYPE: "instancetypes", ACCELERATABLE: str(has_gpus).lower()}
-        metadata: dict[str, JsonValue] = {"name": name, "labels": labels}
+    def add_cluster_queue(self, name: str, *, pool: str, taints: Iterable[str]) -> None:
+        """Add a managed ClusterQueue for a key of `POOL_LABELS`. The manager writes its flavors and quotas."""
+        metadata: dict[str, JsonValue] = {"name": name, "labels": POOL_LABELS[pool]}
         if tolerated := ", ".join(taints):
             metadata["annotations"] = {TOLERATE_TAINTS: tolerated}
         self._add(f"queue-{name}.yaml", _build_queue("ClusterQueue", metadata, {"namespaceSelector": {}}))
+
+    def set_pool(self, queue: Document, pool: str) -> None:
+        """Give a ClusterQueue the labels of this key of `POOL_LABELS`."""
+        self._edit(queue, "metadata", {"labels": POOL_LABELS[pool]})
 
     def add_local_queue(self, queue: str, namespace: str) -> None:
         """Let the jobs of a namespace use a ClusterQueue, unless they can already."""

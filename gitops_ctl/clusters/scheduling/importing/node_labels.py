@@ -1,6 +1,8 @@
 """Finds racks in the labels that Topograph, a cloud or an administrator has set on the Nodes. No I/O."""
 
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Final
 
@@ -11,6 +13,7 @@ from gitops_ctl.clusters.scheduling.profiles.plan import NO_TOPOLOGY
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import find_parent_conflicts
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 
 _FABRICS: Final = (
@@ -28,6 +31,13 @@ _NVLINK_DOMAINS: Final = (
     "network.topology.nvidia.com/accelerator",
     "nvidia.com/gpu.clique",
 )
+_FABRIC_WORDS: Final = re.compile(
+    r"(?<![a-z])(rack|leaf|spine|fabric|superpod|nvlink|clique|infiniband|ib|rdma|switch|tier|topology|topograph)"
+)
+_NO_PLACES: Final = re.compile(
+    r"([^/]*\.)?(kubernetes\.io|gpustack\.ai|gitops-ctl\.dev|nvidia\.com|amd\.com)/|.*[/.](zone|zone-id|region)$"
+)
+"""Keys that describe a Node's hardware, software or role, and the zones that every cloud has."""
 
 
 def plan_label_layout(nodes: Mapping[str, Labels], chosen: Sequence[str], earlier: RackLayout | None) -> RackLayout:
@@ -42,6 +52,8 @@ def plan_label_layout(nodes: Mapping[str, Labels], chosen: Sequence[str], earlie
         if levels:
             message = f"no selected Node has all of these labels: {', '.join(levels)}"
         hint = "pass --slurm FILE or --csv FILE, or name each label with --level, coarsest first"
+        if candidates := _list_unused_labels(list(nodes.values()), levels):
+            hint += f"; the Nodes have {format_list(candidates)}"
         raise Refused(message, code=ErrorCode.USAGE, hint=hint)
 
     conflict = next(find_parent_conflicts({name: nodes[name] for name in located}, levels), None)
@@ -55,6 +67,29 @@ def plan_label_layout(nodes: Mapping[str, Labels], chosen: Sequence[str], earlie
     return plan_layout(RackList(names, hosts, (note,)), nodes, nodes.keys(), earlier)
 
 
+def describe_unused_labels(nodes: Collection[Labels], levels: Sequence[str]) -> Iterator[str]:
+    """Yield a note if the Nodes have other labels that may say which of them are close to each other."""
+    if keys := _list_unused_labels(nodes, levels):
+        yield (
+            "No job can require these labels, which may describe a fabric or an NVLink domain. To use one, "
+            f"import without a file, and name all levels with --level, coarsest first: {format_list(keys, limit=20)}"
+        )
+
+
+def _list_unused_labels(nodes: Collection[Labels], levels: Sequence[str]) -> list[str]:
+    """Return the keys that are no levels but sound like one, and then any other that divides the Nodes into groups."""
+    values: dict[str, Counter[str]] = {}
+    for labels in nodes:
+        for key, value in labels.items():
+            if key not in levels and value not in ("", "true", "false", NO_TOPOLOGY):
+                values.setdefault(key, Counter())[value] += 1
+
+    known = (*_NVLINK_DOMAINS, *(prefix for prefix, _ in _FABRICS))
+    keys = sorted(key for key in values if key.startswith(known) or not _NO_PLACES.match(key))
+    named = [key for key in keys if key.startswith(known) or _FABRIC_WORDS.search(key)]
+    return named + [key for key in keys if key not in named and 1 < len(values[key]) < values[key].total()]
+
+
 def read_location(labels: Labels, levels: Sequence[str]) -> Location:
     """Return a Node's values for the levels, up to the first that it lacks."""
     return tuple(takewhile(lambda value: value not in ("", NO_TOPOLOGY), (labels.get(key, "") for key in levels)))
@@ -66,14 +101,31 @@ def _locate_nodes(nodes: Mapping[str, Labels], levels: Sequence[str]) -> dict[st
 
 
 def _detect_levels(nodes: Mapping[str, Labels]) -> tuple[str, ...]:
-    """Return the hierarchy that locates the most Nodes. NVLink domains, and then zones, count only if there is none."""
+    """Return the hierarchy that locates the most Nodes. If there is none, take NVLink domains, and then zones."""
     keys = {key for labels in nodes.values() for key, value in labels.items() if value not in ("", NO_TOPOLOGY)}
     for candidates in (list(_list_hierarchies(keys)), [(key,) for key in _NVLINK_DOMAINS], [(REGION, ZONE)]):
         present = [_keep_common_levels(nodes, levels) for levels in candidates]
         best = max(present, key=lambda levels: len(_locate_nodes(nodes, levels)))
         if _locate_nodes(nodes, best):
-            return best
+            return _add_nvlink_domain(nodes, best)
     return ()
+
+
+def _add_nvlink_domain(nodes: Mapping[str, Labels], levels: tuple[str, ...]) -> tuple[str, ...]:
+    """Insert a label of NVLink domains at the finest place where all located Nodes still form a tree, if there is one."""
+    if set(levels) & set(_NVLINK_DOMAINS):
+        return levels
+
+    located = {name: nodes[name] for name in _locate_nodes(nodes, levels)}
+    for key in _NVLINK_DOMAINS:
+        domains = {read_location(labels, [key]) for labels in located.values()}
+        if () in domains or len(domains) == 1:
+            continue
+        for place in range(len(levels), -1, -1):
+            extended = (*levels[:place], key, *levels[place:])
+            if next(find_parent_conflicts(located, extended), None) is None:
+                return extended
+    return levels
 
 
 def _keep_common_levels(nodes: Mapping[str, Labels], levels: Sequence[str]) -> tuple[str, ...]:

@@ -6,26 +6,28 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.flavors.detection import detect_hardware
 from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS, is_tolerated, parse_tolerations
-from gitops_ctl.clusters.scheduling.importing.documents import TopologyFiles
+from gitops_ctl.clusters.scheduling.importing.documents import POOL_LABELS, TopologyFiles
 from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
 from gitops_ctl.clusters.scheduling.importing.layout import match_nodes, plan_layout
 from gitops_ctl.clusters.scheduling.importing.model import RackLayout, RackList
-from gitops_ctl.clusters.scheduling.importing.node_labels import plan_label_layout
-from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, MANAGED
+from gitops_ctl.clusters.scheduling.importing.node_labels import describe_unused_labels, plan_label_layout
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, DETECTED, MANAGED
 from gitops_ctl.clusters.scheduling.node_resources import NVIDIA_GPU, NodeResources, Taint
-from gitops_ctl.clusters.scheduling.queues.quotas import is_accelerator_resource
+from gitops_ctl.clusters.scheduling.queues.quotas import is_accelerator_resource, is_any_accelerator
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.validation.queues import is_managed_queue
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.documents.loader import Document
 
+_CONTROL_PLANE: Final = "node-role.kubernetes.io/control-plane"
 _SELECTORS: Final[tuple[JsonObject, ...]] = (
     {"matchLabels": {f"{NVIDIA_GPU}.present": "true"}},
     {"matchExpressions": [{"key": "cloud.google.com/gke-accelerator", "operator": "Exists"}]},
-    {"matchExpressions": [{"key": "node-role.kubernetes.io/control-plane", "operator": "DoesNotExist"}]},
+    {"matchExpressions": [{"key": _CONTROL_PLANE, "operator": "DoesNotExist"}]},
 )
 """From narrow to wide. A narrow one keeps a GPU Node out of the CPU queue while its driver starts."""
 
@@ -48,6 +50,17 @@ class ImportedNode:
     labels: Labels
     resources: NodeResources
     pool: str
+    is_detected: bool = True
+
+    @property
+    def other_accelerators(self) -> dict[str, int]:
+        """The accelerators of a Node in a CPU flavor, such as AMD's GPUs, by resource."""
+        offered = self.resources.allocatable.items() if self.pool == "cpu" else ()
+        return {name: int(amount) for name, amount in offered if is_any_accelerator(name)}
+
+    @property
+    def has_accelerators(self) -> bool:
+        return self.pool == "gpu" or bool(self.other_accelerators)
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,10 +93,13 @@ def plan_import(objects: Mapping[str, JsonObject], choices: ImportChoices, files
     _add_queues(files, list(selected.values()), choices, is_first=earlier is None)
 
     findings = {
+        "Cordoned or not ready, so they get no jobs": {
+            name for name, node in selected.items() if node.resources.is_out_of_service
+        },
         "No rack is known, so only jobs that require none can run on": selected.keys() - layout.nodes.keys(),
         "In no queue until they report their hardware": {name for name, node in selected.items() if not node.pool},
         "GPU Nodes outside the source's selector": {
-            name for name in nodes.keys() - selected if nodes[name].pool == "gpu"
+            name for name in nodes.keys() - selected if nodes[name].has_accelerators
         },
     }
     notes = [f"{text}: {format_hostlist(names)}" for text, names in findings.items() if names]
@@ -91,6 +107,8 @@ def plan_import(objects: Mapping[str, JsonObject], choices: ImportChoices, files
         queue.id.name.startswith(choices.queue_prefix) for queue in _list_queues(files)
     ):
         notes.append("--queue-prefix has no effect, because the queues exist")
+    notes += _describe_cpu_flavors(nodes, selected, _list_queues(files))
+    notes += describe_unused_labels([node.labels for node in selected.values()], layout.levels)
     return ImportPlan(selected, layout, (*layout.notes, *notes, *_describe_taints(selected, _list_queues(files))))
 
 
@@ -98,7 +116,8 @@ def _parse_node(obj: JsonObject) -> ImportedNode:
     labels = get_labels(obj)
     resources = NodeResources.from_json(obj)
     future = {**labels, **detect_hardware(labels, resources)}
-    return ImportedNode(labels, resources, _get_pool(future) if future.get(MANAGED) == "true" else "")
+    pool = _get_pool(future) if future.get(MANAGED) == "true" else ""
+    return ImportedNode(labels, resources, pool, is_detected=DETECTED in future)
 
 
 def _get_pool(labels: Labels) -> str:
@@ -107,7 +126,7 @@ def _get_pool(labels: Labels) -> str:
 
 def _choose_selector(nodes: Mapping[str, ImportedNode], choices: ImportChoices) -> JsonObject:
     """Return the narrowest selector that covers the GPU Nodes and the listed ones, or any Node if there are none."""
-    wanted = {name for name, node in nodes.items() if node.pool == "gpu"}
+    wanted = {name for name, node in nodes.items() if node.has_accelerators}
     if choices.racks:
         listed, _ = match_nodes(choices.racks.hosts, {name: node.labels for name, node in nodes.items()})
         wanted.update(listed)
@@ -142,16 +161,35 @@ def _list_queues(files: TopologyFiles) -> list[Document]:
     return [item for item in files.list_documents("ClusterQueue") if is_managed_queue(item.tree)]
 
 
+def _list_pools(queue: Document) -> set[str]:
+    """Return which of `gpu` and `cpu` a queue has Nodes of."""
+    labels = get_labels(queue.tree)
+    return {"gpu", "cpu"} if DETECTED in labels and ACCELERATABLE not in labels else {_get_pool(labels)}
+
+
 def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: ImportChoices, *, is_first: bool) -> None:
-    served = {_get_pool(get_labels(queue.tree)) for queue in _list_queues(files)}
-    for pool in sorted({node.pool for node in nodes} - served - {""}):
-        members = [node for node in nodes if node.pool == pool]
-        if not is_first and any(MANAGED in node.labels for node in members):
+    """Add the queues `gpu` and `cpu` for Nodes that have none. `gpu` gets the CPU Nodes too, for the heads of jobs."""
+    members = {
+        "cpu": [node for node in nodes if node.pool == "cpu" and not node.has_accelerators],
+        "gpu": [node for node in nodes if node.has_accelerators],
+    }
+    # Only flavors of detected hardware can share a queue. Those of other makers than NVIDIA count as CPU flavors.
+    in_cpu_flavors = [node for node in nodes if node.pool == "cpu"]
+    is_mixed = bool(in_cpu_flavors) and all(node.is_detected for node in nodes if node.pool)
+    if is_mixed and not any(MANAGED in node.labels for node in in_cpu_flavors):
+        for queue in reversed(_list_queues(files)):  # from the end, because an edit moves the lines below it
+            if get_labels(queue.tree) == POOL_LABELS["gpu"]:
+                files.set_pool(queue, "all")
+
+    served = {max(_list_pools(queue)) for queue in _list_queues(files)}
+    for pool in (pool for pool in members if members[pool] and pool not in served):
+        if not is_first and any(MANAGED in node.labels for node in members[pool]):
             continue  # the pool is not new, so the user has removed its queue
         name = f"{choices.queue_prefix}{pool}"
         # Clouds put this taint on GPU Nodes to keep other Pods away. Any other may mark a broken Node.
-        taints = {f"{taint.key}:{taint.effect}" for node in members for taint in node.resources.taints}
-        files.add_cluster_queue(name, has_gpus=pool == "gpu", taints=taints & {f"{NVIDIA_GPU}:NoSchedule"})
+        taints = {f"{taint.key}:{taint.effect}" for node in members[pool] for taint in node.resources.taints}
+        labeled = "all" if pool == "gpu" and is_mixed else pool
+        files.add_cluster_queue(name, pool=labeled, taints=taints & {f"{NVIDIA_GPU}:NoSchedule"})
         if not choices.job_namespaces:
             files.add_local_queue(name, "default")
 
@@ -160,14 +198,37 @@ def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: Im
             files.add_local_queue(queue.id.name, namespace)
 
 
+def _describe_cpu_flavors(
+    nodes: Mapping[str, ImportedNode], selected: Mapping[str, ImportedNode], queues: Sequence[Document]
+) -> Iterator[str]:
+    """Yield where jobs find the accelerators of other makers, and what keeps a GPU job's head off the CPU Nodes."""
+    with_cpus = [queue.id.name for queue in queues if "cpu" in _list_pools(queue)]
+    for resource in sorted({name for node in selected.values() for name in node.other_accelerators}):
+        names = format_hostlist({name for name, node in selected.items() if resource in node.other_accelerators})
+        where = f"is in the quota of {format_list(with_cpus)}" if with_cpus else "is in no queue"
+        yield f"{resource} {where}. Flavors tell its Nodes apart by cores, not by model: {names}"
+
+    with_gpus = [queue for queue in queues if "gpu" in _list_pools(queue)]
+    cpu_nodes = {name for name, node in nodes.items() if node.pool == "cpu" and _CONTROL_PLANE not in node.labels}
+    text = "A GPU job cannot put its head on these CPU Nodes"
+    if not with_gpus or not cpu_nodes:
+        return
+    if cpu_nodes.isdisjoint(selected):
+        yield f"{text}, unless you import with a --selector that covers them, such as '': {format_hostlist(cpu_nodes)}"
+    elif all(_list_pools(queue) == {"gpu"} for queue in with_gpus):
+        if all(node.is_detected for node in selected.values() if node.pool):
+            text += f', unless you replace the label {ACCELERATABLE} in {with_gpus[0].file} with {DETECTED}: "true"'
+        yield f"{text}: {format_hostlist(cpu_nodes & selected.keys())}"
+
+
 def _list_blocking_taints(nodes: Mapping[str, ImportedNode], queue: Document) -> dict[str, list[Taint]]:
-    """Return, for each Node of a queue's pool, the taints that the queue does not tolerate."""
-    pool = _get_pool(get_labels(queue.tree))
+    """Return, for each Node that a queue is for, the taints that the queue does not tolerate."""
+    pools = _list_pools(queue)
     tolerated = parse_tolerations(get_str(queue.tree, "metadata", "annotations", TOLERATE_TAINTS))
     return {
         name: [taint for taint in node.resources.taints if not is_tolerated(taint, tolerated)]
         for name, node in nodes.items()
-        if node.pool == pool
+        if node.pool in pools and (len(pools) == 1 or node.has_accelerators)
     }
 
 
@@ -193,6 +254,9 @@ def require_usable_nodes(plan: ImportPlan, files: TopologyFiles) -> None:
         message = f"the commit is applied, but no Node of the queue {queue.id.name} can take a job"
         if taints and not untainted:
             raise BlockedError(message, code=ErrorCode.BLOCKED, hint="; ".join(_describe_taints(plan.nodes, [queue])))
+        if untainted and all(node.resources.is_out_of_service for node in untainted):
+            hint = "each is cordoned or not ready; repair one, or run `kubectl uncordon NODE`"
+            raise BlockedError(message, code=ErrorCode.BLOCKED, hint=hint)
         if untainted and all(map(_lacks_gpus, untainted)):
             hint = "none has an allocatable GPU; check NVIDIA's device plugin"
             raise BlockedError(message, code=ErrorCode.BLOCKED, hint=hint)

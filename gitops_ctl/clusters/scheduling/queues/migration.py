@@ -56,6 +56,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 CONDITION: Final = "TopologyReady"
 AWAITING_APPROVAL: Final = "AwaitingDrainApproval"
 NO_USABLE_NODES: Final = "NoUsableNodes"
+NODES_SHARED: Final = "NodesGivenOutTwice"
 DRAINING: Final = "draining"
 SWITCHED: Final = "switched"
 POLL_S: Final = 5.0
@@ -92,6 +93,7 @@ class DesiredQueue:
         pending: the drain that changes of the queue's pinned flavors wait for.
         notes: what the condition of a Ready queue says.
         is_usable: whether any Node of the plan can take an ordinary job.
+        overlaps: the queues of others that give out the same Nodes.
     """
 
     plan: QueuePlan | PlanRejection
@@ -102,6 +104,7 @@ class DesiredQueue:
     pending: PendingDrain | None = None
     notes: tuple[str, ...] = ()
     is_usable: bool = True
+    overlaps: str = ""
 
     @property
     def moving(self) -> tuple[str, ...]:
@@ -177,10 +180,13 @@ def plan_queue_write(
 
 
 def _add_notes(desired: DesiredQueue, decision: QueueDecision) -> QueueDecision:
-    """Put the plan's notes into a plain Ready condition. It becomes False if no Node can take an ordinary job."""
-    if not desired.notes or decision.condition != _build_ready_condition():
+    """Put the plan's notes into a plain Ready condition. It is False if Nodes are given out twice, or none is usable."""
+    if not (desired.notes or desired.overlaps) or decision.condition != _build_ready_condition():
         return decision
 
+    if desired.overlaps:
+        message = f"{desired.overlaps}; hold one of the queues, or give them different Nodes"
+        return replace(decision, condition=_build_condition("False", NODES_SHARED, message), requeue_s=RETRY_S)
     notes = "; ".join(desired.notes)
     if desired.is_usable:
         return replace(decision, condition=_build_ready_condition(notes))

@@ -39,6 +39,7 @@ EMPTY_HOLD: Final = f"{TOPOLOGY}/empty-plan-hold"
 APPLIED_POLICY: Final = f"{TOPOLOGY}/applied-stop-policy"
 HOLD_RELEASE: Final = f"{TOPOLOGY}/hold-release"
 DESIRED_POLICY: Final = f"{TOPOLOGY}/wanted-stop-policy"
+DESIRED_CHECKS: Final = f"{TOPOLOGY}/wanted-admission-checks"
 USED_CONSENT: Final = f"{TOPOLOGY}/used-drain-consent"
 TOLERATES_ALL: Final = f"{TOPOLOGY}/tolerates-every-taint"
 _OWNED_ANNOTATIONS: Final = (
@@ -185,6 +186,11 @@ class ManagedQueue:
         """The stop policy that Git specifies in an annotation: `"None"` if absent, the applied one if invalid."""
         policy = self.annotations.get(DESIRED_POLICY, NONE)
         return policy if policy in POLICIES else self.applied_policy
+
+    @property
+    def desired_checks(self) -> tuple[str, ...]:
+        """The names of the AdmissionChecks that Git specifies, in an annotation."""
+        return tuple(filter(None, self.annotations.get(DESIRED_CHECKS, "").split(",")))
 
     @property
     def applied_policy(self) -> str:

@@ -1,6 +1,6 @@
 """Describe what a queue with a valid plan leaves out or needs, for the message of its condition."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from gitops_ctl.clusters.scheduling.flavors.tolerations import (
     EVERY_TAINT,
@@ -10,10 +10,11 @@ from gitops_ctl.clusters.scheduling.flavors.tolerations import (
     is_tolerated,
     parse_tolerations,
 )
-from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, DETECTED
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, CPU_ONLY, DETECTED
 from gitops_ctl.clusters.scheduling.node_resources import CPU, NVIDIA_GPU, Taint
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
+from gitops_ctl.clusters.scheduling.queues.overlap import find_overlaps
 from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, QueuePlan, pool_nodes
 from gitops_ctl.clusters.scheduling.queues.quotas import (
     CREDITS,
@@ -23,7 +24,7 @@ from gitops_ctl.clusters.scheduling.queues.quotas import (
     is_requestable,
 )
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.json_value import JsonObject, get_str
 
 
 def list_notes(
@@ -41,6 +42,9 @@ def list_notes(
         parse_tolerations(queue.annotations.get(TOLERATE_TAINTS, ""))
     except ValueError as error:
         notes.append(f"{TOLERATE_TAINTS} is ignored: it {error}")
+    closed = [node for node in _list_main_nodes(plan, inputs) if inputs.get_resources(node).is_out_of_service]
+    if closed and not has_usable_node(plan, inputs):
+        notes.append(f"cordoned or not ready: {format_list(closed)}; repair or uncordon a Node")
     notes += _describe_taints(plan.members, inputs, options)
     notes += _describe_resources(plan.groups[0].resources, plan.members, inputs)
     if degraded := [node for node in sorted(plan.members) if _lacks_gpus(node, plan, inputs)]:
@@ -49,19 +53,43 @@ def list_notes(
 
 
 def has_usable_node(plan: QueuePlan | PlanRejection, inputs: QueueInputs) -> bool:
-    """Return False if each Node of a plan has a taint that its flavor does not tolerate, or has lost all its GPUs."""
+    """Return False if each Node of a plan is out of service, has an untolerated taint, or has lost all its GPUs."""
     if isinstance(plan, PlanRejection) or not plan.members:
         return True
     tolerations = _map_tolerations(inputs)
     return any(
-        all(is_tolerated(taint, tolerations[flavor]) for taint in _list_taints(node, inputs))
+        not inputs.get_resources(node).is_out_of_service
+        and all(is_tolerated(taint, tolerations[plan.members[node]]) for taint in _list_taints(node, inputs))
         and (_offers_accelerators(node, inputs) or not _lacks_gpus(node, plan, inputs))
-        for node, flavor in plan.members.items()
+        for node in _list_main_nodes(plan, inputs)
     )
 
 
+def describe_overlaps(queues: Iterable[JsonObject], plan: QueuePlan | PlanRejection, inputs: QueueInputs) -> str:
+    """Return which of all `queues` give out the Nodes of a plan a second time, or an empty string."""
+    if isinstance(plan, PlanRejection) or not plan.members:
+        return ""
+    nodes = {name: inputs.nodes[name] for name in plan.members}
+    resources = {name: inputs.get_resources(name) for name in nodes}
+    return "; ".join(
+        f"the queue {overlap.queue} gives out {format_list(overlap.nodes)} too, as the flavor {overlap.flavor}"
+        for overlap in find_overlaps(queues, inputs.flavors, nodes, resources)
+    )
+
+
+def _list_main_nodes(plan: QueuePlan, inputs: QueueInputs) -> list[str]:
+    """Return the Nodes that a queue is for. A queue of GPUs may have CPU Nodes too, for the heads of its jobs."""
+    return [
+        node for node in sorted(plan.members or ()) if plan.groups[0].resources[0] == CPU or _has_gpus(node, inputs)
+    ]
+
+
+def _has_gpus(node: str, inputs: QueueInputs) -> bool:
+    return DETECTED not in inputs.nodes[node] or CPU_ONLY not in inputs.nodes[node]
+
+
 def _lacks_gpus(node: str, plan: QueuePlan, inputs: QueueInputs) -> bool:
-    if plan.groups[0].resources[0] == CPU:
+    if plan.groups[0].resources[0] == CPU or not _has_gpus(node, inputs):
         return False
     if DETECTED in inputs.nodes[node] and not _offers_accelerators(node, inputs):
         return True

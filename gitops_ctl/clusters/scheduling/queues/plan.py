@@ -117,6 +117,10 @@ class _Candidate:
         return self.labels.get(ACCELERATABLE) == "true"
 
     @property
+    def is_detected(self) -> bool:
+        return DETECTED in self.selector
+
+    @property
     def key(self) -> str:
         """The label key of the flavor's CPU or accelerator; empty unless its selector has exactly one with a count."""
         prefix = ACCELERATOR if self.is_accelerated else GENERAL
@@ -330,7 +334,7 @@ def _check_coverage(
         if labels.get(PROFILE)
         and name not in covered
         and not any(selector.items() <= labels.items() for selector in leaving)
-        and not (options.require_drain_approval and _is_unusable(labels, candidates[0], options))
+        and not (options.require_drain_approval and all(_is_unusable(labels, item, options) for item in candidates))
     )
     if not missing:
         return None
@@ -346,20 +350,23 @@ def _is_unusable(labels: Labels, like: _Candidate, options: SchedulingOptions) -
 
 
 def _check_single_resource(candidates: tuple[_Candidate, ...]) -> PlanRejection | None:
-    """Return a rejection if the flavors provide several resources, else None. All CPU flavors share `cpu`."""
+    """Return a rejection if the flavors provide several resources, else None. All CPU flavors share `cpu`.
+
+    Detected hardware may be mixed, because each of those Nodes has one flavor and none needs credits.
+    """
     resources = sorted({candidate.resource[0] for candidate in candidates})
-    if len(resources) > 1:
+    if len(resources) > 1 and not all(candidate.is_detected for candidate in candidates):
         return PlanRejection("MixedPool", f"the flavors provide {', '.join(resources)}")
     return None
 
 
 def _build_plan(queue: ManagedQueue, candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> QueuePlan:
-    """Return the plan with one resource group. Its flavors are ordered by size, so that small Nodes fill first."""
-    ordered = sorted(candidates, key=lambda candidate: (candidate.count, candidate.name))
+    """Return the plan with one resource group. Small Nodes fill first, and Pods that need no GPU try CPU Nodes first."""
+    ordered = sorted(candidates, key=lambda candidate: (candidate.is_accelerated, candidate.count, candidate.name))
     amounts = {candidate.name: _sum_resources(candidate, inputs) for candidate in ordered}
 
     main, unit = candidates[0].resource
-    if all(candidate.is_accelerated and DETECTED in candidate.selector for candidate in candidates):
+    if ordered[-1].is_accelerated and all(candidate.is_detected for candidate in candidates):
         main = NVIDIA_GPU  # without GPUStack, nothing uses credits
     else:
         for candidate in candidates:

@@ -19,6 +19,7 @@ MAX_RESOURCES: Final = 64
 CREDITS: Final = "credits.gpustack.ai/"
 CREDITS_PER_DEVICE: Final = 1_600_000
 _ACCELERATOR_VENDORS: Final = MANUFACTURERS | {"huawei", "metax-tech", "alibabacloud"}
+_OTHER_ACCELERATORS: Final = ("habana.ai/", "gpu.intel.com/", "google.com/tpu", "aws.amazon.com/neuron")
 
 
 def is_requestable(resource: str) -> bool:
@@ -29,6 +30,11 @@ def is_requestable(resource: str) -> bool:
 def is_accelerator_resource(resource: str) -> bool:
     """Return True for a resource in the domain of a manufacturer of accelerators, such as `nvidia.com/gpu`."""
     return resource.partition(".")[0] in _ACCELERATOR_VENDORS
+
+
+def is_any_accelerator(resource: str) -> bool:
+    """Return True also for the accelerators of manufacturers that get no flavor of their own."""
+    return is_accelerator_resource(resource) or resource.startswith(_OTHER_ACCELERATORS)
 
 
 def sum_allocatable(nodes: Iterable[NodeResources]) -> dict[str, Fraction]:

@@ -22,6 +22,7 @@ from gitops_ctl.clusters.scheduling.queues.migration import (
     APPROVAL_S,
     CONDITION,
     NO_USABLE_NODES,
+    NODES_SHARED,
     SWITCHED,
     DesiredQueue,
     QueueDecision,
@@ -37,7 +38,7 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     build_removal_patch,
     is_managed,
 )
-from gitops_ctl.clusters.scheduling.queues.notes import has_usable_node, list_notes
+from gitops_ctl.clusters.scheduling.queues.notes import describe_overlaps, has_usable_node, list_notes
 from gitops_ctl.clusters.scheduling.queues.pending import PendingChanges, PendingDrain, find_pending_changes
 from gitops_ctl.clusters.scheduling.queues.plan import (
     PlanRejection,
@@ -208,7 +209,7 @@ class QueueReconciler:
         unsettled = self._find_unsettled(pool, changes, state)
         if unsettled is not None:
             # No plan is applied before the pool has settled, so do not compute one.
-            return DesiredQueue(QueuePlan((), {}), unsettled, checks=self._list_active_checks(), has_nodes=True)
+            return DesiredQueue(QueuePlan((), {}), unsettled, checks=self._list_checks(queue), has_nodes=True)
 
         plan = plan_queue(queue, inputs, options=deps.options)
         vacated = frozenset[str]()
@@ -220,12 +221,13 @@ class QueueReconciler:
         notes = list_notes(queue, plan, inputs, options=deps.options)
         return DesiredQueue(
             plan,
-            checks=self._list_active_checks(),
+            checks=self._list_checks(queue),
             vacated=vacated,
             has_nodes=bool(pool),
             pending=pending,
             notes=notes,
             is_usable=has_usable_node(plan, inputs),
+            overlaps=describe_overlaps(caches.objects(caches.queues), plan, inputs),
         )
 
     def _mark_recent(self, drain: PendingDrain | None, state: _QueueState) -> PendingDrain | None:
@@ -290,11 +292,14 @@ class QueueReconciler:
             self._deps.emit(regarding, "Warning", NOT_PROJECTED, note)
         state.timed_out = timed_out
 
-    def _list_active_checks(self) -> tuple[str, ...]:
-        """Return the configured AdmissionChecks that exist and are Active. Any other would deactivate the queue."""
+    def _list_checks(self, queue: ManagedQueue) -> tuple[str, ...]:
+        """Return the AdmissionChecks that Git gives the queue, and the manager's own that exist and are Active.
+
+        An inactive check deactivates the queue. For one from Git that is intended: no job may pass it by.
+        """
         checks = self._deps.caches.checks.cache.items()
         active = (key.name for key, obj in checks if is_true(get_object(obj, "status"), "Active"))
-        return usable_checks(active, options=self._deps.options)
+        return tuple(dict.fromkeys((*queue.desired_checks, *usable_checks(active, options=self._deps.options))))
 
     # Status and Events.
 
@@ -357,4 +362,4 @@ class QueueReconciler:
 def _is_planned(decision: QueueDecision) -> bool:
     """Return True if the queue has its plan, and no change waits."""
     condition = decision.condition
-    return condition is not None and (condition.status == "True" or condition.reason == NO_USABLE_NODES)
+    return condition is not None and (condition.status == "True" or condition.reason in (NO_USABLE_NODES, NODES_SHARED))

@@ -1,15 +1,16 @@
 """Validate and transform the ClusterQueues in Git whose flavors and quotas the controller manages.
 
-A stop policy in Git is a request to the controller. The transform moves it to an annotation, so that changes to
-`spec.stopPolicy` do not count as drift.
+A stop policy and admission checks in Git are requests to the controller, which adds its own. The transform moves them
+to annotations, so that the controller's changes to the spec do not count as drift.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.names import RESOURCE_TYPE, TOPOLOGY
 from gitops_ctl.clusters.scheduling.queues.model import (
     APPLIED_POLICY,
+    DESIRED_CHECKS,
     DESIRED_POLICY,
     EMPTY_HOLD,
     HOLD,
@@ -17,13 +18,15 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     is_managed,
 )
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _GROUP: Final = "kueue.x-k8s.io"
-_CONTROLLER_FIELDS: Final = ("resourceGroups", "admissionChecksStrategy", "admissionChecks")
+_CONTROLLER_FIELDS: Final = ("resourceGroups", "admissionChecks")
 """The last is a field name of v1beta1."""
+_STRATEGY: Final = "admissionChecksStrategy"
 _ADOPTED_FIELDS: Final = ("stopPolicy", "resourceGroups", "admissionChecksStrategy", "admissionChecks")
 
 
@@ -58,7 +61,10 @@ def check_queue(obj: JsonObject, live: JsonObject | None) -> Iterator[ObjectDiag
     for name in _CONTROLLER_FIELDS:
         if name in spec:
             message = f"spec.{name} of a managed queue is written by the controller"
-            yield ObjectDiagnostic(ErrorCode.RULE, message, f"/spec/{name}", hint="remove the field")
+            hint = f"list them in spec.{_STRATEGY}" if name == "admissionChecks" else "remove the field"
+            yield ObjectDiagnostic(ErrorCode.RULE, message, f"/spec/{name}", hint=hint)
+    if spec.get(_STRATEGY) is not None:
+        yield from _check_strategy(spec[_STRATEGY])
     for key in get_object(obj, "metadata", "annotations"):
         if key.startswith(f"{TOPOLOGY}/"):
             message = f"annotation {key} of a managed queue is written by the controller"
@@ -71,14 +77,38 @@ def check_queue(obj: JsonObject, live: JsonObject | None) -> Iterator[ObjectDiag
         yield ObjectDiagnostic(ErrorCode.RULE, message, "/spec/stopPolicy")
 
 
-def move_policy_to_annotation(obj: JsonObject) -> JsonObject:
-    """Move a managed queue's stop policy from the spec to an annotation. Other documents are returned unchanged."""
-    policy = get_str(obj, "spec", "stopPolicy")
-    if not is_managed_queue(obj) or not policy:
+def _check_strategy(strategy: JsonValue) -> Iterator[ObjectDiagnostic]:
+    """Yield the problems of a queue's admission checks. The API server never sees them as they are written."""
+    rules = strategy.get("admissionChecks", []) if isinstance(strategy, Mapping) else None
+    if not isinstance(strategy, Mapping) or strategy.keys() - {"admissionChecks"} or not isinstance(rules, list):
+        yield ObjectDiagnostic(
+            ErrorCode.RULE, f"spec.{_STRATEGY} has only the list admissionChecks", f"/spec/{_STRATEGY}"
+        )
+        return
+
+    for index, rule in enumerate(rules):
+        pointer = f"/spec/{_STRATEGY}/admissionChecks/{index}"
+        if (
+            not isinstance(rule, Mapping)
+            or rule.keys() - {"name", "onFlavors"}
+            or not is_subdomain(get_str(rule, "name"))
+        ):
+            yield ObjectDiagnostic(ErrorCode.RULE, "an admission check has the form {name: NAME}", pointer)
+        elif rule.get("onFlavors"):
+            message = "the flavors of a managed queue are renamed with its levels, and jobs would then skip this check"
+            yield ObjectDiagnostic(ErrorCode.RULE, message, f"{pointer}/onFlavors", hint="remove onFlavors")
+
+
+def move_requests_to_annotations(obj: JsonObject) -> JsonObject:
+    """Move a managed queue's stop policy and admission checks to annotations. Other documents are returned unchanged."""
+    if not is_managed_queue(obj) or not get_object(obj, "spec").keys() & {"stopPolicy", _STRATEGY}:
         return obj
+    checks = (get_str(rule, "name") for rule in get_objects(obj, "spec", _STRATEGY, "admissionChecks"))
+    requests = {DESIRED_POLICY: get_str(obj, "spec", "stopPolicy"), DESIRED_CHECKS: ",".join(checks)}
+
     metadata = get_object(obj, "metadata")
-    spec = {name: value for name, value in get_object(obj, "spec").items() if name != "stopPolicy"}
-    annotations = {**get_object(metadata, "annotations"), DESIRED_POLICY: policy}
+    spec = {name: value for name, value in get_object(obj, "spec").items() if name not in ("stopPolicy", _STRATEGY)}
+    annotations = {**get_object(metadata, "annotations"), **{key: value for key, value in requests.items() if value}}
     return {**obj, "metadata": {**metadata, "annotations": annotations}, "spec": spec}
 
 

@@ -6,7 +6,8 @@ import re
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from gitops_ctl.clusters.scheduling.validation.queues import build_initial_apply
+from gitops_ctl.clusters.scheduling.importing.documents import POOL_LABELS
+from gitops_ctl.clusters.scheduling.validation.queues import build_initial_apply, move_requests_to_annotations
 from gitops_ctl.kube.client import KubeClient
 from tests.doubles.kueue_objects import assigned_hosts, condition
 from tests.support.clusters.scheduling.harness import (
@@ -36,6 +37,7 @@ _SELECTOR = {"gpustack.ai/managed": "true", EPYC: "true", H100: "true", f"{H100}
 GPUSTACK = {**_SELECTOR, f"{EPYC}.count": "64", ACCELERATABLE: "true"}
 RELEASED_FLAVOR = f"gpustack--amd-25--nvidia-h100-linux-amd64-8d-{ZONED}"
 PLACE = {REGION: "north", ZONE: "a"}
+HEADS = {"example.net/pool": "heads"}
 READY = "True/Ready"
 WAITING = "False/AwaitingDrainApproval"
 
@@ -94,9 +96,11 @@ class GpuHall:
         await self.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"snapshot": text}})
 
     async def put_queue(self, name: str = "gpu", *, pool: str = "", **spec: Any) -> None:
-        """Apply a queue: for CPUs if that is its name, and else for GPUs. `pool` is a label that its Nodes need."""
+        """Apply a queue: for CPUs if that is its name, and else for GPUs. `pool` is a label that its Nodes need, or `all`."""
         labels = {"resource.gpustack.ai/type": "instancetypes", ACCELERATABLE: str(name != "cpu").lower()}
-        if pool:
+        if pool == "all":
+            labels = dict(POOL_LABELS["all"])
+        elif pool:
             labels[pool] = "true"
         queue: Any = {
             "apiVersion": API_VERSION,
@@ -106,7 +110,7 @@ class GpuHall:
         }
         if not await self.get(path_of(queue)):
             await self.put(build_initial_apply(queue), manager="gitops-ctl-scheduling")
-        await self.put(queue)
+        await self.put(move_requests_to_annotations(queue))
         await self.put({**local_queue(name, name), "metadata": {"name": name, "namespace": "team"}})
 
     async def annotate(self, key: str, value: str | None, queue: str = "gpu") -> None:
@@ -175,6 +179,24 @@ class GpuHall:
         return set(
             assigned_hosts((await self.get(f"{WORKLOADS}/{name}"))["status"]["admission"]["podSetAssignments"][0])
         )
+
+    async def add_mixed_pool(self) -> None:
+        """Add two GPU Nodes and one for heads, with the queue that an import writes for them."""
+        await self.add_nodes("n1", "n2", labels={**NVIDIA, **PLACE})
+        await self.add_nodes("head", labels={**PLACE, **HEADS}, size={"cpu": "16", "memory": "64Gi", "pods": "9"})
+        await self.put_source(REGION, ZONE)
+        await self.put_queue(pool="all")
+
+    async def run_with_head(self, name: str) -> list[set[str]]:
+        """Submit a head for the CPU Node with two workers for GPUs, and return the Nodes of each once it is admitted."""
+        job = workload(name, "gpu", count=2, required=ZONE, **WHOLE_NODE)
+        (head,) = workload(name, "gpu", required=ZONE, cpu="2")["spec"]["podSets"]
+        head["template"]["spec"]["nodeSelector"] = HEADS
+        job["spec"]["podSets"].insert(0, {**head, "name": "head"})
+        await self.admin.create(WORKLOADS, job)
+        await self.until_job(name, "Admitted", "True/Admitted")
+        admission = (await self.get(f"{WORKLOADS}/{name}"))["status"]["admission"]
+        return [set(assigned_hosts(pods)) for pods in admission["podSetAssignments"]]
 
     async def list_evicted(self) -> list[str]:
         """Return the jobs that were ever evicted. The condition stays, as False, after a new admission."""

@@ -16,7 +16,7 @@ import yaml
 
 from gitops_ctl.clusters.scheduling.controller import SchedulingController
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.validation.queues import build_initial_apply, move_policy_to_annotation
+from gitops_ctl.clusters.scheduling.validation.queues import build_initial_apply, move_requests_to_annotations
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import ApiRequest
 from gitops_ctl.kube.runtime.controller import RetryIntervals
@@ -221,7 +221,7 @@ class SchedulingHarness:
     async def git(self, document: Tree) -> None:
         """What a Sync applies of a queue's document."""
         path = f"{QUEUES}/{document['metadata']['name']}"
-        await self.admin.apply(path, move_policy_to_annotation(document), manager="gitops-ctl", force=True)
+        await self.admin.apply(path, move_requests_to_annotations(document), manager="gitops-ctl", force=True)
 
     async def workload(self, name: str, *, queue: str = "cpu", count: int = 1, required: str = "") -> None:
         """A Workload of pods with one CPU each."""

@@ -16,6 +16,7 @@ from gitops_ctl.workflows.checkout.cluster import CheckoutCluster
 from tests.doubles.apiserver.request import Request
 from tests.doubles.apiserver.server import FakeApiServer
 from tests.doubles.peer_crds import install, kueue_crds, nfd_crds
+from tests.support.cluster.foreign_crds import build_foreign_crd
 from tests.support.clusters.scheduling.gpu_nodes import build_node
 from tests.support.devices.config.onboarding import become_new_user
 
@@ -121,3 +122,6 @@ async def test_nothing_is_written_until_the_cluster_fits_and_the_user_agrees(dir
         shown = await refuse()
         for part in (server.url, "topology/snapshot.yaml", "trust.yaml", "CRDs", "--yes"):
             assert part in shown
+
+        install(server.api, [build_foreign_crd("TopologySource", "topologysources.worker.gpustack.ai")])
+        assert "GC2016" in await refuse("--yes")

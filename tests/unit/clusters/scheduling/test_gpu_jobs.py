@@ -17,7 +17,8 @@ from tests.support.clusters.scheduling.gpu_hall import (
     WAITING,
     GpuHall,
 )
-from tests.support.clusters.scheduling.harness import NODES, RACK, REGION, WORKLOADS, ZONE, ZONED, with_harness
+from tests.support.clusters.scheduling.harness import NODES, QUEUES, RACK, REGION, WORKLOADS, ZONE, ZONED, with_harness
+from tests.support.clusters.scheduling.kueue import cluster_queue, flavor, topology
 
 pytestmark = pytest.mark.ci
 
@@ -224,5 +225,74 @@ def test_a_queue_is_not_ready_without_an_allocatable_gpu():
             await harness.at_rest(20)
             await hall.until_queue(state)
             assert node in await hall.get_message()
+
+    with_harness(scenario)
+
+
+@pytest.mark.parametrize(
+    ("patch", "subresource"),
+    [
+        ({"spec": {"unschedulable": True}}, ""),
+        ({"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}, "status"),
+    ],
+)
+def test_a_queue_is_not_ready_once_all_its_nodes_are_cordoned_or_lost(patch, subresource):
+    async def scenario(harness):
+        hall = await open_hall(harness, NVIDIA)
+        for node, state in (("n1", READY), ("n2", "False/NoUsableNodes")):
+            await harness.admin.patch_merge(f"{NODES}/{node}", patch, subresource=subresource)
+            await harness.at_rest(20)
+            await hall.until_queue(state)
+        assert "n1, n2" in await hall.get_message()
+
+    with_harness(scenario)
+
+
+def test_a_queue_of_all_detected_nodes_puts_a_head_on_cpus_and_is_only_ready_with_gpus():
+    async def scenario(harness):
+        hall = GpuHall(harness.admin)
+        await hall.add_mixed_pool()
+        await harness.start(SchedulingOptions())
+        assert await hall.run_with_head("ray") == [{"head"}, {"n1", "n2"}]
+        assert await hall.get_message() == ""
+
+        for node in ("n1", "n2"):
+            await harness.admin.patch_merge(f"{NODES}/{node}", {"spec": {"unschedulable": True}})
+        await hall.until_queue("False/NoUsableNodes")
+
+    with_harness(scenario)
+
+
+def test_a_queue_has_the_admission_checks_of_git_even_if_they_are_inactive():
+    async def scenario(harness):
+        hall = GpuHall(harness.admin)
+        await hall.add_nodes("n1", labels={**NVIDIA, **PLACE})
+        await hall.put_source(REGION, ZONE)
+        await hall.put_queue(admissionChecksStrategy={"admissionChecks": [{"name": "budget"}]})
+        await harness.start(SchedulingOptions(admission_checks=("absent",)))
+        await harness.at_rest(30)
+        spec = (await hall.get(f"{QUEUES}/gpu"))["spec"]
+        assert spec["admissionChecksStrategy"] == {"admissionChecks": [{"name": "budget"}]}
+
+        await hall.put_queue()
+        await hall.until_queue(READY)
+        assert "admissionChecksStrategy" not in (await hall.get(f"{QUEUES}/gpu"))["spec"]
+
+    with_harness(scenario)
+
+
+def test_a_queue_is_not_ready_while_another_gives_out_its_nodes():
+    async def scenario(harness):
+        hall = await open_hall(harness, NVIDIA)
+        for obj in (
+            topology("hall", ZONE),
+            flavor("h100", NVIDIA, levels="hall"),
+            cluster_queue("research", {"h100": 9}),
+        ):
+            await hall.put(obj)
+        await hall.until_queue("False/NodesGivenOutTwice")
+
+        await hall.put(cluster_queue("research", {"h100": 9}, stopPolicy="Hold"))
+        await hall.until_queue(READY)
 
     with_harness(scenario)

@@ -208,7 +208,7 @@ async def test_a_stop_policy_that_moves_is_no_drift_and_a_wish_that_changes_move
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "spec",
-    [{"admissionChecksStrategy": {}}, {"resourceGroups": []}],
+    [{"admissionChecksStrategy": {"checks": []}}, {"resourceGroups": []}],
     ids=lambda spec: next(iter(spec)),
 )
 async def test_a_queue_that_says_what_the_controller_writes_is_held_and_the_rest_is_applied(

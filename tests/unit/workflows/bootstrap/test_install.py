@@ -144,7 +144,9 @@ def test_the_product_begins_with_its_crds() -> None:
 
 def parse(**changes: object) -> BootstrapOptions:
     command = group_options("access", GitAccess)(group_options("options", _BootstrapFlags)(_parse_options))
-    return command(**{"grant": False, "wait": False, "timeout": 1.0, "local": False, **OPTIONS, **changes})
+    return command(
+        **{"grant": False, "wait": False, "timeout": 1.0, "local": False, "no_topology": False, **OPTIONS, **changes}
+    )
 
 
 def test_a_password_ends_where_its_line_ends(tmp_path: Path) -> None:

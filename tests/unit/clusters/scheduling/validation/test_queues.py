@@ -8,7 +8,7 @@ from gitops_ctl.clusters.scheduling.validation.queues import (
     build_initial_apply,
     build_release_apply,
     check_queue,
-    move_policy_to_annotation,
+    move_requests_to_annotations,
 )
 from gitops_ctl.clusters.scheduling.validation.workloads import check_level_available, check_required_level
 
@@ -33,7 +33,7 @@ def pointers(obj, live=None):
 def test_a_managed_queue_says_who_it_is_and_nothing_that_is_written_for_it():
     assert pointers(document({"stopPolicy": "Hold", "preemption": {}})) == []
     bad = document(
-        {"resourceGroups": [], "admissionChecksStrategy": {}, "cohortName": "c", "stopPolicy": "Never"},
+        {"resourceGroups": [], "admissionChecksStrategy": [], "cohortName": "c", "stopPolicy": "Never"},
         annotations={WANTED: "Hold", "gitops-ctl.dev/allow-drain": "sha256:x"},
     )
     assert pointers(bad) == [
@@ -47,6 +47,20 @@ def test_a_managed_queue_says_who_it_is_and_nothing_that_is_written_for_it():
 @pytest.mark.parametrize("policy", [["Hold"], {"Hold": True}, True])
 def test_a_policy_that_is_no_text_is_a_finding(policy):
     assert pointers(document({"stopPolicy": policy})) == ["/spec/stopPolicy"]
+
+
+@pytest.mark.parametrize(
+    ("rule", "expected"),
+    [
+        ({"name": "budget"}, []),
+        ({"name": "a,b"}, [""]),
+        ("budget", [""]),
+        ({"name": "a", "onFlavors": ["b"]}, ["/onFlavors"]),
+    ],
+)
+def test_admission_checks_are_accepted_by_name(rule, expected):
+    obj = document({"admissionChecksStrategy": {"admissionChecks": [rule]}})
+    assert pointers(obj) == [f"/spec/admissionChecksStrategy/admissionChecks/0{end}" for end in expected]
 
 
 def test_the_older_version_may_join_a_cohort_too_but_set_no_checks():
@@ -65,11 +79,11 @@ def test_a_managed_queue_stays_managed(labels):
 def test_the_policy_of_git_becomes_an_annotation():
     obj = document({"stopPolicy": "HoldAndDrain"}, annotations={"a": "b"})
     before = copy.deepcopy(obj)
-    result = move_policy_to_annotation(obj)
+    result = move_requests_to_annotations(obj)
     assert obj == before
     assert result["spec"] == {"namespaceSelector": {}}
     assert result["metadata"]["annotations"] == {"a": "b", WANTED: "HoldAndDrain"}
-    assert move_policy_to_annotation(result) == result
+    assert move_requests_to_annotations(result) == result
 
 
 def test_other_documents_come_back_as_they_are():
@@ -78,7 +92,7 @@ def test_other_documents_come_back_as_they_are():
         document({"stopPolicy": "Hold"}, labels={}),
         {"kind": "ConfigMap", "spec": {"stopPolicy": "x"}},
     ):
-        assert move_policy_to_annotation(obj) is obj
+        assert move_requests_to_annotations(obj) is obj
         assert list(check_queue(obj, None)) == []
 
 

@@ -1,0 +1,34 @@
+"""`gitops-ctl crds`: bring the CRDs of a cluster to this release."""
+
+from pathlib import Path
+
+import click
+
+from gitops_ctl.cli.connection import ClusterTarget, kubeconfig_options, run_with_client
+from gitops_ctl.cli.output import echo
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.workflows.bootstrap.crd_plan import plan_crds
+from gitops_ctl.workflows.bootstrap.manifests import apply_crds
+from gitops_ctl.workflows.crds import CRDS_BY_FEATURE
+
+
+@click.command()
+@click.argument("features", nargs=-1, type=click.Choice(list(CRDS_BY_FEATURE)))
+@click.option("--dry-run", is_flag=True, help="List the CRDs, and change nothing.")
+@kubeconfig_options
+def crds(*, features: tuple[str, ...], dry_run: bool, kubeconfig: Path | None, context: str | None) -> None:
+    """Update the CRDs of gitops-ctl that the cluster has, and add those of the named features.
+
+    The CRDs of other programs stay as they are. If a named feature needs one of their names, nothing is written.
+    """
+
+    async def apply(client: KubeClient) -> None:
+        plan = await plan_crds(client, features)
+        for name in sorted(plan.applied):
+            echo(f"{'create' if name in plan.missing else 'update'}  {name}")
+        for name in sorted(plan.foreign):
+            echo(f"keep    {name}, which is another program's")
+        if not dry_run:
+            await apply_crds(client, plan.applied)
+
+    run_with_client(ClusterTarget(kubeconfig, context, ""), apply)

@@ -1,0 +1,64 @@
+"""Choose the CRDs that an installation applies to a user's cluster, and keep away from those of other programs."""
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, CRDS_PATH, build_foreign_error, is_own_crd, list_needed_crds
+
+
+@dataclass(frozen=True, slots=True)
+class CrdPlan:
+    """The names of the CRDs of this release, by what an installation does with them.
+
+    Attributes:
+        applied: the needed ones, and any other of gitops-ctl that the cluster has, since that must stay current.
+        missing: those of `applied` that the cluster lacks.
+        foreign: those that the cluster has from other programs.
+    """
+
+    applied: frozenset[str]
+    missing: frozenset[str]
+    foreign: frozenset[str]
+
+    def select_objects(self, objects: Iterable[JsonObject]) -> list[JsonObject]:
+        """Return the manifests without the other CRDs, and with admission policies that ignore the foreign kinds."""
+        return [
+            self._exclude_foreign(obj)
+            for obj in objects
+            if obj["kind"] != "CustomResourceDefinition" or get_str(obj, "metadata", "name") in self.applied
+        ]
+
+    def _exclude_foreign(self, obj: JsonObject) -> JsonObject:
+        if obj["kind"] != "ValidatingAdmissionPolicyBinding" or not self.foreign:
+            return obj
+        rules: list[JsonValue] = [_build_rule(name) for name in sorted(self.foreign)]
+        matched = {**get_object(obj, "spec", "matchResources"), "excludeResourceRules": rules}
+        return {**obj, "spec": {**get_object(obj, "spec"), "matchResources": matched}}
+
+
+async def plan_crds(client: KubeClient, features: Collection[str], *, hint: str = "") -> CrdPlan:
+    """Read which CRDs the cluster has, and return those to apply for these keys of `CRDS_BY_FEATURE`.
+
+    Raises:
+        Refused: CRD_FOREIGN with `hint`, a needed CRD is another program's.
+    """
+    needed = list_needed_crds(features)
+    own = set()
+    foreign = set()
+    for name in sorted(list_needed_crds(CRDS_BY_FEATURE)):
+        if (crd := await client.find(f"{CRDS_PATH}/{name}")) is None:
+            continue
+        if is_own_crd(crd):
+            own.add(name)
+        elif name in needed:
+            raise build_foreign_error(crd, hint=hint)
+        else:
+            foreign.add(name)
+    return CrdPlan(needed | own, needed - own, frozenset(foreign))
+
+
+def _build_rule(crd: str) -> JsonObject:
+    plural, _, group = crd.partition(".")
+    return {"apiGroups": [group], "apiVersions": ["*"], "operations": ["*"], "resources": [plural, f"{plural}/*"]}
