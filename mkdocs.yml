@@ -54,6 +54,7 @@ nav:
           - Device lists: reference/device-lists.md
       - Change:
           - howto/configure-devices.md
+          - howto/tickets.md
           - howto/find-keys.md
           - howto/routes-and-filters.md
           - howto/review-device-changes.md

@@ -78,6 +78,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "server": (".commands.server:server", "Run the controller as a service, and give people access."),
     "status": (".commands.status:status", "Show the state of repositories, switches and rollouts."),
     "suspend": (".commands.control:suspend", "Suspend a GitSource or Sync."),
+    "ticket": (".commands.ticket:ticket", "Edit the data of switches with IOS commands."),
     "topology": (".scheduling.import_command:topology", "Import the racks of a cluster, and create its job queues."),
     "trust": (".commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
     "ui": (".commands.ui:ui", "Serve a live, read-only web view, to you or to a team."),
@@ -98,14 +99,26 @@ OLD_SPELLINGS: Mapping[str, str] = {
 # The sections of `--help`, with their commands in the order of use.
 EVERYDAY: Mapping[str, tuple[str, ...]] = {
     "Get started": ("demo", "lab", "onboard", "up", "down"),
-    "Change switches": ("plan", "commit", "follow", "review", "upgrade", "pause", "resume"),
+    "Change switches": ("ticket", "plan", "commit", "follow", "review", "upgrade", "pause", "resume"),
     "See what happens": ("status", "history", "explain", "doctor"),
 }
 
 # The sections of `--help-all`.
 SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Get started": ("demo", "lab", "selftest", "onboard", "up", "down", "server"),
-    "Change switches": ("plan", "commit", "follow", "device", "pause", "resume", "nac", "check", "secret", "consent"),
+    "Change switches": (
+        "ticket",
+        "plan",
+        "commit",
+        "follow",
+        "device",
+        "pause",
+        "resume",
+        "nac",
+        "check",
+        "secret",
+        "consent",
+    ),
     "See what happens": (
         "status",
         "history",

@@ -5,7 +5,6 @@ checkout that contains this revision adds the file, the commit that last changed
 authorizing rule.
 """
 
-import sys
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -34,6 +33,7 @@ from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE, S
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.scheduling.explain import node, queue
+from gitops_ctl.cli.ticket_text import read_ticket_text
 from gitops_ctl.clusters.operations.summary import OPERATION, explain_operation
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -146,7 +146,7 @@ def explain_object(
       gitops-ctl explain 'interface Vlan10' 'ip helper-address 192.0.2.5'
     """  # noqa: D301
     if what == ("-",):
-        return write_lookup(_look_up(sys.stdin.buffer.read().decode(errors="replace")), form=output)
+        return write_lookup(_look_up(read_ticket_text(what, errors="replace")), form=output)
     has_lines = any(" " in argument for argument in what)
     text = ("\n" if has_lines else " ").join(what)
 

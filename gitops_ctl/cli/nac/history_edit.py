@@ -46,9 +46,9 @@ class ProjectData:
 
     def __init__(self, name: str, *, directory: Path, project: Path | None) -> None:
         self._name = name
-        self._checkout = find_checkout(project or directory)
+        self.checkout = find_checkout(project or directory)
         self._root = find_root(project) if project else self._find_root()
-        self._files = RecordingFiles(DirectoryFiles(self._checkout))
+        self._files = RecordingFiles(DirectoryFiles(self.checkout))
 
     @property
     def contents(self) -> Files:
@@ -64,21 +64,24 @@ class ProjectData:
     def resolve_valid(self) -> ResolvedProject:
         """Resolve the data as it is. An error is printed, and ends the command."""
         resolved = self.resolve({}, [self._name] if self._name else None)
-        report_problems([problem for problem in validate_project(resolved) if problem.is_error], self._checkout)
+        report_problems([problem for problem in validate_project(resolved) if problem.is_error], self.checkout)
         return resolved
+
+    def save(self, files: Files) -> None:
+        for path, content in files.items():
+            replace_file((self.checkout / path).resolve(), content, before=self._files.contents[path])
 
     def write(self, files: Files, *, dry_run: bool, is_complete: bool) -> None:
         """Name the edited files and, unless `dry_run`, write them. `is_complete` says that nothing was left out."""
-        for path, content in () if dry_run else files.items():
-            replace_file((self._checkout / path).resolve(), content, before=self._files.contents[path])
-        names = ", ".join(show_path(self._checkout, path) for path in files)
+        self.save({} if dry_run else files)
+        names = ", ".join(show_path(self.checkout, path) for path in files)
         if not names:
             echo("", "The data has this already; no file is edited." if is_complete else "No file is edited.")
         else:
             echo("", f"This would edit {names}." if dry_run else f"Edited {names}. Review and sign: gitops-ctl commit")
 
     def _find_root(self) -> str:
-        targets = find_resolved_files(open_work_tree(self._checkout)).devices
+        targets = find_resolved_files(open_work_tree(self.checkout)).devices
         owners = {
             target.root for target, paths in targets.items() if any(Path(path).stem == self._name for path in paths)
         }

@@ -179,7 +179,7 @@ def _add_item(level: YamlLevel, parent: YamlNode, steps: tuple[str, ...], after:
     lines = level.text.lines
     if lines[parent.start.line][column] != "-":
         raise level.error("ListItem", "cannot locate the dashes of the list", at=parent.start.line)
-    start = get_column(before) if before.kind == "mapping" else before.start.column
+    start = get_column(before) if before.kind == "mapping" and before.style != "flow" else before.start.column
     gap = max(2, start - column) if lines[before.start.line][column] == "-" else 2
     line = _find_insertion_line(level, before, column=column)
     fresh = format_item(after, indent=column, gap=gap, step=step)

@@ -1,4 +1,4 @@
-"""Add to and remove from lists and mappings that may be in flow style (`[a, b]`), which `editor.splice` refuses."""
+"""Add to, change and remove from lists and mappings that may be in flow style (`[a, b]`), which `editor.splice` refuses."""
 
 import json
 import re
@@ -41,6 +41,35 @@ def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
     changed = text.removesuffix(source.encode()) + inserted.encode()  # with the byte order mark
     if json.dumps(read_documents(changed)) != json.dumps(expected):
         raise SpliceRefused("OtherChange", f"adding to {edit.pointer} would change other fields too")
+    return changed
+
+
+def splice_replacement(text: bytes, edit: YamlEdit) -> bytes:
+    """Replace a value that is on one line of a YAML text, in block or flow style, and return the new text.
+
+    Raises:
+        SpliceRefused: the edit is not possible, or would change more than that field, as through an anchor.
+    """
+    with suppress(SpliceRefused):
+        return splice(text, [edit])
+
+    *steps, last = parse_pointer(edit.pointer)
+    source = text.decode("utf-8-sig")
+    node = _find_node(list(compose_all(source))[edit.document], [*steps, last])
+    if node is None or node.start_mark.line != node.end_mark.line:
+        raise SpliceRefused("NotAScalar", f"{edit.pointer} is not on one line")
+    item = yaml.dump([edit.after], Dumper=DocumentDumper, default_flow_style=True, sort_keys=False, width=2**30).strip()
+    item = (json.dumps([edit.after]) if "\n" in item else item)[1:-1]
+    replaced = source[: node.start_mark.index] + item + source[node.end_mark.index :]
+    changed = text.removesuffix(source.encode()) + replaced.encode()
+
+    expected = json.loads(json.dumps(read_documents(text)))
+    container = expected[edit.document]
+    for step in steps:
+        container = container[int(step) if isinstance(container, list) else step]
+    container[int(last) if isinstance(container, list) else last] = edit.after
+    if json.dumps(read_documents(changed)) != json.dumps(expected):
+        raise SpliceRefused("OtherChange", f"replacing {edit.pointer} would change other fields too")
     return changed
 
 

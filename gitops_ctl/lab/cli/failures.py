@@ -1,19 +1,18 @@
 """The `gitops-ctl lab` subcommands that disturb a simulated switch: a manual change, power off or on, a new chassis."""
 
-import sys
 from typing import Any
 
 import click
 
 from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.ticket_text import read_ticket_text
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.lab.cli.show import find_switch
 from gitops_ctl.lab.devices.failures import send_request
-from gitops_ctl.lab.simulators.iosxe.console import SYNOPSIS
 
 
-@click.command(epilog="\n".join(("\b", "The console knows these commands, each also with `no`:", *SYNOPSIS)))
+@click.command()
 @click.argument("name")
 @click.argument("commands", nargs=-1)
 @click.option("-u", "--user", default="operator", show_default=True, help="The user whom the switch reports.")
@@ -21,9 +20,9 @@ def configure(name: str, commands: tuple[str, ...], user: str) -> None:
     """Change the simulated switch NAME by hand, as an engineer on its console would.
 
     Each of COMMANDS is one line, as in `lab configure access-1 'vlan 10' 'name guests'`. Without any, the lines are read
-    from stdin. The change is not saved to startup.
+    from stdin. It takes the commands that `gitops-ctl ticket` takes. The change is not saved to startup.
     """
-    lines = commands or (() if sys.stdin.isatty() else sys.stdin.read().splitlines())
+    lines = [read_ticket_text(commands)]
     if not any(line.strip() for line in lines):
         raise click.UsageError("give at least one command, such as 'snmp-server location basement'")
     if not user or not user.isprintable():

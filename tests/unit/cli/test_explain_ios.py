@@ -10,12 +10,14 @@ import pytest
 import yaml
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.drivers.iosxe.config.lookup.block import look_up_commands
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
 from tests.support.devices.config.engine import validate_configuration
 from tests.support.devices.config.nac_checkout import NacCheckout
 
 PORT = "interface GigabitEthernet1/0/5"
+ALLOWED = " switchport trunk allowed vlan"
 SECRET = "amberlantern"
 
 
@@ -83,6 +85,13 @@ def test_a_command_gives_its_data(text, data):
             "monitor session 1 source interface Gi1/0/1 - 2 , Gi1/0/5 rx",
             [f"monitor session 1 source interface GigabitEthernet1/0/{port} rx" for port in (1, 2, 5)],
         ),
+        (
+            f"{PORT}\n{ALLOWED} remove 310\n{ALLOWED} remove 420\n{ALLOWED} add 310",
+            [PORT, " switchport", f"{ALLOWED} add 310", f"{ALLOWED} remove 420"],
+        ),
+        (f"{PORT}\n{ALLOWED} remove 3\n{ALLOWED} remove 5", [PORT, " switchport", f"{ALLOWED} remove 3,5"]),
+        ("ip dhcp snooping vlan 10,20\nno ip dhcp snooping vlan 20", ["ip dhcp snooping vlan 10"]),
+        ("logging buffered 4096\nlogging buffered warnings", ["logging buffered 4096 warnings"]),
         ("hostname a\nhostname b", ["hostname b"]),
         (f"{PORT}\n description a\n no description\n bandwidth 1000", [PORT, " bandwidth 1000"]),
         (
@@ -128,6 +137,11 @@ def test_a_line_below_an_unknown_parent_does_not_go_to_the_parent_before_it(inde
         ("action 1 cli command enable", "Found"),
         ("event cli pattern .* sync no skip no", "Found"),
         ("make coffee", "NotUnderstood"),
+        ("permit tcp any any eq 22 log 100", "NotUnderstood"),
+        ("snmp-server community <configuration removed>", "Invalid"),
+        ("snmp-server community <secret hidden> RO", "Found"),
+        ("snmp-server community a RO <removed>", "NotUnderstood"),
+        ("vlan 1-4094", "Invalid"),
         ("ntp server 192.0.2.1 prefer key 1", "NotUnderstood"),
         ("ip nat i", "Found"),
         ("channel-group 1 mode a", "NotUnderstood"),
@@ -234,6 +248,24 @@ def test_the_usual_place_of_a_line_comes_first(text, key):
 def test_a_passive_default_without_its_exceptions_is_no_answer():
     lookup = look_up_commands("router eigrp 1\n passive-interface default\n no passive-interface Vlan9")
     assert lookup.lines[-1].result == "NoKey"
+
+
+@pytest.mark.parametrize(
+    ("text", "named"),
+    [
+        ("no ntp server 192.0.2.7", "ntp.servers[ip=192.0.2.7]"),
+        ("no ip access-list extended OLD", "access_lists.extended[name=OLD]"),
+        ("no ip dhcp snooping vlan 30", "30 from dhcp.snooping_vlans"),
+    ],
+)
+def test_the_advice_for_one_entry_names_that_entry(text, named):
+    assert look_up_commands(text).lines[0].message.endswith(named)
+
+
+@pytest.mark.parametrize("text", ["!" * 3_000_000, "ip routing\n" * 20_001], ids=["bytes", "commands"])
+def test_a_text_over_the_limits_is_refused(text):
+    with pytest.raises(Refused):
+        look_up_commands(text)
 
 
 def test_a_key_has_the_syntax_of_its_command():

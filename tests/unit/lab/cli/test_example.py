@@ -134,11 +134,10 @@ def list_hinted_commands(*arguments):
 
 
 @pytest.mark.slow
-def test_the_hints_of_the_failures_start_the_lab_list_its_commands_and_restart_it():
+def test_the_hints_of_the_failures_start_the_lab_and_restart_it():
     (start,) = list_hinted_commands("lab", "down", "access-1")
     run(*start)
-    (show_help,) = list_hinted_commands("lab", "configure", "access-1", "reload")
-    assert "hostname" in run(*show_help)
+    assert list_hinted_commands("lab", "configure", "access-1", "reload") == []
     LabDirectory("example").requests.unlink()
     for command in list_hinted_commands("lab", "down", "access-1"):
         run(*command)

@@ -19,20 +19,32 @@ def configure(switch, *lines):
 
 def test_commands_are_one_change_by_the_user_and_no_takes_them_back():
     switch, users = SimulatedSwitch("sw"), []
-    before = switch.peek_running()["native"]
+    before = configure(switch, "interface Gi1/0/1", "switchport")
     switch.subscribe(1, users.append)
     lines = ("ip domain name example.net", "ip default-gateway 192.0.2.1", "logging host 192.0.2.5")
     lines += ("ntp server 192.0.2.6", "snmp-server contact the NOC", "snmp-server location rack <1>", "vlan 30")
     port = ("description to a desk", "shutdown", "switchport access vlan 30", "switchport voice vlan 20")
 
-    native = configure(switch, *lines, " name guests", "!", "interface Gi0/0", *port, "end")
+    native = configure(switch, *lines, " name guests", "!", "interface Gi1/0/1", *port, "end")
 
     assert users == ["operator"]
     assert native["snmp-server"] == {"contact": "the NOC", "location": "rack <1>"}
     assert get_node(native, "vlan", "vlan-list", ("30",), "name") == "guests"
-    assert get_node(native, "interface", "GigabitEthernet", ("0/0",), "description") == "to a desk"
+    assert get_node(native, "interface", "GigabitEthernet", ("1/0/1",), "description") == "to a desk"
+    assert configure(switch, "interface GigabitEthernet 1/0/1", *(f"no {line}" for line in (*port, *lines))) == before
+
+
+def test_the_console_takes_what_a_ticket_takes():
+    switch = SimulatedSwitch("sw")
+    configure(switch, "int range gi1/0/1-2", "sw mode trunk", "sw trunk allowed vlan 10,20", "ntp server 192.0.2.6")
+    native = configure(
+        switch, "int gi1/0/1", "sw trunk allowed vlan add 30", "default int gi1/0/2", "int gi0/0", "shut"
+    )
+
+    assert "10,20,30" in str(get_node(native, "interface", "GigabitEthernet", ("1/0/1",)))
+    assert "trunk" not in str(get_node(native, "interface", "GigabitEthernet", ("1/0/2",)))
+    assert get_node(native, "ntp", "server", "server-list", ("192.0.2.6",)) is not None
     assert not switch.is_reachable()
-    assert configure(switch, "interface GigabitEthernet 0/0", *(f"no {line}" for line in (*port, *lines))) == before
 
 
 @pytest.mark.parametrize(

@@ -25,6 +25,8 @@ INTERFACE_TYPES: Final = {
 }
 TABLE_DIRECTORY: Final = Path(__file__).with_name("command_table")
 SEPARATOR: Final = re.compile(r" (\|\|?)(?: |$)")
+VRF_FORWARDING: Final = re.compile(r"(?:ip )?vrf forwarding")
+ADDRESS: Final = re.compile(r"ip(?:v6)? address (?!dhcp|autoconfig)")
 
 Rule: TypeAlias = Mapping[str, Any]
 Commands: TypeAlias = dict[tuple[str, int], "Command"]
@@ -143,6 +145,7 @@ class Command:
         is_replaced: to change it, it must be removed first.
         is_implied: the mode is only entered for its commands.
         pointer: of the mapping that a line was filled from.
+        place: the key of that mapping, also for a mode.
     """
 
     text: str
@@ -153,6 +156,7 @@ class Command:
     is_implied: bool = False
     children: Commands | None = None
     pointer: str = ""
+    place: DataKey = ()
 
     @property
     def keys(self) -> set[DataKey]:
@@ -273,6 +277,7 @@ def _add_group(group: Rule, scope: DataScope, commands: Commands, top: Commands)
         mode = Command(
             line[0], "" if is_kept else f"no {line[0]}", group, [], is_implied="$within" in group, children={}
         )
+        mode.place = scope.mappings[-1].key
         mode = (top if group.get("$top") else commands).setdefault((line[0], 0), mode)
         mode.values += [*line[1], *read]
         if mode.children is None:  # a flag has the same line, such as `redundancy`
@@ -301,6 +306,7 @@ def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
         undo = (scope.fill(rule["$undo"]) or ("",))[0]
     command = Command(text, undo, rule, [*line[1], *read, *filter(None, [own])], is_replaced=rest[:1] == ["||"])
     command.pointer = scope.mappings[-1].pointer
+    command.place = scope.mappings[-1].key
     earlier = commands.setdefault((name[0], sum({value.hidden for value in name[1]})), command)
     if earlier is not command and earlier.text == command.text:
         earlier.values += command.values
@@ -353,7 +359,8 @@ class _CommandWriter:
             self._mark_removed(child)
 
     def _change_mode(self, old: Command | None, mode: Command, children: Commands) -> Iterator[str]:
-        lines = list(self.compare((old and old.children) or {}, children))
+        before = _drop_lost_addresses((old and old.children) or {}, children)
+        lines = list(self.compare(_detach_remarked_entries(before, children), children))
         is_new = old is None
         if lines or (is_new and not mode.is_implied):
             self.shown |= mode.keys if is_new else set()
@@ -366,11 +373,36 @@ class _CommandWriter:
         if old is not None and old.rule is new.rule and (delta := _format_vlan_delta(old, new)):
             yield from delta
             return
-        if old is not None and new.is_replaced and old.undo and not new.text.startswith("no "):
+        loses_option = old is not None and "$merges" in new.rule and not old.keys <= new.keys
+        # The `no` form of an entry, such as a user, would remove much more than the option.
+        loses_option &= not any(value.is_name for value in new.values)
+        if old is not None and (new.is_replaced or loses_option) and old.undo and not new.text.startswith("no "):
             yield from self._remove(old)
         elif old is not None and (old.rule is not new.rule or new.text.startswith("no ")):
             self.shown |= old.keys
         yield new.text
+
+
+def _drop_lost_addresses(before: Commands, after: Commands) -> Commands:
+    """Return the commands of an interface without the addresses that IOS deletes if its VRF changes."""
+    old, new = (
+        [command.text for command in commands.values() if VRF_FORWARDING.match(command.text)]
+        for commands in (before, after)
+    )
+    if old == new:
+        return before
+    return {name: command for name, command in before.items() if name not in after or not ADDRESS.match(command.text)}
+
+
+def _detach_remarked_entries(before: Commands, after: Commands) -> Commands:
+    """Make each ACL entry with remarks that changes a removal, since IOS deletes the remarks with the entry."""
+    remarked = {name.partition(" remark ")[0] for name, _ in before | after if " remark " in name}
+    entries = {number: (before.get((number, 0)), after.get((number, 0))) for number in remarked}
+    changed = {number for number, (old, new) in entries.items() if old and (new is None or new.text != old.text)}
+    return {
+        (name, -1 if name.partition(" remark ")[0] in changed else hidden): command
+        for (name, hidden), command in before.items()
+    }
 
 
 def _format_vlan_delta(old: Command, new: Command) -> list[str]:

@@ -12,7 +12,9 @@ aaa:
     special_case: special-case | {.}
     char_changes: char-changes | {.}
   usernames:
-    $command: username {name} | [privilege {privilege}] [secret [{secret_encryption}] {secret}] [password [{password_encryption}] {password}]
+    $command:
+      $line: username {name} | [privilege {privilege}] [secret [{secret_encryption}] {secret}] [password [{password_encryption}] {password}]
+      $merges: true
     description: username {name} description | {.}
   radius:
     dead_criteria_time: radius-server dead-criteria | time {.} [tries {dead_criteria_tries}]

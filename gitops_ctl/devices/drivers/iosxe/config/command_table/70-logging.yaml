@@ -1,6 +1,6 @@
 logging:
-  buffered_size: logging buffered | {.} [{buffered_severity}]
-  buffered_severity: {$line: "logging buffered | {.}", $when: "!buffered_size"}
+  buffered_size: {$line: "logging buffered | {.} [{buffered_severity}]", $merges: true}
+  buffered_severity: {$line: "logging buffered | {.}", $when: "!buffered_size", $merges: true}
   console_severity: logging console | {.}
   console: {$line: ~logging console, $when: "!console_severity"}
   monitor_severity: logging monitor | {.}

@@ -8,28 +8,31 @@ from typing import Final
 
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import PlacedLine
 from gitops_ctl.devices.drivers.iosxe.config.lookup.merging import MergedCommands
-from gitops_ctl.devices.drivers.iosxe.config.lookup.misses import describe_miss, show_keywords
+from gitops_ctl.devices.drivers.iosxe.config.lookup.misses import describe_ineffective, describe_miss, show_keywords
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, LineAnswer, LookupResult
-from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine, split_commands
-from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import LineSearch, is_parent, search_line
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine, require_few_commands, split_commands
+from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import LineSearch, Reading, is_parent, search_spellings
 from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import (
+    SEQUENCE_STEP,
     expand_members,
-    list_numbered,
+    find_range_problem,
     modernize,
     split_numbered_acl,
 )
 
-_SEQUENCE_STEP: Final = 10
 _LIKE_PARENT: Final = re.compile(
     r"int|router |line |vlan |vrf d|ip vrf |address-f|class|\S+-map |\S+ access-l", re.IGNORECASE
 )
-_STAYS_ON: Final = re.compile(r"no errdisable detect cause (?!loopdetect|security-violation)")
-"""IOS has these on by default. On IOS XE 17, `false` removes a deprecated node and leaves the one that turns them off."""
 
 
 def look_up_commands(text: str) -> CommandLookup:
-    """Return the data for one IOS command or a block of them, and a result for each line."""
+    """Return the data for one IOS command or a block of them, and a result for each line.
+
+    Raises:
+        Refused: the text is too large.
+    """
     lines = list(split_commands(text))
+    require_few_commands(len(lines))
     reader = _BlockReader(is_indented=len({line.indent for line in lines}) > 1)
     for line in lines:
         reader.read(line)
@@ -50,6 +53,7 @@ class _BlockReader:
         self.merged = MergedCommands()
         self._is_indented = is_indented
         self._has_global_line = False
+        self._count = 0
         self._modes: list[_OpenMode] = []
         self._last_sequences: Counter[PlacedLine] = Counter()
 
@@ -72,6 +76,13 @@ class _BlockReader:
             return
 
         texts = [line.text] if places[0] else expand_members(line.text)
+        if problem := find_range_problem(line.text, texts, places):
+            self.merged.add_miss(LineAnswer(line.number, LookupResult.INVALID, show_keywords(line.text), problem))
+            self._modes.append(_OpenMode(line, ()))
+            return
+
+        self._count += len(places) * len(texts)
+        require_few_commands(self._count)
         found = [self._read_at(replace(line, text=text), place) for place in places for text in texts]
         self._has_global_line |= len(found[0]) == 1
         if not all(found) or is_parent(found[0]):
@@ -110,20 +121,18 @@ class _BlockReader:
         return innermost.parents
 
     def _search(self, text: str, place: PlacedLine | None) -> tuple[str, LineSearch]:
-        """Search for a line in each of its spellings. Return the one that fits best, and its result."""
-        sequence = self._last_sequences[place or ()] + _SEQUENCE_STEP
-        misses = []
-        for spelling in dict.fromkeys((text, modernize(text), *list_numbered(text, sequence))):
-            search = search_line(spelling, place, self.merged.list_readings(place))
-            if search.has_match:
-                return spelling, search
-            misses.append((spelling, search))
-        return min(misses, key=lambda miss: len(miss[0]) - max((stop.before.end for stop in miss[1].stops), default=0))
+        sequence = self._last_sequences[place or ()] + SEQUENCE_STEP
+        return search_spellings(text, place, sequence, self.merged.list_readings(place))
 
     def _is_passive_exception(self, command: str, place: PlacedLine | None) -> bool:
         """Return True for `no passive-interface` after the default, which would end all adjacencies without it."""
         has_default = any(item.line[-1] == "passive-interface default" for item in self.merged.list_readings(place))
-        return has_default and command.startswith("no passive-interface")
+        return has_default and command.startswith("passive-interface")
+
+    def _has_remark(self, reading: Reading) -> bool:
+        """Return True if the ACL entry of a remark has one already. The further ones go to another key."""
+        start = reading.line[-1].partition("remark")[0] + "remark "
+        return any(item.line[-1].startswith(start) for item in self.merged.list_readings(reading.line[:-1]))
 
     def _read_at(self, line: TypedLine, place: PlacedLine | None) -> PlacedLine:
         """Add the answer for a line in one place. Return it after its parent lines, or () if it has no data."""
@@ -132,15 +141,16 @@ class _BlockReader:
             answer = describe_miss(replace(line, text=spelling), search)
             if place is not None and not search.has_match and (elsewhere := self._search(line.text, None)[1].readings):
                 answer = replace(answer, message=f"it has no key in this mode, but see {elsewhere[0].key}")
-            if search.removals and self._is_passive_exception(search.removals[0][0], place):
+            if search.removals and self._is_passive_exception(search.removals[0].command, place):
                 message = "no key exists for an exception here; list the passive interfaces in place of the default"
                 answer = replace(answer, result=LookupResult.NO_KEY, message=message)
-            self.merged.add_miss(answer, removes=[(*(place or ()), text) for text, _ in search.removals])
+            self.merged.add_miss(answer, removes=[(*(place or ()), f"no {item.command}") for item in search.removals])
             return ()
 
         reading = search.readings[0]
-        if _STAYS_ON.match(reading.line[-1]):
-            message = f"`{reading.key}: false` does not turn this default off on IOS XE 17; send it with a CLI template"
+        if len(search.variants) > 1 and reading.form.line.own == "remark" and self._has_remark(reading):
+            search.readings[0] = reading = search.variants[1]
+        if message := describe_ineffective(reading):
             answer = LineAnswer(line.number, LookupResult.NO_KEY, reading.line[-1], message)
             self.merged.add_miss(answer, removes=[reading.line])
             return ()

@@ -9,6 +9,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import has_url_password
 from gitops_ctl.devices.drivers.iosxe.config.commands import Commands, build_commands, render_commands
+from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
@@ -38,6 +39,7 @@ def find_key_shape(path: KeyPath) -> Shape:
     return parent.children.get(path[-1]) or Shape(unsupported="the key does not exist")
 
 
+@cache
 def list_entry_keys(path: KeyPath) -> tuple[str, ...]:
     """Return the keys that name an entry of the list at `path`."""
     return find_list_keys(TABLES.load(path[0])).get(find_key_shape(path), ())
@@ -88,23 +90,30 @@ def merge_data(target: dict[str, Any], addition: JsonObject, path: KeyPath = ())
     """Add the data of a later command to `target`. Entries with the same name become one."""
     for key, value in addition.items():
         below = (*path, key)
-        if find_key_shape(below).converter or not isinstance(value, dict | list):
+        if key not in target or find_key_shape(below).converter or not isinstance(value, dict | list):
             target[key] = value
         elif isinstance(value, dict):
-            merge_data(target.setdefault(key, {}), value, below)
+            merge_data(target[key], value, below)
         else:
             for item in value:
-                _merge_item(target.setdefault(key, []), item, below)
+                _merge_item(target[key], item, below)
 
 
 def _merge_item(items: list[Any], item: Any, path: KeyPath) -> None:
     names = list_entry_keys(path) if isinstance(item, dict) else ()
-    for entry in items:
-        if names and all(entry.get(name) == item.get(name) for name in names):
-            merge_data(entry, item, path)
+    wanted = {name: _read_name(item, (*path, name)) for name in names}
+    for entry in reversed(items) if names else ():
+        if all(_read_name(entry, (*path, name)) == text for name, text in wanted.items()):
+            merge_data(entry, {key: value for key, value in item.items() if key not in wanted}, path)
             return
-    if item not in items:
+    if names or item not in items:
         items.append(item)
+
+
+def _read_name(entry: JsonObject, path: KeyPath) -> str:
+    """Return a key that names an entry, in one of the spellings that the data may have for it."""
+    text = str(entry.get(path[-1]) if path[-1] in entry else find_key_shape(path).default or "")
+    return ALIASES.get(text, text)
 
 
 def render_lines(configuration: JsonObject) -> dict[PlacedLine, PlacedLine]:
@@ -138,7 +147,13 @@ def check_data(configuration: JsonObject) -> list[MappingDiagnostic]:
 
 
 def find_error(configuration: JsonObject) -> str:
-    """Return the first reason for which the data cannot be written, or ""."""
+    """Return the first reason for which `check` would refuse the data, or ""."""
+    errors = (item for item in check_data(configuration) if item.severity == "error")
+    return next((f"{item.message}; {item.hint}".removesuffix("; ") for item in errors), "")
+
+
+def find_value_error(configuration: JsonObject) -> str:
+    """Return the first reason for which a value must not be written into the data, or ""."""
     for leaf in walk_leaves(configuration):
         text = str(leaf.value)
         if has_url_password(text) or (
@@ -149,8 +164,7 @@ def find_error(configuration: JsonObject) -> str:
             return f"{text} is a subnet mask; write the wildcard, as IOS stores it"
         if _EXPRESSION.search(text):
             return "a value would be read as a template expression; use a CLI template"
-    errors = (item for item in check_data(configuration) if item.severity == "error")
-    return next((f"{item.message}; {item.hint}".removesuffix("; ") for item in errors), "")
+    return ""
 
 
 def _is_secret(dotted: str) -> bool:

@@ -41,6 +41,11 @@ class PlacedTemplate:
         return parse_command_template(self.text)
 
     @cached_property
+    def first_letters(self) -> str:
+        """Up to three letters with which each line of the template starts, in lower case."""
+        return re.split("[^a-z]", self.text[:3].lower())[0]
+
+    @cached_property
     def keys(self) -> tuple[KeyPath, ...]:
         """The keys whose values the line shows."""
         return tuple(map(self.locate, list_variables(self.text)))

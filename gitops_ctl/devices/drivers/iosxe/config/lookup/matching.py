@@ -16,6 +16,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import (
     list_all_keywords,
     list_keywords,
 )
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import MASK
 from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import expand_interface_type
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
 from gitops_ctl.devices.yang.data.tree import quote_text
@@ -36,7 +37,7 @@ _MAX_ITEMS: Final = 64
 
 @dataclass(frozen=True, slots=True)
 class LineMatch:
-    """The part of a line before `end` that fits a template. A secret is redacted in all fields.
+    """The part of a line before `end` that fits a template. Only `secrets` has the value of a secret.
 
     Attributes:
         text: that part, written in full.
@@ -49,9 +50,10 @@ class LineMatch:
     values: KeyValues = field(default_factory=dict)
     expanded: tuple[str, ...] = ()
     free_words: int = 0
+    secrets: KeyValues = field(default_factory=dict, repr=False)
 
     def advance(self, end: int, text: str) -> "LineMatch":
-        return LineMatch(end, self.text + text, self.values, self.expanded, self.free_words)
+        return LineMatch(end, self.text + text, self.values, self.expanded, self.free_words, self.secrets)
 
     def bind(self, path: KeyPath, text: str) -> "LineMatch":
         return replace(self, values={**self.values, path: (*self.values.get(path, ()), text)})
@@ -189,9 +191,10 @@ class TemplateMatcher:
         if not word or (state.text[-1:].isdigit() or state.text.endswith(REDACTED)):
             return
         if shape.secret:
-            yield replace(
-                state.advance(state.end + len(word), REDACTED).bind(path, REDACTED), free_words=state.free_words + 1
-            )
+            found = state.advance(state.end + len(word), REDACTED).bind(path, REDACTED)
+            yield replace(found, free_words=state.free_words + 1, secrets={**state.secrets, path: (word,)})
+        elif word == MASK:
+            return
         elif shape.converter:
             vlans = _VLANS.match(self._line, state.end)
             if vlans and is_vlan_set(vlans[0]):
@@ -233,7 +236,8 @@ class TemplateMatcher:
             # In `ntp server vrf`, the last word is no host.
             if not is_name or word not in list_keywords(self._template.text) - set(state.text.split()):
                 yield replace(state.advance(end, word).bind(path, word), free_words=state.free_words + is_name)
-        else:
+        # In `eq 22 log`, the last word is not short for the port `login`.
+        elif word.lower() not in list_keywords(self._template.text) or word.lower() in choices:
             exact = [choice for choice in choices if choice.lower() == word.lower()]
             for choice in exact or [choice for choice in choices if _is_abbreviation(word.lower(), choice)]:
                 yield replace(state.advance(end, choice).bind(path, choice), expanded=(*state.expanded, choice))

@@ -4,7 +4,7 @@ import re
 from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypeAlias
 
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
     PlacedLine,
@@ -18,11 +18,14 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
     render_lines,
 )
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
+from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import combine_lists
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, CommandPlace, LineAnswer, LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import Reading, search_line
-from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import join_continued
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.documents.nac.secrets import build_env_marker, find_secret_key
+
+_Position: TypeAlias = tuple[int, int]
+"""The index of an answer, and of one of the commands that follow from its line."""
 
 
 class MergedCommands:
@@ -31,23 +34,24 @@ class MergedCommands:
     def __init__(self) -> None:
         self.notes: list[str] = []
         self._answers: list[LineAnswer] = []
-        self._readings: dict[int, Reading] = {}
-        """The commands that are in effect, by the position of their answer."""
+        self._readings: dict[_Position, Reading] = {}
+        """The commands that are in effect."""
+        self._by_parents: dict[PlacedLine, dict[_Position, Reading]] = {}
         self._secret_lines: dict[str, list[int]] = {}
         self._example_parents: PlacedLine = ()
 
     def list_readings(self, parents: PlacedLine | None) -> list[Reading]:
         """Return the commands so far below these parent lines, or below the example if there are none."""
-        wanted = parents or self._example_parents
-        return [reading for reading in self._readings.values() if reading.line[:-1] == wanted]
+        return list(self._by_parents.get(parents or self._example_parents, {}).values())
 
     def add_miss(self, answer: LineAnswer, *, removes: Sequence[PlacedLine] = ()) -> None:
         """Add a line without data. `removes` has it after its parent lines, if it is a `no` form."""
-        for *parents, command in removes:
-            removed = (*parents, command.removeprefix("no "))
+        for line in dict.fromkeys(removes):
+            removed = (*line[:-1], line[-1].removeprefix("no "))
             for position, earlier in list(self._readings.items()):
                 if removed in (earlier.setting, earlier.line[: len(removed)]):
                     self._drop(position, LookupResult.REPLACED, f"line {answer.number} removes it")
+            self._combine_lists(line)
         if self._answers[-1:] != [answer]:
             self._answers.append(answer)
 
@@ -60,20 +64,46 @@ class MergedCommands:
         if chosen.examples:
             self._example_parents = chosen.line[:-1]
 
-        for position, earlier in list(self._readings.items()):
-            if earlier.form.is_mode or earlier.line[:-1] != chosen.line[:-1]:
-                continue
-            joined = join_continued(earlier.line[-1], chosen.line[-1])
-            if joined and (both := search_line(joined, chosen.line[:-1]).readings):
-                del self._readings[position]
-                chosen = both[0]
-            elif chosen.setting and earlier.setting == chosen.setting and earlier.values != chosen.values:
-                self._drop(position, LookupResult.REPLACED, f"line {number} replaces it")
-
-        self._readings[len(self._answers)] = chosen
+        if not self._combine_lists(chosen.line):
+            self._keep((len(self._answers), 0), self._replace_earlier(chosen, number))
         places = tuple(map(_build_place, readings))
         self._answers.append(LineAnswer(number, LookupResult.FOUND, places[0].command, places=places))
         return chosen.line
+
+    def _combine_lists(self, line: PlacedLine) -> bool:
+        """Apply a line to the lists of the earlier lines in its mode. Return False if it changes none of them."""
+        earlier = self._by_parents.get(line[:-1], {})
+        change = combine_lists(line[-1], [reading.line[-1] for reading in earlier.values()])
+        if change is None or (change.added and not change.removed):
+            return False
+        found = [search_line(text, line[:-1]).readings for text in change.added]
+        if not all(found):
+            return False
+
+        for position in [position for position, reading in earlier.items() if reading.line[-1] in change.removed]:
+            self._forget(position)
+        for index, readings in enumerate(found):
+            self._keep((len(self._answers), index), readings[0])
+        return True
+
+    def _replace_earlier(self, chosen: Reading, number: int) -> Reading:
+        """Drop the earlier line with the same setting. Return `chosen`, with the options that IOS keeps of that."""
+        siblings = {} if chosen.form.is_mode or not chosen.setting else self._by_parents.get(chosen.line[:-1], {})
+        for position, earlier in list(siblings.items()):
+            if earlier.setting != chosen.setting or earlier.form.is_mode or earlier.values == chosen.values:
+                continue
+            if "$merges" in chosen.form.rule and (both := merge_options(earlier, chosen)):
+                self._forget(position)
+                return both
+            self._drop(position, LookupResult.REPLACED, f"line {number} replaces it")
+        return chosen
+
+    def _keep(self, position: _Position, reading: Reading) -> None:
+        self._readings[position] = reading
+        self._by_parents.setdefault(reading.line[:-1], {})[position] = reading
+
+    def _forget(self, position: _Position) -> None:
+        del self._by_parents[self._readings.pop(position).line[:-1]][position]
 
     def finish(self) -> CommandLookup:
         """Return the answers, with data that is valid as a whole and renders back to each line that was found."""
@@ -102,7 +132,7 @@ class MergedCommands:
             tuple(dict.fromkeys(notes)),
         )
 
-    def _drop_conflicts(self, positions: list[int]) -> None:
+    def _drop_conflicts(self, positions: list[_Position]) -> None:
         """Drop each of these lines that the data cannot hold together with the lines before it."""
         readings = [self._readings[position] for position in positions]
         while _find_conflict(readings):
@@ -110,16 +140,17 @@ class MergedCommands:
             self._drop(positions.pop(first), LookupResult.INVALID, _find_conflict(readings[: first + 1]))
             del readings[first]
 
-    def _drop(self, position: int, result: LookupResult, message: str) -> None:
-        del self._readings[position]
-        self._answers[position] = replace(self._answers[position], result=result, message=message, places=())
+    def _drop(self, position: _Position, result: LookupResult, message: str) -> None:
+        self._forget(position)
+        if (index := position[0]) < len(self._answers):
+            self._answers[index] = replace(self._answers[index], result=result, message=message, places=())
 
     def _name_secrets(self, reading: Reading, number: int) -> Reading:
         """Return the reading with an `!env` reference for each secret. Each line gets names of its own."""
         values = dict(reading.values)
         for path in reading.values:
             if path and find_key_shape(path).secret:
-                name = _build_secret_name(reading, path)
+                name = build_secret_name(reading, path)
                 lines = self._secret_lines.setdefault(name, [number])
                 if lines[-1] != number:
                     lines.append(number)
@@ -129,7 +160,17 @@ class MergedCommands:
         return replace(reading, values=values)
 
 
-def _build_secret_name(reading: Reading, path: KeyPath) -> str:
+def merge_options(earlier: Reading, later: Reading) -> Reading | None:
+    """Return one reading for two commands of a setting whose options IOS adds up, or None if no line has them all."""
+    # The type of a secret goes with the secret.
+    renewed = tuple(path[-1] for path in later.secrets)
+    kept = {path: texts for path, texts in earlier.values.items() if not path[-1].startswith(renewed)}
+    values = {**kept, **later.values}
+    lines = [line for line, setting in render_lines(build_data(values)).items() if setting == later.setting]
+    return replace(later, line=lines[0], values=values) if lines else None
+
+
+def build_secret_name(reading: Reading, path: KeyPath) -> str:
     """Return a name such as USERNAMES_ADMIN_SECRET."""
     entry_keys = [(*path[:-1], name) for name in list_entry_keys(path[:-1])]
     names = [text for key in entry_keys if not find_key_shape(key).secret for text in reading.values.get(key, ())]

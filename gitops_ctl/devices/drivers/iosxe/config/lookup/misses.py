@@ -8,7 +8,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.drivers.iosxe.config.lookup.data import find_key_shape
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import find_key_shape, list_entry_keys
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import (
     KeyPath,
     index_commands,
@@ -16,10 +16,11 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import (
     list_forms,
     list_keywords,
 )
+from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import combine_lists
 from gitops_ctl.devices.drivers.iosxe.config.lookup.matching import MatchStop, list_choices
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import LineAnswer, LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
-from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import LineSearch
+from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import LineSearch, Reading, Removal
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.catalog import list_leaves
@@ -44,7 +45,16 @@ _WITH_ADVICE: Final = {
     r"login$|no spanning-tree vlan \S+$": "the YANG model lacks it; send it with a CLI template",
 }
 """Common commands that have no key for a reason."""
+_STAYS_ON: Final = re.compile(r"no errdisable detect cause (?!loopdetect|security-violation)")
+"""IOS has these on by default. On IOS XE 17, `false` removes a deprecated node and leaves the one that turns them off."""
 _SHOWN: Final = 3
+
+
+def describe_ineffective(reading: Reading) -> str:
+    """Return why the data of a line would not do what the line does, or ""."""
+    if _STAYS_ON.match(reading.line[-1]):
+        return f"`{reading.key}: false` does not turn this default off on IOS XE 17; send it with a CLI template"
+    return ""
 
 
 def describe_miss(line: TypedLine, search: LineSearch) -> LineAnswer:
@@ -55,7 +65,7 @@ def describe_miss(line: TypedLine, search: LineSearch) -> LineAnswer:
     if search.rejected:
         return answer(LookupResult.INVALID, message=search.rejected[0])
     if search.removals:
-        keys = list(dict.fromkeys(".".join(path) for _, path in search.removals))
+        keys = list(dict.fromkeys(map(_describe_removed, search.removals)))
         message = f"no value stands for this `no` form; to undo what the data sets, remove {' or '.join(keys[:_SHOWN])}"
         return answer(LookupResult.REMOVE_KEY, message=message)
     for pattern, advice in _WITH_ADVICE.items():
@@ -73,6 +83,24 @@ def describe_miss(line: TypedLine, search: LineSearch) -> LineAnswer:
         difflib.get_close_matches(text[:200], syntaxes, n=_SHOWN, cutoff=0.6) or syntaxes[: len(syntaxes) <= _SHOWN]
     )
     return answer(result, message=message, similar=tuple(similar))
+
+
+def _describe_removed(removal: Removal) -> str:
+    """Name the part of the data that a `no` form removes: a key, an entry of a list, or items of a value."""
+    path = removal.form.line.path
+    steps = []
+    for depth, step in enumerate(path, start=1):
+        keys = [(*path[:depth], name) for name in list_entry_keys(path[:depth])]
+        names = ",".join(f"{key[-1]}={removal.values[key][0]}" for key in keys if key in removal.values)
+        steps.append(f"{step}[{names}]" if names else step)
+
+    key = ".".join(steps)
+    is_list = "$each" in removal.form.rule or combine_lists(f"no {removal.command}", ()) is not None
+    if is_list and path in removal.values and path[-1] != "priority":
+        return f"{' '.join(removal.values[path])} from {key}"
+    if "mappings" in find_key_shape(path).kinds and steps[-1] == path[-1] and removal.values:
+        return f"the entry for `{removal.command}` from {key}"
+    return key
 
 
 def _judge_stop(read: Sequence[str], rest: Sequence[str], stops: Sequence[MatchStop]) -> tuple[LookupResult, str]:

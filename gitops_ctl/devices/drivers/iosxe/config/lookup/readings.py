@@ -14,6 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
     build_data,
     find_error,
     find_key_shape,
+    find_value_error,
     list_entry_keys,
     names_entry,
     render_lines,
@@ -27,6 +28,8 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.matching import (
     list_choices,
 )
 from gitops_ctl.devices.drivers.iosxe.config.lookup.options import is_valid_combination
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import MAX_LINE_LENGTH, REMOVED_REST
+from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import list_numbered, modernize
 
 _EXAMPLES: Final = {
     ("ethernets", "type"): "GigabitEthernet",
@@ -55,6 +58,7 @@ class Reading:
         setting: what a later command must share with it to replace it.
         assumed: values that the line does not give, and without which it has no effect.
         examples: the keys of `values` that are made up, because a parent line was not given.
+        secrets: the words that `values` has redacted.
     """
 
     form: CommandForm
@@ -63,10 +67,27 @@ class Reading:
     values: KeyValues
     assumed: KeyValues
     examples: tuple[KeyPath, ...]
+    secrets: KeyValues = field(repr=False)
 
     @property
     def key(self) -> str:
         return ".".join(self.form.line.path)
+
+
+@dataclass(frozen=True, slots=True)
+class Removal:
+    """A `no` form, and a key that sets its command.
+
+    Attributes:
+        command: what follows `no`, written in full.
+        values: those of the line and of its parent lines.
+        is_head: the line has only the words that name the setting, as `no description` has.
+    """
+
+    form: CommandForm
+    command: str
+    values: KeyValues
+    is_head: bool
 
 
 @dataclass(slots=True)
@@ -74,19 +95,31 @@ class LineSearch:
     """The readings of a line, the most likely first, and what speaks against the other templates.
 
     Attributes:
-        removals: for a `no` form that no value stands for, the command and each key that sets it.
+        variants: each reading that gives the same line as the first, by whichever key.
         rejected: the problem of each match whose data is not valid.
+        dependent: the readings of those matches. Other lines may make their data valid.
     """
 
     readings: list[Reading] = field(default_factory=list)
-    removals: list[tuple[str, KeyPath]] = field(default_factory=list)
+    variants: list[Reading] = field(default_factory=list)
+    removals: list[Removal] = field(default_factory=list)
     is_ambiguous: bool = False
     rejected: list[str] = field(default_factory=list)
-    stops: list[MatchStop] = field(default_factory=list)
+    dependent: list[Reading] = field(default_factory=list)
+    stops: Sequence[MatchStop] = ()
 
     @property
     def has_match(self) -> bool:
         return bool(self.readings or self.removals or self.is_ambiguous or self.rejected)
+
+
+@dataclass(frozen=True, slots=True)
+class _FormMatches:
+    """The templates of a mode that a line fits. They do not depend on the values in the parent lines."""
+
+    settings: Sequence[tuple[CommandForm, LineMatch]]
+    removals: Sequence[tuple[CommandForm, LineMatch, bool]]
+    stops: Sequence[MatchStop]
 
 
 def search_line(text: str, parents: PlacedLine | None, earlier: Sequence[Reading] = ()) -> LineSearch:
@@ -94,20 +127,19 @@ def search_line(text: str, parents: PlacedLine | None, earlier: Sequence[Reading
 
     `earlier` has the lines before it in the same mode, one of which it may need.
     """
-    search = LineSearch()
-    forms = _select_forms(parents)
-    matches = [(form, found) for form in forms for found in _match(form, form.line, text, search)]
-    if negated := re.match(r"no +", text, re.IGNORECASE):
-        matches += _match_negated(forms, text[negated.end() :], search)
+    if problem := _find_text_problem(text):
+        return LineSearch(rejected=[problem])
+    matches = _match_forms(_select_forms(parents), text)
+    search = LineSearch(stops=matches.stops)
+    for form, found, is_head in matches.removals:
+        values = {**_read_parents(form, parents or ()), **found.values}
+        search.removals.append(Removal(form, found.text, values, is_head))
 
-    # As in IOS, a whole word wins over an abbreviation, and a keyword over a name.
-    fewest = min((len(found.expanded) for _, found in matches), default=0)
-    matches = [(form, found) for form, found in matches if len(found.expanded) == fewest]
-    matches.sort(key=lambda pair: _rank_match(*pair))
-
+    valid = []
     by_place: dict[PlacedLine, dict[tuple[str, ...], Reading]] = {}
-    for form, found in matches:
+    for form, found in matches.settings:
         if reading := _build_reading(form, found, parents or (), earlier, search):
+            valid.append(reading)
             by_place.setdefault(reading.line[:-1], {}).setdefault(found.expanded, reading)
     if not by_place:
         return search
@@ -118,12 +150,37 @@ def search_line(text: str, parents: PlacedLine | None, earlier: Sequence[Reading
     if not search.is_ambiguous:
         expanded = next(iter(likeliest))
         search.readings = [readings[expanded] for readings in by_place.values() if expanded in readings]
+        search.variants = [reading for reading in valid if reading.line == search.readings[0].line]
     return search
+
+
+def search_spellings(
+    text: str, parents: PlacedLine | None, sequence: int, earlier: Sequence[Reading] = ()
+) -> tuple[str, LineSearch]:
+    """Search for a line in each of its spellings. Return the one that fits best, and its result.
+
+    An entry of a list that was typed without a number gets `sequence`.
+    """
+    misses = []
+    for spelling in dict.fromkeys((text, modernize(text), *list_numbered(text, sequence))):
+        search = search_line(spelling, parents, earlier)
+        if search.has_match:
+            return spelling, search
+        misses.append((spelling, search))
+    return min(misses, key=lambda miss: len(miss[0]) - max((stop.before.end for stop in miss[1].stops), default=0))
 
 
 def is_parent(line: PlacedLine) -> bool:
     """Return True if the table has commands below a line."""
     return bool(_select_forms(line))
+
+
+def _find_text_problem(text: str) -> str:
+    if len(text) > MAX_LINE_LENGTH and not text.lower().startswith("ban"):
+        return f"the line is longer than {MAX_LINE_LENGTH:,} characters"
+    if REMOVED_REST in text:
+        return "a backup tool has removed the end of this line; write it in full"
+    return ""
 
 
 @cache
@@ -134,46 +191,70 @@ def _group_by_modes() -> dict[tuple[PlacedTemplate, ...], list[CommandForm]]:
     return groups
 
 
-@lru_cache(maxsize=256)
-def _select_forms(parents: PlacedLine | None) -> Sequence[CommandForm]:
+@lru_cache(maxsize=2048)
+def _select_forms(parents: PlacedLine | None) -> tuple[CommandForm, ...]:
     if parents is None:
-        return [form for form in list_forms() if form.is_mode or "subinterfaces" not in form.line.path]
+        return tuple(form for form in list_forms() if form.is_mode or "subinterfaces" not in form.line.path)
     selected = []
     for modes, forms in _group_by_modes().items():
         if len(modes) == len(parents) and all(map(_match_parent, modes, parents)):
             selected += forms
-    return selected
+    return tuple(selected)
+
+
+def _match_parent(mode: PlacedTemplate, parent: str) -> LineMatch | None:
+    return _match_whole(mode, parent) if _may_start(mode, parent) else None
 
 
 @lru_cache(maxsize=4096)
-def _match_parent(mode: PlacedTemplate, parent: str) -> LineMatch | None:
+def _match_whole(mode: PlacedTemplate, parent: str) -> LineMatch | None:
     return next((found for found in TemplateMatcher(mode, parent).match() if found.text == parent), None)
 
 
-def _match(form: CommandForm, template: PlacedTemplate, text: str, search: LineSearch) -> list[LineMatch]:
-    if template.text[0].isalpha() and template.text[0] != text[:1].lower():
+def _read_parents(form: CommandForm, parents: PlacedLine) -> dict[KeyPath, tuple[str, ...]]:
+    matches = filter(None, map(_match_parent, form.modes, parents))
+    return {path: texts for found in matches for path, texts in found.values.items()}
+
+
+def _may_start(template: PlacedTemplate, text: str) -> bool:
+    """Return False if the first letters rule a template out. That spares most templates the matcher."""
+    word = text[:3].partition(" ")[0].lower()
+    return template.first_letters.startswith(word) or word.startswith(template.first_letters)
+
+
+@lru_cache(maxsize=1024)  # the ports of a switch have the same lines
+def _match_forms(forms: tuple[CommandForm, ...], text: str) -> _FormMatches:
+    stops: list[MatchStop] = []
+    settings = [(form, found) for form in forms for found in _match(form, form.line, text, stops)]
+    removals = []
+    if negated := re.match(r"no +", text, re.IGNORECASE):
+        stops.clear()
+        command = text[negated.end() :]
+        for form in sorted(forms, key=_rank_place):
+            heads = _match(form, form.head, command, stops)
+            removals += [(form, found, bool(heads)) for found in heads or _match(form, form.line, command, stops)]
+
+            # `no ip address` does not just say that `ip address dhcp` is off.
+            if form.is_flag and heads and TemplateMatcher(form.line, command).match():
+                settings.append((form, replace(heads[0], text=f"no {heads[0].text}").bind(form.line.path, "false")))
+
+    # As in IOS, a whole word wins over an abbreviation, and a keyword over a name.
+    matches = [found for _, found in settings] + [found for _, found, _ in removals]
+    fewest = min((len(found.expanded) for found in matches), default=0)
+    settings = [(form, found) for form, found in settings if len(found.expanded) == fewest]
+    settings.sort(key=lambda pair: _rank_match(*pair))
+    return _FormMatches(settings, [match for match in removals if len(match[1].expanded) == fewest], stops)
+
+
+def _match(form: CommandForm, template: PlacedTemplate, text: str, stops: list[MatchStop]) -> list[LineMatch]:
+    if not _may_start(template, text):
         return []
     matcher = TemplateMatcher(template, text, has_one_item="$each" in form.rule)
     matches = [found for found in matcher.match() if template is form.head or is_valid_combination(found.values)]
     if matches and find_key_shape(template.path).unsupported:
         return []
-    search.stops += matcher.stops
+    stops += matcher.stops
     return matches
-
-
-def _match_negated(
-    forms: Sequence[CommandForm], text: str, search: LineSearch
-) -> Iterator[tuple[CommandForm, LineMatch]]:
-    """Yield the flags that `no TEXT` sets to false, and note the keys that it removes."""
-    search.stops.clear()
-    for form in sorted(forms, key=_rank_place):
-        heads = _match(form, form.head, text, search)
-        for found in heads or _match(form, form.line, text, search):
-            search.removals.append((f"no {found.text}", form.line.path))
-
-        # `no ip address` does not just say that `ip address dhcp` is off.
-        if form.is_flag and heads and TemplateMatcher(form.line, text).match():
-            yield form, replace(heads[0], text=f"no {heads[0].text}").bind(form.line.path, "false")
 
 
 def _rank_match(form: CommandForm, found: LineMatch) -> tuple[int, ...]:
@@ -194,10 +275,7 @@ def _build_reading(
 ) -> Reading | None:
     # Collect the values of the parent lines and of the line.
     examples = {} if parents else dict(_list_examples(form))
-    values = dict(examples)
-    for parent in filter(None, map(_match_parent, form.modes, parents)):
-        values.update(parent.values)
-    values.update(found.values)
+    values = {**examples, **_read_parents(form, parents), **found.values}
     if not _complete_values(form, values) or (assumed := _assume_conditions(form, values)) is None:
         return None
     values.update({path: texts for path, texts in assumed.items() if names_entry(path)})
@@ -206,18 +284,26 @@ def _build_reading(
     configuration = build_data({**values, **assumed})
     rendered = render_lines(configuration)
     line = next((line for line in rendered if line[len(form.modes) :] == (found.text,)), None)
+    if line is None and "$within" in form.rule and form.is_mode and len(parents) == len(form.modes):
+        # Such a mode, as `ip ssh pubkey-chain`, has no data until a line below it names an entry.
+        return Reading(form, (*parents, found.text), (), values, assumed, (), {})
     if line is None or line[: len(parents)] != parents:
+        return None
+
+    # Two lines that differ only in a secret, such as two communities, are two settings.
+    setting = () if REDACTED in rendered[line][-1] else rendered[line]
+    reading = Reading(form, line, setting, values, assumed, tuple(examples), found.secrets)
+    if problem := find_value_error(configuration):
+        search.rejected.append(problem)
         return None
     problem = find_error(configuration)
     if problem and all(find_error(build_data({**other.values, **values, **assumed})) for other in earlier):
         if "non_passive_interfaces" in form.line.path:
             problem = "give `passive-interface default` before it, or else remove the entry from passive_interfaces"
         search.rejected.append(problem)
+        search.dependent.append(reading)
         return None
-
-    # Two lines that differ only in a secret, such as two communities, are two settings.
-    setting = () if REDACTED in rendered[line][-1] else rendered[line]
-    return Reading(form, line, setting, values, assumed, tuple(examples))
+    return reading
 
 
 def _list_examples(form: CommandForm) -> Iterator[tuple[KeyPath, tuple[str, ...]]]:

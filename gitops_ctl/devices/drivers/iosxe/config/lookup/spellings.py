@@ -1,11 +1,16 @@
 """Rewrites commands that IOS accepts in one form and stores in another."""
 
 import re
+from collections.abc import Sequence
 from typing import Final
 
 from gitops_ctl.devices.drivers.iosxe.config.commands import INTERFACE_TYPES, load_command_table
 from gitops_ctl.devices.drivers.iosxe.config.converters import is_vlan_set, parse_vlans
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import PlacedLine
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import MAX_LINE_LENGTH
 
+MAX_MEMBERS: Final = 1024
+SEQUENCE_STEP: Final = 10
 _SHORT_TYPES: Final = {
     "f": "FastEthernet",
     "t": "TenGigabitEthernet",
@@ -21,6 +26,10 @@ _OLDER_FORMS: Final = (
     (r"sw\w* +port(?= |$)", "switchport port-security"),
     (r"(standby +\d+ +auth\w*) +text(?= )", r"\1"),
     (r"(vrrp +\d+ +auth\w*)(?= +\S+$)", r"\1 text"),
+    (r"(route-map +\S+)$", r"\1 permit 10"),
+    (r"(route-map +\S+ +(?:permit|deny))$", r"\1 10"),
+    (r"(route-map +\S+)(?= +[0-9]+$)", r"\1 permit"),
+    (r"(address-family +ipv[46]) +unicast(?= +vrf +\S+$|$)", r"\1"),
     (r"mac-address-table", "mac address-table"),
     (r"(spanning-tree +portfast) +edge(?= +(?:bpdu|default))", r"\1"),
     (r"ip +vrf +forwarding", "vrf forwarding"),
@@ -29,7 +38,9 @@ _OLDER_FORMS: Final = (
     (r'((?:action +\S+|event) +(?:cli|syslog) +(?:command|msg|pattern)) +([^" ]+)(?= |$)', r'\1 "\2"'),
 )
 _NUMBERED_ACL: Final = re.compile(r"(no +)?access-l\w* +([0-9]{1,4})(?: +(.+))?", re.IGNORECASE)
-_WITH_VLANS: Final = re.compile(r"(vlan|vlan \w+ \S+ vlan-list|monitor session \d+ \w+ vlan) (\d+(?: ?[,-] ?\d+)+)(.*)")
+_WITH_VLANS: Final = re.compile(
+    r"(vl(?:an?)?|vlan \w+ \S+ vlan-list|monitor session \d+ \w+ vlan) (\d+(?: ?[,-] ?\d+)+)(.*)", re.IGNORECASE
+)
 _WITH_PORTS: Final = re.compile(r"(mon\w* ses\w* \d+ \w+ int\w*) (.+?\d)((?: [a-z].*)?)")
 _PORT_RANGE: Final = re.compile(r" *([a-z-]+) *((?:[0-9]+/)*)([0-9]{1,4})(?: *- *(?:\1 *)?(?:\2)?([0-9]{1,4}))? *")
 
@@ -43,6 +54,8 @@ def expand_interface_type(short: str) -> str:
 def modernize(text: str) -> str:
     """Return a command as IOS XE 17 shows it, if it has an older or shorter form."""
     command = text.removeprefix("no ").lstrip()
+    if re.fullmatch(r"no +route-map +\S+", text):  # it removes all entries
+        return text
     for pattern, replacement in _OLDER_FORMS:
         if found := re.match(pattern, command, re.IGNORECASE):
             return text.removesuffix(command) + found.expand(replacement) + command[found.end() :]
@@ -80,6 +93,12 @@ def split_numbered_acl(text: str) -> tuple[tuple[str, ...], str] | None:
 def expand_members(text: str) -> list[str]:
     """Return one line for each member of a range, or of a list of flags. Any other line is returned alone."""
     spaced = " ".join(text.split())
+    no = "no " * spaced.lower().startswith("no ")
+    members = _list_members(spaced[len(no) :]) if len(spaced) <= MAX_LINE_LENGTH else []
+    return [f"{no}{member}" for member in members] or [text]
+
+
+def _list_members(spaced: str) -> list[str]:
     for start, flags in (item for joined in load_command_table().get("$joined", ()) for item in joined.items()):
         words = spaced.removeprefix(start).split()
         if spaced.startswith(f"{start} ") and set(words) <= set(flags):
@@ -88,10 +107,19 @@ def expand_members(text: str) -> list[str]:
     if (vlans := _WITH_VLANS.fullmatch(spaced)) and is_vlan_set(vlans[2]):
         return [f"{vlans[1]} {vlan}{vlans[3]}" for vlan in sorted(parse_vlans(vlans[2]))]
     if ports := re.fullmatch(r"int\w* r(?:a|an|ang|ange)? (.+)", spaced.lower()):
-        return [f"interface {port}" for port in _list_ports(ports[1])] or [text]
+        return [f"interface {port}" for port in _list_ports(ports[1])]
     if ports := _WITH_PORTS.fullmatch(spaced.lower()):
-        return [f"{ports[1]} {port}{ports[3]}" for port in _list_ports(ports[2])] or [text]
-    return [text]
+        return [f"{ports[1]} {port}{ports[3]}" for port in _list_ports(ports[2])]
+    return []
+
+
+def find_range_problem(text: str, members: Sequence[str], parents: Sequence[PlacedLine | None]) -> str:
+    """Return why a line cannot be given for its `members` below each of `parents`, or ""."""
+    if len(members) > MAX_MEMBERS:
+        return f"the range has more than {MAX_MEMBERS:,} members; split it"
+    if len(parents) > 1 and (parents[0] or ("",))[0].startswith("vlan") and re.match(r"name? ", text, re.IGNORECASE):
+        return "several VLANs cannot have one name; give each its own `vlan` line"
+    return ""
 
 
 def _list_ports(text: str) -> list[str]:
@@ -102,19 +130,6 @@ def _list_ports(text: str) -> list[str]:
         if found is None or not (numbers := range(int(found[3]), int(found[4] or found[3]) + 1)):
             return []
         ports += [f"{found[1]}{found[2]}{number}" for number in numbers]
+        if len(ports) > MAX_MEMBERS:
+            break
     return ports
-
-
-def join_continued(earlier: str, later: str) -> str:
-    """Return one command for two whose lists IOS adds up, or "". Both must be written in full."""
-    for first, second, separator in (
-        ("switchport trunk allowed vlan ", "switchport trunk allowed vlan add ", ","),
-        ("switchport trunk allowed vlan add ", "", ","),
-        ("ip dhcp snooping vlan ", "", ","),
-        ("ip arp inspection vlan ", "", ","),
-        ("ip name-server ", "", " "),
-    ):
-        added = re.fullmatch(f"{second or first}([0-9].*)", later)
-        if added and earlier != later and re.match(f"{first}[0-9]", earlier):
-            return f"{earlier}{separator}{added[1]}"
-    return ""

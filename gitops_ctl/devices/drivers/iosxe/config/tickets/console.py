@@ -1,0 +1,362 @@
+"""Applies one IOS command to configuration data, in a given mode."""
+
+import re
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import count
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.drivers.iosxe.config.commands import ADDRESS
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import PlacedLine
+from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
+from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import ALLOWED, LineChange, combine_lists
+from gitops_ctl.devices.drivers.iosxe.config.lookup.merging import build_secret_name
+from gitops_ctl.devices.drivers.iosxe.config.lookup.misses import describe_ineffective, describe_miss
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import MASK, TypedLine
+from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import (
+    LineSearch,
+    Reading,
+    Removal,
+    search_line,
+    search_spellings,
+)
+from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import list_numbered
+from gitops_ctl.devices.drivers.iosxe.config.tickets import effects
+from gitops_ctl.devices.drivers.iosxe.config.tickets.editor import (
+    CommandEditor,
+    DataLine,
+    LineRefused,
+    NewLine,
+    build_new_line,
+)
+from gitops_ctl.devices.yang.data.tree import DataKey
+from gitops_ctl.documents.nac.secrets import build_env_marker
+
+_NOTHING_TO_REMOVE: Final = "the data does not have this, so nothing is removed"
+_PHYSICAL_PORT: Final = re.compile(r"interface \w*(?:Ethernet|GigE)[0-9/]+")
+
+
+@dataclass(slots=True)
+class SecretNames:
+    """Gives each secret of a ticket the name of an `!env` reference. It is the same for all devices.
+
+    A name that is `taken` is not used again, since a new value for it would also reach its other uses.
+    """
+
+    taken: Collection[str]
+    by_place: dict[tuple[int, KeyPath], str] = field(default_factory=dict)
+
+    def choose(self, number: int, reading: Reading, path: KeyPath) -> str:
+        if (number, path[-1:]) not in self.by_place:
+            base = build_secret_name(reading, path)
+            names = (f"{base}_{suffix}" if suffix > 1 else base for suffix in count(1))
+            used = {*self.taken, *self.by_place.values()}
+            self.by_place[number, path[-1:]] = next(name for name in names if name not in used)
+        return self.by_place[number, path[-1:]]
+
+
+class DataConsole:
+    """Takes commands as a device's console does, and changes data. Its methods raise LineRefused.
+
+    Attributes:
+        line: the line of the ticket that is being applied.
+    """
+
+    def __init__(self, configuration: JsonObject, secrets: SecretNames | None) -> None:
+        self._editor = CommandEditor(configuration)
+        self._secrets = secrets
+        self.line = TypedLine(0, 0, "")
+        self.changed: list[tuple[TypedLine, DataKey]] = []
+        self.notes: list[tuple[int, str]] = []
+        self._removed_modes: dict[str, TypedLine] = {}
+        self._assumed_switchports: set[PlacedLine] = set()
+
+    @property
+    def configuration(self) -> JsonObject:
+        return self._editor.configuration
+
+    def search(self, text: str, parents: PlacedLine | None) -> tuple[str, LineSearch]:
+        """Read a line in a mode. Return the spelling that fits, and its result."""
+        command = re.sub(r"(?i)^no +", "", text)
+        if not list_numbered(command, 0):
+            return search_spellings(text, parents, 0)
+        sequence = effects.choose_sequence(command, parents or (), self._list_texts(parents or ()))
+        spelling, search = search_spellings(command, parents, sequence)
+        return (spelling, search) if command == text else (f"no {spelling}", search_line(f"no {spelling}", parents))
+
+    def accepts(self, text: str, parents: PlacedLine) -> bool:
+        """Return True if a line is a command of this mode."""
+        return bool(effects.find_family(text, parents)) or self.search(text, parents)[1].has_match
+
+    def enter(self, text: str, parents: PlacedLine) -> Sequence[PlacedLine]:
+        """Apply a command. Return it after its parent lines, or the modes that it enters; nothing for a removal."""
+        text = effects.spell_as_present(text, (line.text for line in self._editor.walk_lines(parents)))
+        if start := effects.find_family(text, parents):
+            self._remove_family(start, parents)
+            return ()
+
+        spelling, search = self.search(text, parents)
+        readings = search.variants or search.dependent
+        if search.is_ambiguous or not (readings or search.removals):
+            raise LineRefused(describe_miss(replace(self.line, text=spelling), search).message)
+        command = readings[0].line[-1] if readings else f"no {_choose_removal(search.removals).command}"
+
+        if self._change_list(command, parents):
+            return ()
+        if not readings:
+            self._remove(text, _choose_removal(search.removals), parents)
+            return ()
+        if readings[0].form.is_mode:
+            return self._enter_mode(readings[0])
+        self._set(readings, is_numbered=spelling == text or not list_numbered(text, 0))
+        return [readings[0].line]
+
+    def reset(self, text: str, parents: PlacedLine) -> Sequence[PlacedLine]:
+        """Apply `default COMMAND`, which is given as its `no` form. It enters no mode."""
+        spelling, search = self.search(text, parents)
+        if not search.removals:
+            raise LineRefused(describe_miss(replace(self.line, text=spelling), search).message)
+
+        removal = _choose_removal(search.removals)
+        if not removal.form.is_mode:
+            if not self._change_list(f"no {removal.command}", parents):
+                self._remove(text, removal, parents)
+        elif removal.command.startswith("interface "):
+            self._reset_interface((removal.command,))
+        else:
+            raise LineRefused("of the modes, only an interface can be reset with `default`")
+        return ()
+
+    def finish(self) -> None:
+        """Check what only the whole ticket decides, and drop the values that later lines have made needless."""
+        for mode, typed in self._removed_modes.items():
+            texts = (line.text for line in self._editor.walk_lines())
+            if (dependent := effects.find_dependent(mode, texts)) and mode not in self._list_texts(()):
+                self.line = typed
+                raise LineRefused(f"IOS would also change `{dependent}`; remove that line in the ticket too")
+
+        for port in self._assumed_switchports:
+            lines = [line for line in self._list_texts(port) if "switchport " in line]
+            if not lines or any(line.startswith("switchport mode ") for line in lines):
+                self._editor.edit(self._select(port, ["switchport"]), ())
+
+    # Settings
+
+    def _enter_mode(self, reading: Reading) -> Sequence[PlacedLine]:
+        *above, mode = reading.line
+        parents = tuple(above)
+        present = self._list_texts(parents)
+        modes = effects.list_same_modes(mode, present)
+        if modes == [mode] and mode not in present and "$within" not in reading.form.rule:
+            if _PHYSICAL_PORT.fullmatch(mode) and self._secrets:
+                self._note(f"the data had no {mode}; check that the switch has that port")
+            self._edit((), [self._prepare(reading)])
+        return [(*parents, line) for line in modes]
+
+    def _set(self, readings: Sequence[Reading], *, is_numbered: bool) -> None:
+        if problem := describe_ineffective(readings[0]):
+            raise LineRefused(problem)
+        new = self._choose(readings)
+        parents = new.line.parents
+        command = new.line.text
+        present = self._list_texts(parents)
+
+        if ADDRESS.match(command) and any(re.match("switchport(?: mode |$)", line) for line in present):
+            raise LineRefused("IOS gives no address to a switchport; put `no switchport` before it")
+        entry = "" if " remark " in command else effects.find_entry(command, parents, present)
+        if entry and is_numbered and not entry.startswith(f"{new.line.name[0]} "):
+            raise LineRefused(f"IOS would ignore it, because the list has `{entry}`; remove that entry first")
+        if entry:
+            self._note("the list has this entry already")
+            return
+        if self._secrets and REDACTED in new.line.name[0]:
+            self._note("it is added as a new entry; secrets cannot be compared with those that the data refers to")
+
+        removed = self._select(parents, effects.list_displaced(command, present))
+        if lost := [line.text for line in removed if ADDRESS.match(line.text) and not ADDRESS.match(command)]:
+            self._note(f"as in IOS, it removes `{lost[0]}`")
+        self._edit([*removed, *self._list_replaced(new)], [new])
+        self._follow_defaults(new, present)
+        if command.startswith("channel-group "):
+            self.enter(f"interface Port-channel{command.split()[1]}", ())
+
+    def _list_replaced(self, new: NewLine) -> list[DataLine]:
+        """Return the line that a new one takes the place of."""
+        old = self._editor.find_line(new.line.parents, new.line.name)
+        if old is None or old.is_default:
+            return []
+        command = new.line.command
+        if "$merges" in command.rule:
+            # Only the type of a secret goes with it; the other options stay.
+            renewed = tuple(value.name for value in command.values if value.hidden)
+            values = [value for value in old.command.values if value.name.startswith(renewed)]
+            return [replace(old, command=replace(old.command, values=values))]
+
+        is_on = not old.text.startswith("no ") and not command.text.startswith("no ")
+        if command.is_replaced and is_on and old.text != command.text:
+            effects.require_replaceable(old.name[0], old.text, keeps_options=old.command.keys <= command.keys)
+        return [old]
+
+    def _follow_defaults(self, new: NewLine, earlier: Collection[str]) -> None:
+        """Deal with the lines that the data of a command implies, and that IOS does not always add."""
+        parents = new.line.parents
+        implied = [text for text in self._list_texts(parents) if text not in earlier and text != new.line.text]
+        if "switchport" in implied:
+            self._assumed_switchports.add(parents)
+        elif new.line.text == "switchport":
+            self._assumed_switchports.discard(parents)
+
+        for text in (text for text in implied if text.endswith(" activate")):
+            is_unicast = parents[-1] == "address-family ipv4"
+            is_active = is_unicast and "no bgp default ipv4-unicast" not in self._list_texts(parents[:-1])
+            if not is_active and not parents[-1].startswith("address-family ipv4 vrf"):
+                self.enter(f"no {text}", parents)
+
+    def _change_list(self, command: str, parents: PlacedLine) -> bool:
+        """Apply a command that adds to a list or takes from it. Return False for any other command."""
+        present = self._list_texts(parents)
+        if command.startswith(f"no {ALLOWED} "):
+            raise LineRefused(f"write `{ALLOWED} remove VLANS`, or `no {ALLOWED}` to allow all")
+        channel = next((line.split()[1] for line in present if line.startswith("channel-group ")), "")
+        has_own_list = any(line.startswith(ALLOWED) for line in present)
+        if channel and not has_own_list and re.match(f"{ALLOWED} (?:add|remove) ", command):
+            raise LineRefused(f"this port has the VLANs of Port-channel{channel}; change them there")
+
+        change = combine_lists(command, present, is_whole=not self._secrets) or effects.change_passive(command, present)
+        if change is None:
+            return False
+        if command.startswith("no ") and change == LineChange([], []):
+            self._note(_NOTHING_TO_REMOVE)
+
+        removed = self._select(parents, change.removed)
+        added = []
+        for text in change.added:
+            search = search_line(text, parents)
+            if not (readings := search.variants or search.dependent):
+                raise LineRefused("no key exists for the line that results; send it with a CLI template")
+            added.append(self._choose(readings, removed))
+        self._edit(removed, added)
+        for new in added:
+            self._follow_defaults(new, [*present, *change.added])
+        return True
+
+    # Removals
+
+    def _remove(self, text: str, removal: Removal, parents: PlacedLine) -> None:
+        present = self._list_texts(parents)
+        removed = self._select(parents, effects.list_displaced(f"no {removal.command}", present))
+        removed += [line for line in self._find_removed(text, removal, parents) if line not in removed]
+        # The remarks of an ACL entry go with it.
+        remarks = tuple(f"{line.name[0]} remark " for line in removed if line.name[0].isdecimal())
+        removed += [line for line in self._editor.list_lines(parents) if line.text.startswith(remarks)]
+
+        for line in removed:
+            is_permanent = line.text.startswith("line ") or not (line.command.undo or line.command.is_implied)
+            if line.command.children is not None and is_permanent:
+                raise LineRefused("IOS cannot remove it; for a port, use `default interface`")
+            if line.command.rule.get("$undo") == "":
+                raise LineRefused("the device keeps this setting if the data drops it; give the value that you want")
+            if line.command.children is not None and not parents:
+                self._removed_modes[line.text] = self.line
+        longer = [line for line in present if line.startswith(f"{removal.command} ")]
+        if longer and not (removed or removal.form.is_flag or removal.form.is_mode):
+            raise LineRefused(f"the device has `{longer[0]}`; give that whole line after `no`")
+        if not removed:
+            self._note(_NOTHING_TO_REMOVE)
+
+        # Without a mode, the other `switchport` keys need `switchport` itself.
+        others = [line for line in present if "switchport " in line and line != f"{ALLOWED} all"]
+        if removal.command.startswith("switchport mode") and removed and others[1:] and "switchport" not in present:
+            self.enter("switchport", parents)
+            self._assumed_switchports.add(parents)
+        self._edit(removed, ())
+
+    def _find_removed(self, text: str, removal: Removal, parents: PlacedLine) -> list[DataLine]:
+        """Return the lines of the setting that a `no` form names."""
+        lines = self._editor.list_lines(parents)
+        if list_numbered(re.sub(r"(?i)^no +", "", text), 0):
+            entry = effects.find_entry(removal.command, parents, [line.text for line in lines])
+            return [line for line in lines if line.text == entry]
+        if removal.is_head and REDACTED not in removal.command:
+            return [line for line in lines if line.name[0] == removal.command]
+
+        search = self.search(re.sub(r"(?i)^no +", "", text), parents)[1]
+        if not (readings := search.variants or search.dependent):
+            raise LineRefused("it is not clear which line it removes; give that as `show running-config` prints it")
+        typed = build_new_line(replace(readings[0], values={**readings[0].values, **readings[0].secrets})).line
+        if self._secrets and REDACTED in typed.name[0]:
+            raise LineRefused("a secret names this entry, and the data has only references; remove it from the file")
+        if (old := self._editor.find_line(parents, typed.name)) is None:
+            return []
+        if not removal.is_head and not effects.find_entry(typed.text, parents, [old.text]):
+            effects.require_removable(typed.text, old.name[0], old.text)
+        return [old]
+
+    def _remove_family(self, start: str, parents: PlacedLine) -> None:
+        # A neighbor also leaves the address families that have no sessions of their own.
+        lines = [line for line in self._editor.walk_lines(parents) if line.parents == parents or _is_family(line)]
+        removed = [line for line in lines if f"{line.text.removeprefix('no ')} ".startswith(f"{start} ")]
+        if not removed:
+            self._note(_NOTHING_TO_REMOVE)
+        self._edit(removed, ())
+
+    def _reset_interface(self, port: PlacedLine) -> None:
+        if not (lines := self._editor.list_lines(port)):
+            self._note(_NOTHING_TO_REMOVE)
+        self._edit(lines, ())
+        if any(line.text.endswith("shutdown") and line.name[0] == "shutdown" for line in lines):
+            self.enter("no shutdown", port)
+
+    # The data
+
+    def _choose(self, readings: Sequence[Reading], replaced: Sequence[DataLine] = ()) -> NewLine:
+        """Of the keys that give a command, take the one that the data has for it, or else one that is free."""
+        candidates = [self._prepare(reading) for reading in readings]
+        line = candidates[0].line
+        old = [*replaced, *filter(None, [self._editor.find_line(line.parents, line.name)])]
+        keys = {key for item in old if not item.is_default for key in item.command.keys}
+        others = {key for item in self._editor.list_lines(line.parents) for key in item.command.keys} - keys
+
+        def rank(new: NewLine) -> tuple[int, bool]:
+            values = new.line.command.values
+            is_taken = any(value.key in others and value.kind == "value" and not value.is_name for value in values)
+            return -len(keys & new.line.command.keys), is_taken
+
+        return min(candidates, key=rank)
+
+    def _prepare(self, reading: Reading) -> NewLine:
+        values = dict(reading.values)
+        for path, words in reading.secrets.items():
+            if self._secrets:
+                values[path] = (str(build_env_marker(self._secrets.choose(self.line.number, reading, path))),)
+            elif MASK in words:
+                raise LineRefused("the secret is masked; give its value")
+            else:
+                values[path] = words
+        return build_new_line(replace(reading, values=values))
+
+    def _edit(self, removed: Sequence[DataLine], added: Sequence[NewLine]) -> None:
+        if removed or added:
+            self.changed += ((self.line, key) for key in self._editor.edit(removed, added))
+
+    def _list_texts(self, parents: PlacedLine) -> list[str]:
+        return [line.text for line in self._editor.list_lines(parents)]
+
+    def _select(self, parents: PlacedLine, texts: Collection[str]) -> list[DataLine]:
+        return [line for line in self._editor.list_lines(parents) if line.text in texts] if texts else []
+
+    def _note(self, message: str) -> None:
+        self.notes.append((self.line.number, message))
+
+
+def _choose_removal(removals: Sequence[Removal]) -> Removal:
+    if len({removal.command for removal in removals}) > 1:
+        raise LineRefused("an abbreviation fits several commands; write more of it")
+    return max(removals, key=lambda removal: (removal.is_head, removal.form.is_mode))
+
+
+def _is_family(line: DataLine) -> bool:
+    is_neighbor = line.text.removeprefix("no ").startswith("neighbor ")
+    return is_neighbor and line.parents[-1].startswith("address-family ") and " vrf " not in line.parents[-1]

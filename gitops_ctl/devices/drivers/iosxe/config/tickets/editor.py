@@ -1,0 +1,243 @@
+"""Edits configuration data by its IOS commands. An edit that would change any other command is refused."""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from copy import deepcopy
+from dataclasses import dataclass
+from itertools import takewhile
+from typing import Any, Final, cast
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.drivers.iosxe.config.commands import Command, Commands, build_commands
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import PlacedLine, build_data, merge_data
+from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import ALLOWED
+from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import Reading
+from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
+from gitops_ctl.devices.yang.data.diff import diff_data
+from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, DataStep, build_data_tree
+from gitops_ctl.documents.pointer import parse_pointer
+
+_NUMBERED_NAME: Final = re.compile(r"[\[,](id|name|sequence|seq|prefix)=([\w./:-]+)(?=[,\]])")
+_FOLLOWING: Final = re.compile(r"switchport|neighbor \S+ activate")
+"""The data of another command implies these lines."""
+
+
+class LineRefused(Exception):
+    """A line cannot be applied. The message holds no secret."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class DataLine:
+    """A command of the data. `name` identifies its setting in its mode."""
+
+    parents: PlacedLine
+    name: tuple[str, int]
+    command: Command
+
+    @property
+    def text(self) -> str:
+        return self.command.text
+
+    @property
+    def path(self) -> PlacedLine:
+        return (*self.parents, self.text)
+
+    @property
+    def is_default(self) -> bool:
+        """True for the list of a trunk whose data has none."""
+        return self.text == f"{ALLOWED} all" and self.command.values[0].name == "mode"
+
+
+@dataclass(frozen=True, slots=True)
+class NewLine:
+    """A command to add, with its data. `assumed` is that data with the values without which it has no effect."""
+
+    line: DataLine
+    data: JsonObject
+    assumed: JsonObject
+
+
+def build_new_line(reading: Reading) -> NewLine:
+    """Return the command and the data of a reading, whose values must hold its secrets or their references."""
+    assumed = build_data({**reading.values, **reading.assumed})
+    lines = _list_lines(build_commands(build_data_tree(TABLES, assumed)))
+    return NewLine(next(line for line in lines if line.path == reading.line), build_data(reading.values), assumed)
+
+
+class CommandEditor:
+    """A copy of a device's data, with its commands."""
+
+    def __init__(self, configuration: JsonObject) -> None:
+        self.configuration: dict[str, Any] = deepcopy(dict(configuration))
+        self._modes: dict[PlacedLine, dict[tuple[str, int], DataLine]] = {}
+        self._index(_DataView(self.configuration, ()).lines)
+
+    def list_lines(self, parents: PlacedLine) -> list[DataLine]:
+        """Return the commands directly below these parent lines."""
+        return list(self._modes.get(parents, {}).values())
+
+    def find_line(self, parents: PlacedLine, name: tuple[str, int]) -> DataLine | None:
+        return self._modes.get(parents, {}).get(name)
+
+    def walk_lines(self, parents: PlacedLine = ()) -> Iterator[DataLine]:
+        """Yield all commands below these parent lines."""
+        for line in self.list_lines(parents):
+            yield line
+            yield from self.walk_lines(line.path)
+
+    def edit(self, removed: Collection[DataLine], added: Sequence[NewLine]) -> list[DataKey]:
+        """Remove commands, with all below them, and add others. Return the keys of the data that have changed.
+
+        Raises:
+            LineRefused: the data cannot have exactly the resulting commands. The editor must not be used further.
+        """
+        removed = [item for line in removed for item in (line, *self.walk_lines(line.path))]
+        places = [line.command.place for line in (*removed, *(new.line for new in added))]
+        scope = _find_common_start(places)
+        before = _DataView(self.configuration, scope)
+
+        gone = {(line.parents, line.name) for line in removed}
+        kept = [line for line in before.lines if (line.parents, line.name) not in gone and not line.is_default]
+        entered = {line.parents for line in (*kept, *(new.line for new in added))}
+        kept = [line for line in kept if not line.command.is_implied or line.path in entered]
+        before.delete(removed, kept, added)
+        for new in added:
+            merge_data(self.configuration, deepcopy(new.data))
+        after = _DataView(self.configuration, scope)
+
+        # Assume further values only for a command that lacks them, as `switchport access vlan` does without a mode.
+        if lacking := [new for new in added if not after.has_setting(new.line)]:
+            for new in lacking:
+                merge_data(self.configuration, deepcopy(new.assumed))
+            after = _DataView(self.configuration, scope)
+        _require_exact(kept, [new.line for new in added], after)
+
+        for line in before.lines:
+            if not line.command.is_implied or (line.parents, line.name) in gone:
+                self._modes[line.parents].pop(line.name, None)
+        self._index(after.lines)
+        return [change.steps for change in diff_data(before.tree, after.tree)]
+
+    def _index(self, lines: Sequence[DataLine]) -> None:
+        for line in lines:
+            self._modes.setdefault(line.parents, {})[line.name] = line
+
+
+class _DataView:
+    """The part of the data around one key, with its commands. Rendering all data for each line would take too long."""
+
+    def __init__(self, configuration: dict[str, Any], scope: DataKey) -> None:
+        self._configuration = configuration
+        self._originals: dict[int, Any] = {}
+        self._data = self._narrow(configuration, scope, is_in_entry=False)
+        self.tree = build_data_tree(TABLES, self._data)
+        self.lines = list(_list_lines(build_commands(self.tree)))
+
+    def has_setting(self, wanted: DataLine) -> bool:
+        return any((line.parents, line.name) == (wanted.parents, wanted.name) for line in self.lines)
+
+    def delete(self, lines: Sequence[DataLine], kept: Sequence[DataLine], added: Sequence[NewLine]) -> None:
+        """Delete from the data the values that only `lines` show, and the mappings that then have no command."""
+        shown = {key for line in kept for key in line.command.keys}
+        staying = (*kept, *(new.line for new in added))
+        places = {line.command.place for line in staying}
+        occupied = {place[:length] for place in places for length in range(len(place) + 1)}
+
+        doomed = {value.key for line in lines if not line.is_default for value in line.command.values}
+        doomed = {key for key in doomed - shown if (node := self.tree.find(key)) and not node.is_name}
+        items = [(value, line) for line in lines for value in line.command.values if "$each" in line.command.rule]
+        doomed |= {line.command.place for line in lines if _is_whole_mapping(line)} - occupied
+
+        # Find all mappings first, since a deletion moves the entries behind it.
+        above = {
+            key[:length] for key in doomed | {value.key for value, _ in items} for length in range(1, len(key) + 1)
+        }
+        found = {key: self._locate(node) for key in above if (node := self.tree.find(key))}
+        for value, _ in items:
+            if value.kind == "values" and value.key not in doomed:
+                values = found[value.key][1]
+                values[:] = [item for item in values if str(item) not in value.items]
+        for key in sorted(found, key=len, reverse=True):
+            node = cast("DataNode", self.tree.find(key))
+            if key in doomed or (key not in occupied and _is_empty(node, found[key][1])):
+                _delete_member(*found[key], node)
+
+    def _locate(self, node: DataNode) -> tuple[dict[str, Any], Any]:
+        """Return the mapping that has a node, and the node's value, as parts of the whole data."""
+        values: list[Any] = [self._data]
+        for step in parse_pointer(node.pointer):
+            values.append(values[-1][int(step) if isinstance(values[-1], list) else step])
+        parent = values[-3] if node.kind == "entry" else values[-2]
+        return self._originals.get(id(parent), parent), self._originals.get(id(values[-1]), values[-1])
+
+    def _narrow(self, mapping: dict[str, Any], scope: DataKey, *, is_in_entry: bool) -> dict[str, Any]:
+        if not scope:
+            return mapping
+        name = scope[0].text.partition("[")[0]
+        # The commands of an entry depend on each other. Above the first entry, each list and mapping stands alone.
+        view = {key: value for key, value in mapping.items() if is_in_entry or not isinstance(value, dict | list)}
+        self._originals[id(view)] = mapping
+
+        value = mapping.get(name)
+        if isinstance(value, dict):
+            view[name] = self._narrow(value, scope[1:], is_in_entry=is_in_entry)
+        elif isinstance(value, list):
+            view[name] = [self._narrow(entry, scope[1:], is_in_entry=True) for entry in _select(value, scope[0])]
+        return view
+
+
+def _find_common_start(keys: Sequence[DataKey]) -> DataKey:
+    return tuple(steps[0] for steps in takewhile(lambda steps: len(set(steps)) == 1, zip(*keys, strict=False)))
+
+
+def _select(entries: list[dict[str, Any]], step: DataStep) -> list[dict[str, Any]]:
+    """Return the entries that a step may name, and perhaps some others."""
+    for name, text in _NUMBERED_NAME.findall(step.text):
+        entries = [entry for entry in entries if str(entry.get(name, text)) == text]
+    return entries
+
+
+def _is_whole_mapping(line: DataLine) -> bool:
+    """Return True if a command stands for its mapping, and not for one key in it."""
+    return line.command.children is not None or any(value.is_name for value in line.command.values)
+
+
+def _is_empty(node: DataNode, value: Any) -> bool:
+    names = {member.name for member in node.members.values() if member.is_name}
+    return value == [] or (not node.is_value and value.keys() <= names)
+
+
+def _delete_member(parent: dict[str, Any], value: Any, node: DataNode) -> None:
+    if node.kind == "entry":
+        parent[node.name] = [entry for entry in parent[node.name] if entry is not value]
+    if node.kind != "entry" or not parent[node.name]:
+        del parent[node.name]
+
+
+def _list_lines(commands: Commands, parents: PlacedLine = ()) -> Iterator[DataLine]:
+    for name, command in commands.items():
+        yield DataLine(parents, name, command)
+        yield from _list_lines(command.children or {}, (*parents, command.text))
+
+
+def _require_exact(kept: Sequence[DataLine], added: Sequence[DataLine], after: _DataView) -> None:
+    """Raise LineRefused unless the data has the kept and the added commands, and no others."""
+    present = {(line.parents, line.name): line for line in after.lines}
+    # A line that keeps the options of the one before it has another text than was typed.
+    merged = {(line.parents, line.name) for line in added if "$merges" in line.command.rule}
+
+    def is_lacking(line: DataLine) -> bool:
+        found = present.get((line.parents, line.name))
+        is_same = found is not None and (found.text == line.text or (line.parents, line.name) in merged)
+        return not is_same and not line.command.is_implied
+
+    if lost := next(filter(is_lacking, kept), None):
+        raise LineRefused(f"the data cannot have this together with `{lost.text}`; remove that line first")
+    if any(map(is_lacking, added)):
+        raise LineRefused("the data of this device cannot express it here")
+
+    known = {line.path[:length] for line in (*kept, *added) for length in range(1, len(line.path) + 1)}
+    for line in after.lines:
+        is_expected = line.path in known or (line.parents, line.name) in merged or line.command.is_implied
+        if not (is_expected or line.is_default or (added and _FOLLOWING.fullmatch(line.text))):
+            raise LineRefused(f"the data would then have `{line.text}`")

@@ -1,0 +1,182 @@
+"""Plans the edit of the data files for a ticket, and checks that the files then resolve to exactly its result."""
+
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from copy import deepcopy
+from dataclasses import dataclass
+from functools import reduce
+from typing import Any
+
+from gitops_ctl.api.object_names import build_object_name
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.history.data_edit import Files, build_device_tree, count_steps, get_value
+from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
+from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES
+from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import TicketResult, apply_ticket, build_refusal
+from gitops_ctl.devices.drivers.iosxe.config.tickets.console import SecretNames
+from gitops_ctl.devices.yang.data.diff import diff_data
+from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, build_data_tree
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.edit.editor import SpliceRefused
+from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
+from gitops_ctl.documents.nac.secrets import build_env_marker
+from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.workflows.tickets.layers import DataPart, carry_change
+from gitops_ctl.workflows.tickets.rewriting import read_configuration, write_configuration
+from gitops_ctl.workflows.tickets.sections import DataSection, TicketTargets
+
+Resolver = Callable[[Files, Collection[str] | None], ResolvedProject]
+"""Resolves the devices with these object names, or all, with some files replaced."""
+
+
+@dataclass(frozen=True, slots=True)
+class TicketEdit:
+    """The new content of the files that change, and by device what that changes.
+
+    Attributes:
+        notes: the devices for each note on a line.
+        secrets: the number of the line for each `!env` key that is new.
+        warnings: what `check` will report, and did not before.
+    """
+
+    files: Files
+    changes: Mapping[str, Sequence[DataChange]]
+    notes: Mapping[tuple[int, str], Sequence[str]]
+    secrets: Mapping[str, int]
+    warnings: Sequence[Diagnostic]
+
+
+class TicketPlanner:
+    """Plans a ticket for the devices of `project`, which must be valid. `files` has all that they were resolved from."""
+
+    def __init__(
+        self,
+        project: ResolvedProject,
+        targets: TicketTargets,
+        sections: Sequence[DataSection],
+        files: Files,
+        resolve: Resolver,
+    ) -> None:
+        self._project = project
+        self._targets = targets
+        self._sections = sections
+        self._files = files
+        self._resolve = resolve
+        self._devices = {device.name: device for device in project.devices}
+        self._edited: dict[str, bytes] = {}
+        self._results: dict[str, TicketResult] = {}
+
+    def plan(self, lines: Sequence[TypedLine]) -> TicketEdit:
+        """Return the edit. Raises Refused, with the number of the line, unless all of the ticket can be written."""
+        taken = {key.decode() for text in self._files.values() for key in re.findall(rb"!env +([\w.-]+)", text)}
+        secrets = SecretNames(taken)
+        for name, device in self._devices.items():
+            try:
+                self._results[name] = apply_ticket(_mark_secrets(device), lines, secrets)
+            except Refused as error:
+                error.subject = name
+                raise
+
+        # The groups get what their devices agree on, and each device gets the rest.
+        project = self._project
+        for group, members in self._targets.groups.items():
+            kind = "global" if group == "global" else "group"
+            self._carry(kind, group, project, members, adds=group in self._targets.named)
+            project = self._resolve_edited() if self._edited else project
+        for name in self._devices:
+            self._carry("device", name, project, [name], adds=True)
+
+        project = self._resolve_edited()
+        for device in project.devices:
+            self._require_result(device)
+        return self._describe(project, secrets)
+
+    def _carry(self, kind: str, name: str, project: ResolvedProject, members: Sequence[str], *, adds: bool) -> None:
+        """Edit the sections of one device or group towards the results of `members`."""
+        devices = [device for device in project.devices if device.name in members]
+        before = [DataPart.build(_mark_secrets(device)) for device in devices]
+        after = [DataPart.build(self._results[device.name].configuration) for device in devices]
+        sections = [section for section in self._sections if (section.kind, section.name) == (kind, name)]
+        sections.sort(key=lambda section: section.has_configuration)
+
+        for section in sections if devices else ():
+            text = self._edited.get(section.file, self._files[section.file])
+            try:
+                own = read_configuration(text, section)
+                wanted = carry_change(own, before, after, adds=adds and section is sections[-1])
+                if wanted != own:
+                    self._edited[section.file] = write_configuration(text, section, wanted)
+            except SpliceRefused as error:
+                message = f"the file cannot be edited in place: {error.message}"
+                hint = "nothing was changed; edit it by hand, with the YAML from `gitops-ctl explain -`"
+                raise Refused(message, code=ErrorCode.USAGE, subject=section.file, hint=hint) from None
+
+    def _resolve_edited(self) -> ResolvedProject:
+        project = self._resolve(self._edited, [build_object_name(name) for name in self._devices])
+        if error := next((problem for problem in project.problems if problem.is_error), None):
+            hint = "nothing was changed; edit the data by hand, with the YAML from `gitops-ctl explain -`"
+            message = f"the edited data would not resolve: {error.message}"
+            raise Refused(message, code=ErrorCode.USAGE, subject=error.file, hint=hint)
+        return project
+
+    def _require_result(self, device: ResolvedDevice) -> None:
+        """Raise Refused unless a device resolves to the result of the ticket, and `commit` would take that."""
+        result = self._results[device.name]
+        tree = build_data_tree(TABLES, _mark_secrets(device))
+        if difference := next(diff_data(tree, build_data_tree(TABLES, result.configuration)), None):
+            raise self._explain_difference(self._devices[device.name], difference.steps)
+
+        alone = ResolvedProject(self._project.root, (device,))
+        errors = [(item.pointer, item.message, item.hint) for item in validate_project(alone) if item.is_error]
+        edits = IOS_XE.check_edit(self._devices[device.name].configuration, device.configuration)
+        for pointer, message, hint in (*errors, *((item.pointer, item.message, item.hint) for item in edits)):
+            line = result.find_line(tree.find_by_pointer(pointer).key)
+            problem = message.removesuffix(f" (device {device.name})")
+            raise build_refusal(line, problem, subject=device.name, hint=f"nothing was changed; {hint}".rstrip("; "))
+
+    def _explain_difference(self, device: ResolvedDevice, key: DataKey) -> Refused:
+        """Say which layer keeps a key from getting its value. `device` is as it was before the ticket."""
+        line = self._results[device.name].find_line(key)
+        tree = build_data_tree(TABLES, _mark_secrets(device))
+        declared = tree.find(key[: count_steps(tree, key)]) or tree
+        node = reduce(lambda node, step: node.find_child(step) or node, parse_pointer(declared.pointer), device.tree)
+
+        problem = f"it needs a change to {node.layer}, at {node.origin}"
+        hint = "nothing was changed; edit that place by hand"
+        if group := re.fullmatch(r"group ([^,]+)|(global)", node.layer):
+            hint = f"nothing was changed; give the ticket to {group[1] or group[2]}, or move the setting to its devices"
+        return build_refusal(line, problem, subject=device.name, hint=hint)
+
+    def _describe(self, project: ResolvedProject, secrets: SecretNames) -> TicketEdit:
+        changes = {
+            device.name: list(
+                diff_data(*(build_device_tree(item, TABLES) for item in (self._devices[device.name], device)))
+            )
+            for device in project.devices
+        }
+        notes: dict[tuple[int, str], list[str]] = {}
+        for name, result in self._results.items():
+            for note in result.notes:
+                notes.setdefault(note, []).append(name)
+
+        used = {secret.key for device in project.devices for secret in device.secrets}
+        lines = {key: number for (number, _), key in secrets.by_place.items() if key in used}
+        files = {file: text for file, text in self._edited.items() if text != self._files[file]}
+        return TicketEdit(files, changes, dict(sorted(notes.items())), lines, list(self._list_new_warnings(project)))
+
+    def _list_new_warnings(self, project: ResolvedProject) -> Iterator[Diagnostic]:
+        known = {problem.message for problem in validate_project(self._project)}
+        return (problem for problem in validate_project(project) if problem.message not in known)
+
+
+def _mark_secrets(device: ResolvedDevice) -> JsonObject:
+    """Return a device's data with a marker for each reference to a secret, so that two references differ."""
+    configuration: Any = deepcopy(device.configuration)
+    for secret in device.secrets:
+        above, _, step = secret.pointer.rpartition("/")
+        parent = get_value(configuration, above)
+        parent[int(step) if isinstance(parent, list) else step] = build_env_marker(secret.key)
+    return dict(configuration)
