@@ -21,6 +21,7 @@ from gitops_ctl.kube.resources import Resource
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.model import DiffAction, lacks_permissions
 from gitops_ctl.web.cabling_page import build_cabling_page
+from gitops_ctl.web.cluster_card import build_cluster_card
 from gitops_ctl.web.commit_page import build_commit
 from gitops_ctl.web.commit_progress import Activity
 from gitops_ctl.web.commits import CommitRow, SourceHistory
@@ -251,7 +252,12 @@ async def _build_proposals(request: PageRequest) -> Values:
 
 async def _build_cards(title: str, kinds: Sequence[Resource], request: PageRequest) -> Values:
     items = request.state.snapshot.list_summaries(*kinds)
-    return {"title": title, "page": request.select_summaries(items), "list_waits": request.state.list_waits}
+    return {
+        "title": title,
+        "page": request.select_summaries(items),
+        "list_waits": request.state.list_waits,
+        "build_cluster_card": lambda item: build_cluster_card(get_key(item), request.state.snapshot),
+    }
 
 
 @dataclass(frozen=True, slots=True)

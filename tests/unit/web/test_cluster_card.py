@@ -1,0 +1,51 @@
+"""The card of a TalosCluster. tests/e2e/test_ui_cluster.py follows it through a migration in a browser."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from gitops_ctl.jobs.state import LiveObjects, get_key
+from gitops_ctl.kube import resources
+from gitops_ctl.web import reader
+from gitops_ctl.web.cluster_card import build_cluster_card
+from tests.support.api import talos
+from tests.support.api.documents import with_status
+from tests.support.ui.server import open_view
+
+LOCK = {"holder": "north-1", "operationUID": "7f1c", "kind": "cni", "since": talos.MOMENT}
+
+
+def build_card(cluster, *others):
+    objects = {}
+    for obj in (cluster, *others):
+        objects.setdefault(obj["kind"], {})[get_key(obj)] = obj
+    return build_cluster_card(get_key(cluster), LiveObjects(datetime(2026, 1, 1, tzinfo=UTC), objects))
+
+
+@pytest.mark.parametrize(
+    ("on_machine", "in_cilium", "target"),
+    [("enabled", "enabled", "replaced"), ("disabled", "replaced", "enabled"), ("enabled", "unknown", None)],
+)
+def test_the_card_offers_the_other_mode_if_the_cluster_has_cilium(on_machine, in_cilium, target):
+    cluster = with_status(talos.a_cluster(), cni={"observedMode": in_cilium})
+    start = build_card(cluster, with_status(talos.a_machine(), observed={"kubeProxy": on_machine})).start
+    assert (start and start.commands[0]) == (target and f"gitops-ctl cni kube-proxy {target} --cluster north")
+
+
+def test_a_paused_migration_shows_where_it_stopped_and_offers_no_other():
+    cluster = with_status(talos.a_cluster(), cni={"kubeProxy": "enabled", "observedMode": "enabled"}, lock=LOCK)
+    card = build_card(cluster, with_status(talos.an_operation(), phase="Paused", step="replaced/3-verify-cni"))
+    assert [step.state for step in card.steps] == ["done", "done", "stopped", "due", "due", "due", "due"]
+    assert card.start is None
+
+
+@pytest.mark.ci
+async def test_a_link_that_is_no_web_address_stays_text(tmp_path, monkeypatch):
+    monkeypatch.setattr(reader, "FRESH_S", 0)
+    operation = with_status(talos.an_operation(), phase="AwaitingCNIChange", pullRequest={"url": "javascript:<b>"})
+    async with open_view(tmp_path) as view:
+        await view.add(resources.TALOS_CLUSTER, talos.a_cluster())
+        await view.add(resources.TALOS_OPERATION, operation)
+        page = await view.read("cluster")
+    assert "javascript:&lt;b&gt;" in page
+    assert 'href="javascript' not in page
