@@ -1089,7 +1089,8 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   service:
-                    description: Result of probing the Service `kubernetes` from where the worker runs.
+                    description: Result of probing the Service `kubernetes` and DNS from a Pod, or else from where the worker
+                      runs.
                     properties:
                       request:
                         maxLength: 340

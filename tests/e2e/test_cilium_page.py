@@ -122,6 +122,7 @@ async def test_five_commands_and_one_merge_lead_from_a_running_cluster_to_a_fini
     await until(lambda: following.done() or team.call(team.lead, "GET", "/pulls"), timeout_s=150)
     await merge_and_deploy(team, cluster)
     assert f"{team.repo.project}/pulls/1" in await following
+    assert "not verified" in await following, "a simulated Node runs no probe"
     assert await cluster.api.client.find(KUBE_PROXY) is None
     assert cluster.machines["cp-1"].state()["proxy_enabled"] is False
 

@@ -243,7 +243,7 @@ class OperationMachine(Model):
 
 
 class ServiceObservation(Model):
-    """Result of probing the Service `kubernetes` from where the worker runs."""
+    """Result of probing the Service `kubernetes` and DNS from a Pod, or else from where the worker runs."""
 
     request: RequestId | None = None
     """ID of the request that triggered the probe."""

@@ -80,13 +80,13 @@ worker.add_command(device)
     type=click.Choice(["auto", "on", "off"]),
     default="auto",
     show_default=True,
-    help="Probe the Service kubernetes after a migration. auto probes if the worker runs in the target cluster.",
+    help="Probe Services from a Pod in a migration. Without a Pod, on probes from the worker, and auto only inside the cluster.",
 )
 @click.option(
     "--service-probe-port",
     type=click.IntRange(0, 65535),
     default=0,
-    help="Port to probe instead of the Service's port.",
+    help="Port that the worker itself probes instead of the Service's port.",
 )
 @click.option(
     "--observation-interval",

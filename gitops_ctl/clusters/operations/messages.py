@@ -34,6 +34,7 @@ DEFAULT_PORT: Final = 7445
 
 RULES_REMAIN: Final = "the old kube-proxy rules stay on each node until it reboots"
 CLEANUP_PENDING: Final = "CleanupPending"
+NOT_VERIFIED: Final = "ProbeNotPossible"
 NOTHING_TO_DO: Final = "nothing to do: the cluster already runs in this mode"
 
 
@@ -233,10 +234,7 @@ def describe_lock_broken(
 
 def describe_service_failure(operation: ClusterOperation, message: str) -> str:
     """Say that the Service `kubernetes` is unreachable after kube-proxy was removed, and how to go back."""
-    return (
-        f"the cluster worker cannot reach the Service kubernetes: {message or 'no response'}; "
-        f"{_describe_rollback(operation)}"
-    )
+    return f"the probe of Services fails: {message or 'no result'}; {_describe_rollback(operation)}"
 
 
 def describe_no_dataplane(operation: ClusterOperation, observed: ClusterObservation, missing: Iterable[str]) -> str:
@@ -251,17 +249,24 @@ def _describe_rollback(operation: ClusterOperation) -> str:
     )
 
 
-def describe_success(target: Mode, *, note: str = "") -> str:
-    """Say which component serves Services after a finished migration, followed by `note`.
+def describe_success(target: Mode, *, note: str = "", is_verified: bool = True) -> str:
+    """Say which component serves Services after a finished migration. `note` is the result of the probe.
 
     After a migration to Cilium, it warns that old kube-proxy rules remain and that UDP clients may need a restart.
     """
-    text = (
-        f"Cilium serves Services and kube-proxy is removed; {RULES_REMAIN}; UDP clients that were connected may have to be restarted"
-        if target is Mode.REPLACED
-        else "kube-proxy serves Services"
+    generator = "give a tool that generates the machine configuration the same kube-proxy setting"
+    if target is Mode.ENABLED:
+        return f"kube-proxy serves Services; {generator}"
+
+    result = "Cilium serves Services and kube-proxy is removed"
+    if not is_verified:
+        result = "kube-proxy is removed, but Services are not verified, so try one yourself"
+    parts = (
+        result,
+        note,
+        RULES_REMAIN,
+        "UDP clients that were connected may have to be restarted",
+        "if anything checks port 10256, set or restore kubeProxyReplacementHealthzBindAddr now",
+        generator,
     )
-    if target is Mode.REPLACED:
-        text += "; if anything checks port 10256, set or restore kubeProxyReplacementHealthzBindAddr now"
-    text += "; give a tool that generates the machine configuration the same kube-proxy setting"
-    return f"{text}; {note}" if note else text
+    return "; ".join(filter(None, parts))

@@ -170,7 +170,8 @@ def build_worker_rbac(user: str, *, helm_account: str = "") -> tuple[JsonObject,
     )
     in_system = (
         _build_rule("", ["configmaps"], "get", "list", "watch", "create", "patch", "delete"),
-        _build_rule("", ["pods"], "get", "list", "watch"),
+        _build_rule("", ["pods"], "get", "list", "watch", "create"),
+        _build_rule("", ["pods"], "delete", names=["gitops-ctl-service-probe"]),
         _build_rule("", ["services"], "get"),
         _build_rule("", ["serviceaccounts"], "get", "patch", "delete", names=["kube-proxy"]),
         _build_rule("apps", ["daemonsets"], "patch", "delete", names=["kube-proxy"]),

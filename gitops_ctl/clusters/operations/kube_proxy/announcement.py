@@ -1,6 +1,9 @@
 """The summary that a user reads before signing a kube-proxy migration, in a terminal or a pull request."""
 
 from collections.abc import Sequence
+from typing import Final
+
+_PROBE: Final = " A short-lived Pod in kube-system tries Services before and after kube-proxy is removed."
 
 
 def describe_migration(cluster: str, *, before: str, after: str, machines: Sequence[str]) -> str:
@@ -13,4 +16,5 @@ def describe_migration(cluster: str, *, before: str, after: str, machines: Seque
         f"reboot; the kubelet and control plane components restart on each machine. {len(machines)} machine(s): "
         f"{', '.join(machines) or 'none declared in this checkout'}\nExisting connections on a node break when "
         "Cilium changes mode. Old kube-proxy rules stay on each node until it reboots."
+        f"{_PROBE if after == 'replaced' else ''}"
     )

@@ -446,7 +446,8 @@ def _advance(inputs: ClusterPlanInputs, operation: ClusterOperation, passed: Ste
     following = get_next_step(operation)
     if following is not None:
         return _enter_step(inputs, operation, following)
-    message = messages.describe_success(operation.target, note=passed.note)
+    is_verified = passed.status.reason != messages.NOT_VERIFIED
+    message = messages.describe_success(operation.target, note=passed.note, is_verified=is_verified)
     status = StatusMessage(passed.status.reason or "Succeeded", message)
     return finish(operation.state, Phase.SUCCEEDED, status)
 

@@ -41,6 +41,7 @@ STEPS: Final[dict[Mode, tuple[OperationStep, ...]]] = {
         OperationStep("replaced/4-set-mode", Phase.SWITCHING, None),
         # Disable kube-proxy in each machine's configuration first, or a control plane would recreate its objects.
         OperationStep("replaced/5-switch-machines", Phase.SWITCHING, migrate_machines),
+        # Services are probed before the removal, and again after it.
         OperationStep("replaced/6-remove-kube-proxy", Phase.REMOVING, remove_kube_proxy),
         OperationStep("replaced/7-probe-service", Phase.VERIFYING, probe_service),
     ),

@@ -31,7 +31,7 @@ from gitops_ctl.clusters.operations.worker.observe.observation import (
     is_same_observation,
     select_operation,
 )
-from gitops_ctl.clusters.operations.worker.observe.probe import ProbeOptions, probe
+from gitops_ctl.clusters.operations.worker.observe.probe import ProbeOptions
 from gitops_ctl.clusters.operations.worker.observe.target_cluster import TargetCluster, TargetSnapshot
 from gitops_ctl.clusters.operations.worker.operation_store import (
     OperationStore,
@@ -40,8 +40,10 @@ from gitops_ctl.clusters.operations.worker.operation_store import (
     WorkerFields,
 )
 from gitops_ctl.clusters.operations.worker.prepared import RETRY_S, PreparedCleaner, is_needed, list_prepared
+from gitops_ctl.clusters.operations.worker.service_probe import probe_services
 from gitops_ctl.clusters.operations.worker.status import ObservedStatusWriter
 from gitops_ctl.clusters.talos.model import Mode as TalosMode
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
@@ -454,7 +456,7 @@ class ClusterRunner:
         request_id = request.id if request is not None else ""
         if self._service is not None and self._service.request != request_id:
             self._service = None
-        is_answered = self._service is not None and self._service.result == "Answered"
+        is_answered = self._service is not None and self._service.result != "NotAnswered"
         if request_id and not is_answered and "probe" not in self._tasks:
             self._start("probe", self._probe_task.run(interval_s=lambda: self._deps.intervals.observe_s))
         elif (not request_id or is_answered) and "probe" in self._tasks:
@@ -466,16 +468,15 @@ class ClusterRunner:
         if request is None:
             return
         try:
-            client = await self.target.client()
+            outcome = await probe_services(self._deps.own, self.key, target=self.target, options=self._deps.probe)
         except GitopsError as error:
-            log.info("cannot connect to the target cluster to probe its Service", code=error.code.name)
+            log.info("Services not probed", code=error.code.name, error=error.message)
             return
-        outcome = await probe(self._deps.own, client, tls=self.target.tls, options=self._deps.probe)
         self._service = ServiceObservation(
             request=request.id,
             result=outcome.result,
             reason=outcome.reason or None,
-            message=outcome.message,
+            message=truncate(outcome.message, limit=MESSAGE_LIMIT),
             at=self._now(),
         )
         self.trigger()

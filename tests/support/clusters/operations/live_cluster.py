@@ -101,6 +101,7 @@ class Live:
     proxy_pods: int = 5
     renders_at: datetime | None = None
     service: str = "Answered"
+    service_before_removal: str = "Answered"
     undeletable: int = 0
     problems: list[Tree] = field(default_factory=list)
     survey: Tree | None = field(default_factory=lambda: {"controlPlanesKnown": True})
@@ -140,7 +141,8 @@ class Live:
         obj["kubeProxy"] = self._proxy()
         obj["machines"] = [machine.seen(mode) for machine in self.machines.values()]
         if probe:
-            obj["service"] = {"request": probe, "result": self.service, "message": "", "at": to_rfc3339(self.now)}
+            result = self.service_before_removal if self.proxy else self.service
+            obj["service"] = {"request": probe, "result": result, "message": "", "at": to_rfc3339(self.now)}
         return obj
 
     def _cilium(self) -> Tree:

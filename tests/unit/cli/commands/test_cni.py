@@ -79,7 +79,7 @@ def test_kube_proxy_writes_field_and_consent_and_reports_what_happens(root, caps
         "Migrate kube-proxy on cluster north from enabled to replaced. Configuration is applied without a reboot; the "
         "kubelet and control plane components restart on each machine. 2 machine(s): worker-1, worker-2\n"
         "Existing connections on a node break when Cilium changes mode. Old kube-proxy rules stay on each node until it "
-        "reboots.\n"
+        "reboots. A short-lived Pod in kube-system tries Services before and after kube-proxy is removed.\n"
     ) in out
     assert "commit -S" in out
 

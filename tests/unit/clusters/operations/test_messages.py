@@ -79,5 +79,5 @@ def test_the_end_of_a_removal_names_udp_clients_that_may_stick_to_dead_backends(
     """cilium/cilium#12859: sockets that are already connected keep their backend."""
     text = describe_success(Mode.REPLACED, note="the Service kubernetes answered")
     assert "UDP clients that were connected may have to be restarted" in text
-    assert text.endswith("; the Service kubernetes answered")
+    assert "; the Service kubernetes answered" in text
     assert "UDP" not in describe_success(Mode.ENABLED)

@@ -46,7 +46,7 @@ def test_the_nodes_have_the_names_of_the_machines() -> None:
     assert ControlPlaneOptions().node_names == ()
 
 
-def test_the_narrow_rights_touch_nothing_but_kube_proxy_and_the_cordon_of_a_node() -> None:
+def test_the_narrow_rights_touch_nothing_but_kube_proxy_the_probe_and_the_cordon_of_a_node() -> None:
     rules = [rule for obj in build_worker_rbac("worker") for rule in obj.get("rules", ())]  # type: ignore[union-attr]
     assert "secrets" not in {resource for rule in rules for resource in rule["resources"]}  # type: ignore[index,call-overload]
     for rule in rules:
@@ -55,7 +55,7 @@ def test_the_narrow_rights_touch_nothing_but_kube_proxy_and_the_cordon_of_a_node
         if rule["resources"] == ["nodes"]:  # type: ignore[index,call-overload]
             assert "delete" not in verbs
         elif changes and rule["resources"] != ["configmaps"]:  # type: ignore[index,call-overload]
-            assert rule["resourceNames"] == ["kube-proxy"]  # type: ignore[index,call-overload]
+            assert rule["resourceNames"] in (["kube-proxy"], ["gitops-ctl-service-probe"])  # type: ignore[index,call-overload]
 
 
 async def test_the_forwarder_answers_while_it_runs() -> None:

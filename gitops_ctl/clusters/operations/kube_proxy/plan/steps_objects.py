@@ -7,7 +7,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, is
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import check_holds
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import NOT_READY, wait_for_agents, wait_if_unreadable
 from gitops_ctl.clusters.operations.model import Action, MachinePhase, Receipt, RequestResult, WorkerRequest
-from gitops_ctl.clusters.operations.observed import ClusterObservation
+from gitops_ctl.clusters.operations.observed import ClusterObservation, ObservedService
 from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.clusters.operations.plan.machines import check_missing_machines
 from gitops_ctl.clusters.operations.plan.step import (
@@ -25,14 +25,19 @@ from gitops_ctl.clusters.operations.plan.step import (
 )
 
 _VERIFY = "verify"
+_NOT_REACHABLE = "ServiceNotReachable"
+_FIRST_PROBE_S = 300.0
+
+SERVICE_PROBE = "serviceProbe"
+"""The name in `spec.cni.ignoredFeatures` that turns both probes off."""
 
 
 def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:  # noqa: PLR0911  ordered checks
     """Evaluate the step that has the worker delete the kube-proxy objects. It passes once they are gone.
 
     It goes one step back if a machine is not migrated. It waits while a Cilium agent may run the old mode or a control
-    plane may render kube-proxy. A control plane on hold pauses it, even if the objects are already gone, because one
-    that still renders them recreates them at its next sync.
+    plane may render kube-proxy, and for a probe of Services. A control plane on hold pauses it, even if the objects are
+    already gone, because one that still renders them recreates them at its next sync.
     """
     request = inputs.state.request(Action.REMOVE)
     if waiting := wait_if_unreadable(observed):
@@ -51,7 +56,7 @@ def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepO
     # The objects still exist, so an earlier request has failed or there was none.
     if stop := check_receipt(inputs, get_receipt(inputs, request), reason="KubeProxyNotRemoved"):
         return stop
-    if blocked := _check_removal(inputs, observed):
+    if blocked := _check_removal(inputs, observed) or _probe_before_removal(inputs, observed):
         return blocked
     return request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
 
@@ -100,12 +105,11 @@ def verify_both_dataplanes(inputs: StepInputs, observed: ClusterObservation) -> 
 
 
 def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until Cilium is ready and the worker reaches the Service `kubernetes`.
+    """Wait until Cilium is ready and a probe reaches the Service `kubernetes` and DNS.
 
     If probing is not possible, the step passes and says so.
     """
     request = inputs.state.request(Action.PROBE)
-    service = observed.service
     if missing := check_cilium(observed, inputs.target, inputs.state.baseline):
         # The old kube-proxy rules may answer in place of a broken Cilium, so withdraw the probe and repeat it later.
         not_ready = Timeout(
@@ -113,23 +117,48 @@ def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
         )
         return replace(wait_step("; ".join(missing), not_ready, reason=NOT_READY), observe=request is not None)
 
-    timeout = Timeout(
-        _VERIFY,
-        VERIFY_S,
-        "ServiceNotReachable",
-        messages.describe_service_failure(inputs.operation, service.message if service is not None else ""),
-    )
-    message = f"waiting for the cluster worker to reach the Service kubernetes; {messages.RULES_REMAIN}"
-    if request is None:
-        return replace(wait_step(message, timeout), requests=(new_request(inputs, Action.PROBE),))
-    if service is None or service.request != request.id:
-        return replace(wait_step(message, timeout), requests=(request,))
+    if SERVICE_PROBE in inputs.cluster.ignored_features:
+        return pass_step(f"spec.cni.ignoredFeatures has {SERVICE_PROBE}", reason=messages.NOT_VERIFIED)
 
-    if service.result == "Answered":
-        return pass_step("the cluster worker reached the Service kubernetes, which verifies only the worker's own node")
-    if service.result == "NotPossible":
-        return pass_step(f"ProbeNotPossible: {service.message or service.reason}", reason="ProbeNotPossible")
-    return replace(wait_step(message, timeout), requests=(request,))
+    service = _get_probe_result(inputs, observed)
+    if service is not None and service.result == "Answered":
+        return pass_step(service.message)
+    if service is not None and service.result == "NotPossible":
+        return pass_step(service.message, reason=messages.NOT_VERIFIED)
+
+    failure = messages.describe_service_failure(inputs.operation, service.message if service is not None else "")
+    return _wait_for_probe(inputs, service, Timeout(_VERIFY, VERIFY_S, _NOT_REACHABLE, failure))
+
+
+def _probe_before_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait until a probe has passed, or has proved impossible; then None."""
+    is_removing = inputs.state.request(Action.REMOVE) is not None or _is_absent(observed)
+    if is_removing or SERVICE_PROBE in inputs.cluster.ignored_features:
+        return None
+    service = _get_probe_result(inputs, observed)
+    if service is not None and service.result != "NotAnswered":
+        return None
+
+    failure = (
+        f"the probe of Services fails: {service.message if service is not None else 'no result'}; kube-proxy stays in "
+        f"place; if only the probe is blocked, such as by a network policy, add {SERVICE_PROBE} to spec.cni.ignoredFeatures"
+    )
+    return _wait_for_probe(inputs, service, Timeout("probe", _FIRST_PROBE_S, _NOT_REACHABLE, failure))
+
+
+def _get_probe_result(inputs: StepInputs, observed: ClusterObservation) -> ObservedService | None:
+    """Return the worker's answer to this step's request for a probe, or None if there is none yet."""
+    request = inputs.state.request(Action.PROBE)
+    service = observed.service
+    return service if request is not None and service is not None and service.request == request.id else None
+
+
+def _wait_for_probe(inputs: StepInputs, last: ObservedService | None, timeout: Timeout) -> StepOutcome:
+    request = inputs.state.request(Action.PROBE) or new_request(inputs, Action.PROBE)
+    message = "waiting for a probe of the Service kubernetes and DNS"
+    if last is not None:
+        message = f"{message}; the last one failed: {last.message}"
+    return replace(wait_step(f"{message}; {messages.RULES_REMAIN}", timeout), requests=(request,))
 
 
 def _is_absent(observed: ClusterObservation) -> bool:

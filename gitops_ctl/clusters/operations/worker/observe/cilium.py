@@ -160,6 +160,11 @@ def _list_possible_conflicts(
     return tuple(sorted(names))
 
 
+def get_agent_image(objects: CiliumObjects) -> str:
+    """Return the image of the agents' Pod template; empty if there is none."""
+    return get_str(_container(objects.daemonset or EMPTY), "image")
+
+
 def find_host_reference(daemonset: JsonObject | None) -> JsonObject:
     """Return the ConfigMap name and key from which the agents read the API server's address; empty if they use none."""
     return get_object(get_variable(_container(daemonset or EMPTY), HOST), "valueFrom", "configMapKeyRef")

@@ -1,4 +1,4 @@
-"""Probe the Service `kubernetes` and the cluster DNS from where the worker runs.
+"""Probe the Service `kubernetes` and the cluster DNS from where the worker runs, if no Pod can do that.
 
 The address and port are read from the Service object, because a pod's environment can be overridden in its manifest. A
 TCP connection is not enough: only a TLS handshake verified against the cluster's CA shows that an API server responded.
@@ -76,7 +76,13 @@ async def probe(
         return ProbeOutcome("NotAnswered", f"the Service kubernetes cannot be read: {error.message}")
     if problem:
         return ProbeOutcome("NotAnswered", problem)
-    return ProbeOutcome("Answered", "reachable from the worker's node; other nodes were not probed")
+    return ProbeOutcome("Answered", "the cluster worker reached the Service kubernetes; other nodes were not probed")
+
+
+def get_endpoint(service: JsonObject) -> tuple[str, int]:
+    """Return the cluster IP of a Service and its first port, which is 0 if it has none."""
+    ports = get_objects(service, "spec", "ports")
+    return get_str(service, "spec", "clusterIP"), get_int(ports[0], "port") if ports else 0
 
 
 async def _is_inside(own: KubeClient, target: KubeClient) -> bool:
@@ -87,9 +93,8 @@ async def _is_inside(own: KubeClient, target: KubeClient) -> bool:
 
 async def _check_handshake(service: JsonObject, *, tls: ssl.SSLContext | None, port: int) -> str:
     """Return why the TLS handshake with the Service fails, or an empty string if it succeeds."""
-    address = get_str(service, "spec", "clusterIP")
-    ports = get_objects(service, "spec", "ports")
-    port = port or (get_int(ports[0], "port") if ports else 0)
+    address, own_port = get_endpoint(service)
+    port = port or own_port
     if not address or address == "None" or not port:
         return "the Service kubernetes has no address or no port"
     try:

@@ -2,6 +2,8 @@
 
 from datetime import timedelta
 
+import pytest
+
 from tests.support.clusters.operations.plan_harness import PlanHarness, make_harness
 
 
@@ -108,10 +110,31 @@ def test_a_service_that_does_not_answer_pauses_after_30_minutes_and_names_the_wa
 
 def test_a_probe_that_is_not_possible_is_said_and_does_not_fail() -> None:
     harness = removing()
-    harness.live.service = "NotPossible"
+    harness.live.service = harness.live.service_before_removal = "NotPossible"
     harness.run()
     assert harness.phase == "Succeeded"
     assert harness.condition("Succeeded")["reason"] == "ProbeNotPossible"
+    assert "not verified" in harness.condition("Succeeded")["message"]
+    assert "Cilium serves" not in harness.condition("Succeeded")["message"]
+
+
+@pytest.mark.parametrize(("is_repaired", "result"), [(True, "Succeeded"), (False, "ProbeNotPossible")])
+def test_a_failing_first_probe_pauses_with_kube_proxy_in_place(is_repaired: bool, result: str) -> None:
+    harness = removing()
+    harness.live.service_before_removal = "NotAnswered"
+    harness.run()
+    harness.later(minutes=6)
+    harness.run()
+    assert (harness.paused[0], harness.step) == ("ServiceNotReachable", "replaced/6-remove-kube-proxy")
+    assert harness.live.proxy
+
+    if is_repaired:
+        harness.live.service_before_removal = "Answered"
+    else:
+        harness.cluster["spec"]["cni"]["ignoredFeatures"] = ["serviceProbe"]
+    harness.steer(resume=1)
+    harness.run()
+    assert (harness.condition("Succeeded")["reason"], harness.live.proxy) == (result, False)
 
 
 def test_what_is_missing_is_restored_once() -> None:
