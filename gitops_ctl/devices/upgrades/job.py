@@ -4,11 +4,14 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import (
     JsonObject,
+    get_objects,
     get_str,
 )
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import (
     RolloutStanding,
@@ -38,6 +41,9 @@ _PURPOSES: Final = {
     RolloutStanding.AWAITING_APPROVAL: "rollout-approval",
     RolloutStanding.CANARIES_PASSED: "rollout-resume",
 }
+_BY_PULL_REQUEST: Final = NextStep(
+    "with a forge, approve the pull request that the controller opens once the switches pass their checks"
+)
 
 
 class RolloutDescription(KindDescription):
@@ -91,7 +97,16 @@ def assess_rollout(obj: JsonObject) -> Progress:
     explain = build_cluster_step("Run", "explain", "rollout", name, namespace=namespace)
     step = NextStep(advice) if is_from_command(obj) else explain
     reason = get_str(row, "reason") if stage.is_failure else standing.value
+    if standing is RolloutStanding.AWAITING_APPROVAL:
+        # The comment on the merged request is all that a colleague at the forge sees until the checks pass.
+        return Progress(stage, reason, _describe_failed_checks(row) or get_str(row, "cause"), (step, _BY_PULL_REQUEST))
     return Progress(stage, reason, get_str(row, "cause"), (step,) if advice else ())
+
+
+def _describe_failed_checks(row: JsonObject) -> str:
+    devices = get_objects(row, "devices")
+    failed = (item for item in devices if get_str(item, "reason") != RolloutBlockReason.PREFLIGHT)
+    return format_list([text for item in failed if (text := get_str(item, "message"))], limit=3)
 
 
 def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonObject:

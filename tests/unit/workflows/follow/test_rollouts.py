@@ -9,14 +9,14 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.upgrades.explain.progress import detail_lines, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import decide_standing, describe_next_step
-from gitops_ctl.devices.upgrades.job import add_pull_request
+from gitops_ctl.devices.upgrades.job import add_pull_request, assess_rollout
 from gitops_ctl.git.proposal.job import summarize_proposal
 from gitops_ctl.web.timelines import build_timelines
 from gitops_ctl.workflows.follow.rollouts import RolloutFollower, combine_results
 from gitops_ctl.workflows.follow.steps import FollowResult
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.upgrades.cluster import rollout_server
-from tests.support.devices.upgrades.progress import a_moving_rollout, build_upgrade, build_upgrades
+from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary, build_upgrade, build_upgrades
 
 END = "2030-01-31T23:59:00Z"
 
@@ -62,6 +62,15 @@ async def test_follow_status_and_the_web_view_show_the_transfer_and_the_abort_ti
     assert [line.partition(":")[0] for line in lines if value in line] == ["switch-3"]
     assert [line.split()[0] for line in detail_lines(summary) if value in line] == ["switch-3"]
     assert [row.name for _, rows in timeline.waves for row in rows if value in row.status] == ["switch-3"]
+
+
+def test_a_merged_request_is_told_which_checks_keep_its_approval_back():
+    targets = [
+        a_summary(1, "Planned", reason="PreflightPending", message="not run yet"),
+        a_summary(2, "Planned", reason="UnsavedConfiguration", message="switch-2 is not saved"),
+    ]
+    progress = assess_rollout(a_moving_rollout(phase="AwaitingApproval", targets=targets))
+    assert (progress.reason, progress.message) == ("AwaitingApproval", "switch-2 is not saved")
 
 
 async def test_the_pull_request_of_an_approval_is_the_next_step_and_keeps_status_plain(monkeypatch, capsys):
