@@ -13,6 +13,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import PLATFORM_MODULES
 from gitops_ctl.devices.drivers.iosxe.operational.ping import PING_RPC
 from gitops_ctl.devices.drivers.iosxe.session import CISCO_IA, CLI_RPC
 from gitops_ctl.lab.simulators.iosxe import app_hosting, models
+from gitops_ctl.lab.simulators.iosxe.app_session import AppRequests
 from gitops_ctl.lab.simulators.iosxe.command_line import is_reachable
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
 from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
@@ -35,6 +36,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
 
     def __init__(self, switch: SimulatedSwitch, wire: Wire, disconnect: Callable[[], None], user: str = "") -> None:
         super().__init__(switch, wire, disconnect, user)
+        self._apps = AppRequests(switch)
         self._handlers |= {
             f"{{{_NOTIFICATIONS}}}create-subscription": self._subscribe,
             f"{{{CISCO_IA}}}is-syncing": self._is_syncing,
@@ -43,6 +45,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
             f"{{{CLI_RPC}}}config-ios-cli-rpc": self._enter_cli,
             f"{{{PING_RPC}}}ip-ping-action": self._start_ping,
             f"{{{app_hosting.RPC}}}delete": self._delete_file,
+            f"{{{app_hosting.RPC}}}app-hosting": _refuse_without_iox,
             **dict.fromkeys(INSTALL_REQUESTS, self._run_install),
         }
 
@@ -63,7 +66,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
 
     def _dispatch(self, datastores: SwitchDatastores, request: etree._Element) -> str:
         _check_sync(datastores, request)
-        return super()._dispatch(datastores, request)
+        return self._apps.answer(request) or super()._dispatch(datastores, request)
 
     def _render(self, tree: Tree, filters: list[etree._Element] | None) -> str:
         return render_xml(tree, filters)
@@ -146,6 +149,11 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         datastores.check_unlocked("running", 0)
         self._device.cli_blocks.append(text)
         return f'<result xmlns="{CLI_RPC}">RPC request successful</result>'
+
+
+def _refuse_without_iox(_datastores: SwitchDatastores, _request: etree._Element) -> str:
+    """With `iox`, `AppRequests` answers first."""
+    raise RpcFailure("operation-failed", "iox is not configured")
 
 
 def _check_sync(datastores: SwitchDatastores, request: etree._Element) -> None:

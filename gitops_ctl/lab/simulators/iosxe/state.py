@@ -116,7 +116,7 @@ def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supe
         **_build_uplinks(),
         "lldp": [],
         "apps": [],  # {"name", "configured", "state"}, and "config" and "reserved" if a client created it
-        "iox": _build_iox(),
+        "iox": build_iox(),
         "appRequests": [],
         "unsavedApps": False,
         "candidate": False,  # whether applications are configured through the candidate datastore
@@ -173,7 +173,7 @@ def _build_boot_settings() -> dict[str, Any]:
     }
 
 
-def _build_iox() -> dict[str, Any]:
+def build_iox() -> dict[str, Any]:
     """Return the initial state of app hosting.
 
     The quotas are those of a Catalyst 9300, in CPU units and megabytes. `probe` is passes, fails or silent.
