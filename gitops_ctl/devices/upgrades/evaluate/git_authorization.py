@@ -5,13 +5,13 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_RECREATE
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
+from gitops_ctl.devices.upgrades.replacement import is_replacement
 from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval
@@ -60,8 +60,7 @@ class GitAuthorizer:
         """
         declared = await self._reader.read(device)
         if declared.document is not None:
-            consent = get_str(declared.document.tree, "metadata", "annotations", ANNOTATION_RECREATE)
-            return consent == get_str(device, "metadata", "uid")
+            return is_replacement(declared.document.tree, device)
         is_undeclared = declared.is_known and not declared.is_in_doubt and parse_owner(device) is not None
         return is_undeclared and is_terminating(device)
 

@@ -8,10 +8,11 @@ set in the cluster.
 from collections.abc import Iterator
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_INTRODUCED_COMMIT, ANNOTATION_RECREATE
+from gitops_ctl.api.names import ANNOTATION_INTRODUCED_COMMIT
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.upgrades.replacement import is_replacement
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -149,8 +150,7 @@ def hold_locked_device(question: HoldInputs) -> ObjectDiagnostic | None:
     if pointer is None:
         return None
     rollout = f"{get_str(lock, 'campaignNamespace')}/{get_str(lock, 'campaignName')}"
-    consent = get_str(question.new, "metadata", "annotations", ANNOTATION_RECREATE)
-    if consent == get_str(question.old, "metadata", "uid"):
+    if is_replacement(question.new, question.old):
         # This very commit makes the rollout release the device, so nobody has to act.
         message = f"waiting for rollout {rollout} to release the replaced device"
         return ObjectDiagnostic(ErrorCode.DEPENDENCY_NOT_READY, message, pointer)

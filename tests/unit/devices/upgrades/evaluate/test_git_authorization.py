@@ -206,11 +206,12 @@ async def test_a_refused_commit_that_is_pinned_is_asked_again_who_is_revoked() -
     assert (await authority.authorize(RUNNING)).approval.revoked
 
 
-def declare_device(**annotations: str) -> GitDeclaration:
+def declare_device(serial: str = "SPARE0001", **annotations: str) -> GitDeclaration:
     tree = {
         "apiVersion": "cisco.vk/v1alpha1",
         "kind": "CiscoDevice",
         "metadata": {"name": "a", "annotations": annotations},
+        "spec": {"physicalIdentity": serial},
     }
     (document,) = load(yaml.safe_dump(tree).encode(), file="a.yaml").documents
     return GitDeclaration(document, declared().revision)
@@ -221,6 +222,7 @@ def declare_device(**annotations: str) -> GitDeclaration:
     [
         (declare_device(**{ANNOTATION_RECREATE: "old-uid"}), False, True, True),
         (declare_device(**{ANNOTATION_RECREATE: "earlier-uid"}), False, True, False),
+        (declare_device("OLD0001", **{ANNOTATION_RECREATE: "old-uid"}), False, True, False),
         (declare_device(), True, True, False),
         (GitDeclaration(message="not declared"), True, True, True),
         (GitDeclaration(message="not declared"), False, True, False),
@@ -228,7 +230,17 @@ def declare_device(**annotations: str) -> GitDeclaration:
         (GitDeclaration(), True, True, False),
         (GitDeclaration(message="no Sync"), True, False, False),
     ],
-    ids=["replaced", "replaced before", "kubectl", "retired", "prune held", "in doubt", "not read", "not from Git"],
+    ids=[
+        "replaced",
+        "replaced before",
+        "erased before",
+        "kubectl",
+        "retired",
+        "prune held",
+        "in doubt",
+        "not read",
+        "not from Git",
+    ],
 )
 async def test_only_the_accepted_revision_gives_up_a_device(declaration, is_deleted, is_owned, expected) -> None:
     metadata: Any = {"name": "a", "namespace": "prod", "uid": "old-uid"}
@@ -236,5 +248,10 @@ async def test_only_the_accepted_revision_gives_up_a_device(declaration, is_dele
         metadata["deletionTimestamp"] = "2026-11-02T12:00:00Z"
     if is_owned:
         metadata["annotations"] = {ANNOTATION_OWNER_ID: "cluster/prod/network/main:cisco.vk/CiscoDevice:prod/a"}
-    device = {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": metadata}
+    device = {
+        "apiVersion": "cisco.vk/v1alpha1",
+        "kind": "CiscoDevice",
+        "metadata": metadata,
+        "spec": {"physicalIdentity": "OLD0001"},
+    }
     assert await GitAuthorizer(Reader(declaration)).is_device_removed(device) is expected  # type: ignore[arg-type]

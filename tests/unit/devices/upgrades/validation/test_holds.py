@@ -224,4 +224,7 @@ def test_the_replacement_of_a_locked_device_only_waits():
     old = locked(a_device(port=22))
     new = a_device(port=443)
     new["metadata"]["annotations"] = {"gitops-ctl.dev/recreate": old["metadata"]["uid"]}
-    assert held(new, old)[:2] == ("DependencyNotReady", "/spec/port")
+    assert held(new, old)[0] == "DeviceLocked"
+
+    new["spec"]["physicalIdentity"] = "SPARE0001"
+    assert held(new, old)[0] == "DependencyNotReady"
