@@ -140,7 +140,7 @@ class KubeClient:
         return self._transport.clock
 
     def observe_writes(self, callback: Callable[[], None]) -> None:
-        """Call `callback` before each request that changes something. Dry runs and reviews do not."""
+        """Call `callback` before each request that changes something. Dry runs and questions do not."""
         self._transport.on_write = callback
 
     def draw(self) -> float:

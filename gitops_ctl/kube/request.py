@@ -49,6 +49,8 @@ JSON_PATCH: Final = "application/json-patch+json"
 MERGE_PATCH: Final = "application/merge-patch+json"
 CONNECTION_ERRORS: Final = (aiohttp.ClientError, OSError)
 
+_QUESTIONS: Final = ("reviews", "deviceoperations")
+"""Endings of the resources that are created only to get an answer."""
 _ACCOUNT = re.compile(r"system:serviceaccount:[a-z0-9.-]+:[a-z0-9.-]+")
 
 
@@ -265,7 +267,7 @@ class HttpTransport:
         async with nullcontext() if resource == "events" else self._slots:
             if request.method != "GET":
                 self._require_leader()  # check last: leadership may have been lost while waiting for a slot or a retry
-                if request.verb != "dry-run" and not resource.endswith("reviews"):
+                if request.verb != "dry-run" and not resource.endswith(_QUESTIONS):
                     self.on_write()
             self.calls[request.verb, resource] += 1
             with self._translate_errors(request):

@@ -48,6 +48,7 @@ from gitops_ctl.workflows.backup.plan import has_other_content, list_notes, relo
 from gitops_ctl.workflows.backup.progress import OpenItem, wait_until_compared
 from gitops_ctl.workflows.backup.restore import RestorePlan, apply_restore, plan_restore
 from gitops_ctl.workflows.backup.rotation import MIB, add_to_series
+from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
 
 _EXIT_WAITING: Final = 2
 _MAX_LINE_BYTES: Final = 2**20
@@ -326,6 +327,8 @@ def _describe_plan(backup: Backup, plan: RestorePlan, *, server: str) -> Iterato
 async def _restore(config: ClusterConfig, request: _RestoreRequest) -> int:
     async with connect(config) as client:
         request = replace(request, backup=relocate_backup(request.backup, await client.fetch_system_namespace()))
+        if request.system is not None and await fetch_installed_image(client):
+            request = replace(request, system=None)  # only the control plane is local, and the workers run in Pods
         if (plan := await plan_restore(client, request.backup, digest=request.digest)) is None:
             rest = "only its history is sent again" if request.is_history_sent else "nothing is written"
             echo(f"This file has been restored into {config.host} already, so {rest}.")

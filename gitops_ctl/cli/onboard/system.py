@@ -173,11 +173,11 @@ def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout
         raise Refused(message, code=ErrorCode.USAGE, subject=live.host, hint=hint)
     if live.has_manager_deployment:
         # Overwriting an installation would reset its settings.
-        values = f"managedTopology.enabled, .createFleetPolicy, and {tenant.namespace} in .namespaces"
+        hint = f"upgrade its chart with {tenant.namespace} in the value `devices`"
         message = f"gitops-ctl in this cluster runs no device workers for the namespace {tenant.namespace}"
-        raise Refused(message, code=ErrorCode.USAGE, subject=live.host, hint=f"set these values of its chart: {values}")
+        raise Refused(message, code=ErrorCode.USAGE, subject=live.host, hint=hint)
     if not image:
-        hint = "pass the image that you built with --image, or install the chart with managedTopology"
+        hint = "pass the image that you built with --image, or install the chart with the value `devices`"
         raise Refused("gitops-ctl is not installed in this cluster", code=ErrorCode.USAGE, subject=live.host, hint=hint)
 
 

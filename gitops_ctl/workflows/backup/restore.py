@@ -42,7 +42,7 @@ _POLL_S: Final = 0.2
 _ADDED: Final = f"{GROUP}/restorer"
 """Annotation of the account lists during a restore: the writer that it added, and the field managers before it."""
 _WORKER_OPTIONS: Final = {
-    "CiscoDevice": ("--devices", "managedTopology.namespaces"),
+    "CiscoDevice": ("--devices", "devices"),
     "NetworkController": ("--controllers", "networkControllers.namespaces"),
 }
 
