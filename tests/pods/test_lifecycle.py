@@ -147,13 +147,13 @@ async def test_an_upgrade_from_the_release_rewrites_nothing_and_an_uninstall_lea
 ) -> None:
     cluster, release = empty_cluster, tmp_path / "release"
     await export_release(release)
-    await cluster.push_image(RELEASED_IMAGE, f"{IMAGE_REPOSITORY}:0.1.0")
+    await cluster.push_image(RELEASED_IMAGE, f"{IMAGE_REPOSITORY}:{RELEASE}")
     await cluster.kubectl(f"create namespace {CAMPUS}")
-    await cluster.run(f"{read_commands(PAGE, 'Helm chart')[0]} {DEVICE_VALUES}", cwd=release)
+    await cluster.run(f"{read_commands(PAGE, 'Helm chart')[0]} {DEVICE_VALUES} --set image.tag={RELEASE}", cwd=release)
     with SwitchServer(address=cluster.address) as server:
         campus = Campus(cluster, server)
         await campus.set_up(replace(repository, programs=install_command(release, tmp_path / "venv")))
-        await wait_for_pods(cluster, f"{IMAGE_REPOSITORY}:0.1.0", count=3)
+        await wait_for_pods(cluster, f"{IMAGE_REPOSITORY}:{RELEASE}", count=3)
         before = await campus.read_state()
         campus.switch.requests.clear()
 

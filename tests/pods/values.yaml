@@ -13,3 +13,7 @@ networkControllers:
 workers:
   - namespace: network
     clusters: [{name: north, talosconfig: north-talosconfig, kubeconfig: north-kubeconfig}]
+workerPods:
+  nodeSelector: {kubernetes.io/os: linux}
+  tolerations: [{key: dedicated, operator: Exists}]
+  labels: {example.net/team: network}

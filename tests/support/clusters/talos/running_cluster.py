@@ -29,15 +29,15 @@ class RunningCluster:
 
 
 @asynccontextmanager
-async def run_cluster(directory: Path) -> AsyncIterator[RunningCluster]:
+async def run_cluster(directory: Path, roles: dict[str, Role] = ROLES) -> AsyncIterator[RunningCluster]:
     pki = TalosPki(directory / "pki")
     network = f"127.{100 + secrets.randbelow(100)}.{secrets.randbelow(256)}"
     async with AsyncExitStack() as stack:
-        api = await DemoEnvironment(directory, stack, print).start_cluster("api", build_target_options(list(ROLES)))
+        api = await DemoEnvironment(directory, stack, print).start_cluster("api", build_target_options(list(roles)))
         await deploy_cilium(api.client, CiliumValues())
 
         machines = {}
-        for number, (name, role) in enumerate(ROLES.items(), start=11):
+        for number, (name, role) in enumerate(roles.items(), start=11):
             host = f"{network}.{number}"
             config = render_machine_config(role, secret=MACHINE_TOKEN, image="registry.k8s.io/kube-proxy:v1.36.3")
             machines[name] = stack.enter_context(
