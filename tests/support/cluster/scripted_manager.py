@@ -25,6 +25,7 @@ class ScriptedManager:
 
     Attributes:
         hosted_apps: the applications that the checks of an upgrade find on each switch.
+        removals: what they would remove from its flash.
         drift: the differences from Git that a comparison finds on each switch.
         rollout_status: replaces fields in the status of each rollout.
     """
@@ -34,6 +35,7 @@ class ScriptedManager:
         self._remote = remote
         self._applied = ""
         self.hosted_apps: list[str] = []
+        self.removals: list[str] = []
         self.drift: list[dict[str, Any]] = []
         self.rollout_status: dict[str, Any] = {}
 
@@ -85,6 +87,7 @@ class ScriptedManager:
             "result": "Passed",
             "runningVersion": "17.12.01",
             "hostedApps": self.hosted_apps,
+            "removals": self.removals,
         }
         targets = []
         for name in rollout["spec"]["plan"]["targets"]["devices"]:

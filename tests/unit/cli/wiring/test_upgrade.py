@@ -113,3 +113,9 @@ def test_review_on_offers_the_rule_so_that_the_first_proposal_is_the_request(sit
     assert (
         json.loads(site.run(*upgrade, "--yes", "-o", "json").out)["proposal"] == "upgrade-to-17-15-04-request-the-plan"
     )
+
+
+def test_the_plan_shows_each_removal_from_flash_and_the_approval_lists_it(site, upgrade):
+    site.manager.removals = ["17.09.04.0.1.1"]
+    assert "17.09.04.0.1.1" in site.run(*upgrade, "sw1", "--yes").out
+    assert read_rollout(site)["approval"]["acceptedRemovals"] == [{"name": "17.09.04.0.1.1", "devices": ["sw1"]}]
