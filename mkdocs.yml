@@ -67,6 +67,7 @@ nav:
           - howto/web-view.md
           - howto/history.md
           - howto/diagnose.md
+          - howto/telemetry.md
           - howto/read-status.md
       - How it works:
           - explanation/device-configuration.md

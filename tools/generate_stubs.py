@@ -134,6 +134,17 @@ GNOI = Published(
         ),
     },
 )
+GNMI = Published(
+    module="github.com/openconfig/gnmi",
+    version="v0.14.1",
+    sum="h1:qKMuFvhIRR2/xxCOsStPQ25aKpbMDdWr3kI+nP9bhMs=",
+    package="gnmi",
+    licence="Apache-2.0",
+    root="proto/",
+    imported="github.com/openconfig/gnmi/proto/",
+    used={"gnmi_ext/gnmi_ext.proto": (), "gnmi/gnmi.proto": ("gNMI.Capabilities", "gNMI.Subscribe")},
+)
+MODULES = (TALOS, GNOI, GNMI)
 STATUS = "google/rpc/status.proto"
 COSI = "cosi/state.proto"
 
@@ -160,7 +171,7 @@ def descriptor_set() -> bytes:
 def lay_out(sources: Path) -> Mapping[str, tuple[str, str]]:
     """Put the protocol files below `sources` as they are compiled; gives where each came from, and its licence."""
     origins = {}
-    for published in (TALOS, GNOI):
+    for published in MODULES:
         directory = module_folder(published)
         for name in published.used:
             text = (directory / published.root / name).read_text(encoding="utf-8")
@@ -245,7 +256,7 @@ def _run_protoc(*arguments: str) -> None:
 
 def compile_all(sources: Path, origins: Mapping[str, tuple[str, str]]) -> None:
     """Write the stubs of each file beside its source, and head each with where it is from."""
-    used = {f"{PREFIX}/{item.package}/{name}": names for item in (TALOS, GNOI) for name, names in item.used.items()}
+    used = {f"{PREFIX}/{item.package}/{name}": names for item in MODULES for name, names in item.used.items()}
     includes = (f"-I{sources}", f"-I{files('grpc_tools').joinpath('_proto')}")
     outputs = (f"--python_out={sources}", f"--pyi_out={sources}")
     service_output = f"--grpc_python_out={sources}"
@@ -281,7 +292,7 @@ def generate(into: Path) -> None:
         for made in (*sources.rglob("*_pb2*.py"), *sources.rglob("*_pb2.pyi")):
             place = str(made.relative_to(sources)).removeprefix(f"{PREFIX}/")
             _write(into / place, made.read_text())
-    for published in (TALOS, GNOI):
+    for published in MODULES:
         licence = into / published.package / "LICENSE"
         shutil.copyfile(module_folder(published) / "LICENSE", licence)
         licence.chmod(0o644)
@@ -314,7 +325,7 @@ def _manifest(sources: Path, origins: Mapping[str, tuple[str, str]]) -> str:
         }
         for name, (source, licence) in sorted(origins.items())
     ]
-    modules = [{"module": item.module, "version": item.version, "sum": item.sum} for item in (TALOS, GNOI)]
+    modules = [{"module": item.module, "version": item.version, "sum": item.sum} for item in MODULES]
     tree = {"modules": modules, "tools": tools, "files": listed}
     return json.dumps(tree, indent=2) + "\n"
 

@@ -9,6 +9,7 @@ from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.api.cisco.network_controller import NetworkController
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
 from gitops_ctl.api.cisco.rollout import IOSXESoftwareRollout
+from gitops_ctl.api.cisco.telemetry import IOSXETelemetry
 from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
 from gitops_ctl.api.gitops.kinds import GITOPS_KINDS
 from gitops_ctl.api.gitops.model_deployment import ModelDeployment
@@ -30,6 +31,7 @@ ALL_KINDS: tuple[type[Model], ...] = (
     NetworkController,
     NetworkControllerConfig,
     DeviceOperation,
+    IOSXETelemetry,
 )
 """Every kind that has a CRD, in the order in which the CRDs are generated."""
 
@@ -41,6 +43,7 @@ OPTIONAL_KINDS: tuple[type[Model], ...] = (
     NetworkController,
     NetworkControllerConfig,
     DeviceOperation,
+    IOSXETelemetry,
 )
 """Kinds whose CRD is checked on first use, and not when the manager starts."""
 

@@ -138,7 +138,12 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         ),
     )
     syncs = _build_syncs(shared, rendering, system_namespace)
-    jobs = {"devices.config": devices, "network_controllers": network, "clusters.scheduling": scheduling}
+    jobs = {
+        "devices.config": devices,
+        "devices.telemetry": devices,
+        "network_controllers": network,
+        "clusters.scheduling": scheduling,
+    }
     disabled = [package for package, settings in jobs.items() if settings is None]
     deliveries = DeliveryMonitor(shared, documents, sources=sources.informer, syncs=syncs.informer, disabled=disabled)
     options = ProposalOptions(allow_file=allow_file, require_leader=require_leader, namespace=namespace, timing=timing)

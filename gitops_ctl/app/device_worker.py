@@ -1,6 +1,6 @@
 """Build a device worker from its settings, for one of two planes.
 
-The network plane runs upgrades, configuration and diagnostics. The node plane runs devices as Kubernetes Nodes.
+The network plane runs upgrades, configuration, diagnostics and telemetry. The node plane runs devices as Kubernetes Nodes.
 """
 
 import asyncio
@@ -20,11 +20,12 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.command_client import CommandClient, CommandRunner
+from gitops_ctl.devices.access.gnmi.client import SampleSource, subscribe
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalLocked
-from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient, LabShell
+from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient, LabShell, subscribe_in_lab
 from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import MAX_CHECK_SESSIONS, DeviceSessions
 from gitops_ctl.devices.access.shell import SshShell
@@ -37,6 +38,8 @@ from gitops_ctl.devices.config.worker.undo import UndoFiles
 from gitops_ctl.devices.config.worker.worker import ConfigWorker
 from gitops_ctl.devices.diagnostics.worker.dependencies import DiagnosticsDependencies
 from gitops_ctl.devices.diagnostics.worker.worker import DiagnosticsWorker
+from gitops_ctl.devices.telemetry.series import SeriesStore
+from gitops_ctl.devices.telemetry.worker import TelemetryWorker
 from gitops_ctl.devices.upgrades.worker.executor import UpgradeExecutor
 from gitops_ctl.devices.worker.device_context import (
     DeviceWorkerDependencies,
@@ -222,7 +225,7 @@ class NetworkPlane:
             history=history,
         )
         self.configs: ConfigWorker = ConfigWorker(config_deps)
-        self._parts: list[NetworkWorker | ConfigWorker | DiagnosticsWorker] = [worker, self.configs]
+        self._parts: list[NetworkWorker | ConfigWorker | DiagnosticsWorker | TelemetryWorker] = [worker, self.configs]
         if commands is not None:
             diagnostics = DiagnosticsDependencies(
                 devices=worker,
@@ -240,6 +243,12 @@ class NetworkPlane:
             deps.accounts.check_device = self.configs.check_device
         metrics.count_configs = self.configs.count_phases
         metrics.controllers.instrument("iosxeconfig", self.configs.queue)
+
+    def add_telemetry(self, source: SampleSource, metrics: DeviceMetrics) -> None:
+        """Also run the IOSXETelemetries, and serve their series with `metrics`. Call it before `run`."""
+        series = SeriesStore()
+        metrics.render_telemetry = series.render
+        self._parts.append(TelemetryWorker(self.worker, source, series))
 
     async def run(self) -> None:
         """Run all parts until `stop`. If one fails, cancel the others."""
@@ -276,7 +285,7 @@ class NetworkPlane:
 def add_config_controller(
     worker: NetworkWorker | NodeWorker, settings: DeviceWorkerSettings, metrics: DeviceMetrics
 ) -> NetworkPlane | NodeWorker:
-    """Return a network worker together with its configuration and diagnostics controllers; a node worker unchanged."""
+    """Return a network worker together with its other controllers, such as that of configurations; a node worker unchanged."""
     if isinstance(worker, NodeWorker):
         return worker
     history = (
@@ -286,9 +295,12 @@ def add_config_controller(
     )
     netconf = _build_netconf_client(settings, MAX_SESSIONS + MAX_CHECK_SESSIONS)
     commands = CommandClient(netconf.route) if isinstance(netconf, LabNetconfClient) else CommandClient()
-    return NetworkPlane(
+    plane = NetworkPlane(
         worker, metrics, netconf=netconf, volume=settings.journal_dir, history=history, commands=commands
     )
+    source = subscribe_in_lab if settings.lab_switches else partial(subscribe, clock=worker.deps.clock)
+    plane.add_telemetry(source, metrics)
+    return plane
 
 
 def new_uuid() -> str:

@@ -86,6 +86,7 @@ KINDS: Final = (
         related=(resources.UPGRADE, resources.DEVICE, resources.PROPOSAL),
         has_history=True,
     ),
+    RegisteredKind(resources.IOSXE_TELEMETRY, "devices.telemetry", "TelemetryDescription"),
     RegisteredKind(resources.MODEL_DEPLOYMENT, "clusters.scheduling", "ModelDescription"),
     RegisteredKind(
         resources.TOPOLOGY_SOURCE, "clusters.scheduling", "TopologyDescription", inputs=(resources.CONFIG_MAP,)

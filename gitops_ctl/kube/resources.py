@@ -70,6 +70,7 @@ SYNC: Final = _namespaced(GROUP, VERSION, "Sync", "syncs")
 
 # Cisco devices
 DEVICE: Final = _namespaced(CISCO_GROUP, "v1alpha1", "CiscoDevice", "ciscodevices")
+IOSXE_TELEMETRY: Final = _namespaced(CONFIG_GROUP, VERSION, "IOSXETelemetry", "iosxetelemetries")
 DEVICE_OPERATION: Final = _namespaced(OPS_GROUP, "v1alpha1", "DeviceOperation", "deviceoperations")
 IOSXE_CONFIG: Final = _namespaced(CONFIG_GROUP, VERSION, "IOSXEConfig", "iosxeconfigs")
 IOSXR_CONFIG: Final = _namespaced(CONFIG_GROUP, VERSION, "IOSXRConfig", "iosxrconfigs")

@@ -244,6 +244,19 @@ rules:
   verbs:
   - patch
 - apiGroups:
+  - config.cisco.vk
+  resources:
+  - iosxetelemetries
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - config.cisco.vk
+  resources:
+  - iosxetelemetries/status
+  verbs:
+  - patch
+- apiGroups:
   - events.k8s.io
   resources:
   - events
@@ -343,6 +356,19 @@ rules:
   verbs:
   - patch
 - apiGroups:
+  - config.cisco.vk
+  resources:
+  - iosxetelemetries
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - config.cisco.vk
+  resources:
+  - iosxetelemetries/status
+  verbs:
+  - patch
+- apiGroups:
   - events.k8s.io
   resources:
   - events
@@ -391,6 +417,7 @@ rules:
   - iosxeconfigs
   - iosxrconfigs
   - deviceconfigs
+  - iosxetelemetries
   verbs:
   - list
   - watch

@@ -36,6 +36,7 @@ CRDS_BY_FEATURE: Final = {
         *_FLEET_CRDS,
         f"deviceoperations.{OPS_GROUP}",
         f"iosxeconfigs.config.{CISCO_GROUP}",
+        f"iosxetelemetries.config.{CISCO_GROUP}",
         f"iosxrconfigs.config.{CISCO_GROUP}",
         f"deviceconfigs.config.{CISCO_GROUP}",
     ),

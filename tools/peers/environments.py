@@ -23,6 +23,7 @@ ANSIBLE = PythonEnvironment("ansible", ("ansible==12.3.0", "ncclient==0.7.1", "p
 NORNIR = PythonEnvironment("nornir", ("nornir==3.6.0", "ncclient==0.7.1", "paramiko"))
 CATALYSTWAN = PythonEnvironment("catalystwan", ("catalystwan==0.41.6", "pydantic==2.14.4"))
 """Cisco's client for SD-WAN Manager, which pins old releases of packages that the project also uses."""
+PYGNMI = PythonEnvironment("pygnmi", ("pygnmi==0.8.15",))
 
 
 def install_environment(environment: PythonEnvironment) -> Path:

@@ -5,7 +5,7 @@
 {{- $names = concat $names (list "topologysources.worker.gpustack.ai" "modeldeployments.gitops-ctl.dev") }}
 {{- end }}
 {{- if (include "gitops-ctl.topology" . | fromJson).enabled }}
-{{- $names = concat $names (list "ciscodevices.cisco.vk" "iosxesoftwarerollouts.ops.cisco.vk" "iosxesoftwareupgrades.ops.cisco.vk" "deviceoperations.ops.cisco.vk" "iosxeconfigs.config.cisco.vk" "iosxrconfigs.config.cisco.vk" "deviceconfigs.config.cisco.vk") }}
+{{- $names = concat $names (list "ciscodevices.cisco.vk" "iosxesoftwarerollouts.ops.cisco.vk" "iosxesoftwareupgrades.ops.cisco.vk" "deviceoperations.ops.cisco.vk" "iosxeconfigs.config.cisco.vk" "iosxrconfigs.config.cisco.vk" "deviceconfigs.config.cisco.vk" "iosxetelemetries.config.cisco.vk") }}
 {{- end }}
 {{- if include "gitops-ctl.controllerNamespaces" . | fromJsonArray }}
 {{- $names = concat $names (list "ciscodevices.cisco.vk" "networkcontrollers.cisco.vk" "networkcontrollerconfigs.config.cisco.vk") }}

@@ -49,6 +49,8 @@ rules:
   (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxeconfigs/status" "iosxrconfigs/status" "deviceconfigs/status") "verbs" (list "patch"))
   (merge (dict "verbs" (append $read "delete")) $operations)
   (dict "apiGroups" (list "ops.cisco.vk") "resources" (list "deviceoperations/status") "verbs" (list "patch"))
+  (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxetelemetries") "verbs" (list "list" "watch"))
+  (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxetelemetries/status") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create" "patch"))
   (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-key") "verbs" (list "get" "patch"))
   $logins

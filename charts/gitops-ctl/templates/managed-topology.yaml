@@ -191,7 +191,7 @@ metadata:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 rules:
   - apiGroups: [config.cisco.vk]
-    resources: [iosxeconfigs, iosxrconfigs, deviceconfigs]
+    resources: [iosxeconfigs, iosxrconfigs, deviceconfigs, iosxetelemetries]
     verbs: [list, watch]
   - apiGroups: [config.cisco.vk]
     resources: [iosxeconfigs/status, iosxrconfigs/status, deviceconfigs/status]

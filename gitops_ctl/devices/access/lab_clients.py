@@ -10,6 +10,7 @@ from typing import Final, NoReturn
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.credentials import SshEndpoint
+from gitops_ctl.devices.access.gnmi.model import SubscriptionRequest
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient, NetconfSession
@@ -61,6 +62,11 @@ class LabShell:
 
     async def run_command(self, command: str) -> str:
         raise self._error
+
+
+def subscribe_in_lab(target: GnoiTarget, _request: SubscriptionRequest) -> NoReturn:
+    """Refuse a gNMI subscription, which would go to the real device."""
+    raise Unavailable("the simulated switches of a rehearsal have no gNMI", subject=str(target))
 
 
 class LabGnoiClient(GnoiClient):

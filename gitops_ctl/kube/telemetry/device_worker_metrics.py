@@ -1,4 +1,4 @@
-"""Metrics of the device worker. No label names a device, so cardinality is independent of fleet size."""
+"""Metrics of the device worker. Only those of an IOSXETelemetry name a device; the others do not grow with the fleet."""
 
 from collections.abc import Callable, Mapping
 from typing import Final
@@ -15,6 +15,7 @@ class DeviceMetrics(ProcessMetrics):
     def __init__(self, *, requests: RequestCounts = dict) -> None:
         super().__init__(requests=requests)
         self.count_configs: Callable[[], Mapping[str, int]] = dict
+        self.render_telemetry: Callable[[], bytes] = bytes
         self.controllers = ControllerMetrics(self.registry)
         self.devices = self._gauge(
             "gitops_ctl_device_worker_devices",
@@ -35,6 +36,9 @@ class DeviceMetrics(ProcessMetrics):
             ["trigger", "result"],
         )
         self.loop_lag_seconds = self._add_loop_lag()
+
+    def render(self) -> bytes:
+        return super().render() + self.render_telemetry()
 
     def count(self, task: str, succeeded: bool) -> None:
         """Count one finished observation of a device, by its `task` and whether it succeeded."""

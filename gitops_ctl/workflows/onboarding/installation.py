@@ -10,7 +10,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG, IOSXE_TELEMETRY
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.bootstrap.grant import plan_grant
 from gitops_ctl.workflows.bootstrap.install import (
@@ -61,12 +61,12 @@ async def follow_repository(
     """Make the cluster follow a checkout's repository: apply the GitSource, the Sync, its permissions and `secrets`.
 
     A new GitSource trusts HEAD. An existing one keeps its trust root, so every later commit is verified. The Sync may
-    apply CiscoDevices, IOSXEConfigs, rollouts and the configurations of `kinds`; with a new GitSource, also what HEAD
-    declares.
+    apply CiscoDevices, IOSXEConfigs, telemetry, rollouts and the configurations of `kinds`; with a new GitSource, also
+    what HEAD declares.
     """
     resources: Resources = {
         ObjectId(kind.gvk.group, kind.gvk.kind, tenant.namespace, "device"): kind
-        for kind in (DEVICE, IOSXE_CONFIG, *(DEVICE_CONFIGS[name] for name in kinds))
+        for kind in (DEVICE, IOSXE_CONFIG, IOSXE_TELEMETRY, *(DEVICE_CONFIGS[name] for name in kinds))
     }
     rights = build_rollout_rights(ServiceAccountRef(tenant.namespace, tenant.service_account))
     await apply_tenant(client, checkout, tenant, live.existing, TenantNeeds(resources, secrets, rights))

@@ -28,6 +28,7 @@ from tests.support.api.network_controllers import a_full_controller, a_full_cont
 from tests.support.api.proposals import a_full_proposal
 from tests.support.api.rollouts import a_full_rollout
 from tests.support.api.talos import full_talos_objects
+from tests.support.api.telemetry import build_full_telemetry
 from tests.support.api.topology import a_full_topology_source
 from tests.support.api.upgrades import a_full_upgrade
 from tests.support.devices.config.configs import a_full_config
@@ -154,6 +155,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         "NetworkController": a_full_controller(),
         "NetworkControllerConfig": a_full_controller_config(),
         "DeviceOperation": a_full_operation(),
+        "IOSXETelemetry": build_full_telemetry(),
     }
 
 

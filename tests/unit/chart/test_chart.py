@@ -303,6 +303,7 @@ def test_every_kind_of_ours_that_is_stored_has_rights():
     stored = {get_custom_kind(model).plural for model in ALL_KINDS}
     # Read only with managed topology or network controllers, which are off by default: an unused right is not given.
     devices = {"ciscodevices", "deviceoperations", "iosxeconfigs", "iosxesoftwarerollouts", "iosxesoftwareupgrades"}
+    devices.add("iosxetelemetries")
     assert stored - reported == {
         *devices,
         "iosxrconfigs",
@@ -351,7 +352,7 @@ def test_a_worker_sees_the_talos_kinds_of_its_namespace_and_no_secret():
     assert [(rule["apiGroups"], rule["resources"], rule["verbs"]) for rule in role["rules"]] == [
         (["ichor.maesh.dev"], kinds, ["get", "list", "watch"]),
         (["ichor.maesh.dev"], [f"{kind}/status" for kind in kinds], ["patch"]),
-        (["gitops-ctl.dev"], ["syncs"], ["get"]),
+        (["gitops-ctl.dev"], ["syncs", "gitsources"], ["get"]),
         (["events.k8s.io"], ["events"], ["create"]),
     ]
     assert the(objects, "ConfigMap", "gitops-ctl-admission")["data"]["workers"].split("\n") == [

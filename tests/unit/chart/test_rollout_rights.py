@@ -54,6 +54,8 @@ OBSERVER = {
     ("config.cisco.vk", "iosxrconfigs/status"): {"patch"},
     ("config.cisco.vk", "deviceconfigs"): READ,
     ("config.cisco.vk", "deviceconfigs/status"): {"patch"},
+    ("config.cisco.vk", "iosxetelemetries"): {"list", "watch"},
+    ("config.cisco.vk", "iosxetelemetries/status"): {"patch"},
     ("ops.cisco.vk", "deviceoperations"): {*READ, "delete"},
     ("ops.cisco.vk", "deviceoperations/status"): {"patch"},
     ("events.k8s.io", "events"): {"create", "patch"},

@@ -14,6 +14,7 @@ from tests.support.api.model_deployments import build_deployment, build_role
 from tests.support.api.network_controllers import a_controller, a_controller_config
 from tests.support.api.proposals import a_proposal
 from tests.support.api.rollouts import a_device, a_policy_snapshot, an_activation
+from tests.support.api.telemetry import build_telemetry
 from tests.support.api.topology import in_config_map
 from tests.support.clusters.scheduling.objects import queue_document
 from tests.support.devices.config.configs import MOMENT, a_config
@@ -226,6 +227,11 @@ SITUATIONS = {
         source={"configMapRef": {"name": "intent", "key": "data"}},
     ),
     "IOSXESoftwareRollout": of_rollout(),
+    "IOSXETelemetry": by_ready(
+        {**build_telemetry(), "metadata": {"namespace": NAMESPACE, "name": "counters"}},
+        fail=("False", "StreamLost"),
+        wait=("False", "Subscribing"),
+    ),
     "ModelDeployment": by_ready(
         {**build_deployment(build_role("server")), "metadata": {"namespace": NAMESPACE, "name": "chat"}},
         fail=("False", "QueueMissing"),

@@ -30,7 +30,6 @@ _OPTIONS: Final = (
     ("grpc.keepalive_time_ms", 310_000),
     ("grpc.keepalive_timeout_ms", 20_000),
     ("grpc.http2.max_pings_without_data", 0),
-    ("grpc.max_receive_message_length", _MAX_REPLY_BYTES),
     ("grpc.enable_retries", 0),
     ("grpc.enable_http_proxy", 0),
     ("grpc.use_local_subchannel_pool", 1),
@@ -55,7 +54,12 @@ class GnoiTlsRefused(BlockedError):
 
 @asynccontextmanager
 async def open_gnoi_channel(
-    target: GnoiTarget, *, clock: Clock, connect_s: float = CONNECT_S, probe_s: float = PROBE_S
+    target: GnoiTarget,
+    *,
+    clock: Clock,
+    connect_s: float = CONNECT_S,
+    probe_s: float = PROBE_S,
+    max_reply_bytes: int = _MAX_REPLY_BYTES,
 ) -> AsyncIterator[grpc.aio.Channel]:
     """Yield a connected channel.
 
@@ -67,7 +71,7 @@ async def open_gnoi_channel(
     if target.turns is not None:
         target.turns.require_try_left()
 
-    channel = _create_channel(target)
+    channel = _create_channel(target, max_reply_bytes)
     try:
         if not await _wait_until_connected(channel, connect_s):
             raise _build_connect_error(await probe_tls(target, clock=clock, limit_s=probe_s), target)
@@ -76,15 +80,15 @@ async def open_gnoi_channel(
         await channel.close(None)
 
 
-def _create_channel(target: GnoiTarget) -> grpc.aio.Channel:
+def _create_channel(target: GnoiTarget, max_reply_bytes: int) -> grpc.aio.Channel:
     scheme = "ipv6" if ":" in target.address else "dns"
     uri = f"{scheme}:{target}"
+    options = (*_OPTIONS, ("grpc.max_receive_message_length", max_reply_bytes))
     if target.tls is None:
-        return grpc.aio.insecure_channel(uri, options=_OPTIONS)
+        return grpc.aio.insecure_channel(uri, options=options)
     tls = target.tls
     credentials = grpc.ssl_channel_credentials(tls.ca, tls.key or None, tls.certificate or None)
-    options = (*_OPTIONS, ("grpc.ssl_target_name_override", target.name))
-    return grpc.aio.secure_channel(uri, credentials, options=options)
+    return grpc.aio.secure_channel(uri, credentials, options=(*options, ("grpc.ssl_target_name_override", target.name)))
 
 
 async def _wait_until_connected(channel: grpc.aio.Channel, limit_s: float) -> bool:

@@ -32,12 +32,14 @@ _OPTIONAL_PERMISSIONS: Final[Permissions] = MappingProxyType(
     {
         ("ops.cisco.vk", "deviceoperations"): _READ | {"delete"},
         OPERATION_STATUS: _PATCH,
+        (CONFIG_GROUP, "iosxetelemetries"): frozenset({"list", "watch"}),
+        (CONFIG_GROUP, "iosxetelemetries/status"): _PATCH,
         **{(CONFIG_GROUP, kind.plural): _READ for kind in DEVICE_CONFIGS.values()},
         **dict.fromkeys(CONFIG_STATUSES, _PATCH),
         ("events.k8s.io", "events"): frozenset({"create", "patch"}),
     }
 )
-"""For configuration and diagnostics. Optional, so that an installation with an earlier release's roles keeps running."""
+"""For configuration, diagnostics and telemetry. Optional, so that the roles of an earlier release still do."""
 _NETWORK_READ: Final[Permissions] = MappingProxyType(
     {
         **_OPTIONAL_PERMISSIONS,

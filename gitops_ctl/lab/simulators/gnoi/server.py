@@ -7,6 +7,7 @@ from pathlib import Path
 
 import grpc
 
+from gitops_ctl.api.proto.gnmi.gnmi import gnmi_pb2_grpc
 from gitops_ctl.api.proto.gnoi.cert import cert_pb2_grpc
 from gitops_ctl.api.proto.gnoi.file import file_pb2_grpc
 from gitops_ctl.api.proto.gnoi.os import os_pb2_grpc
@@ -15,6 +16,7 @@ from gitops_ctl.lab.simulators.gnoi import switch
 from gitops_ctl.lab.simulators.gnoi.cert_service import CertificateService
 from gitops_ctl.lab.simulators.gnoi.faults import GnoiFaults
 from gitops_ctl.lab.simulators.gnoi.file_service import FileService
+from gitops_ctl.lab.simulators.gnoi.gnmi_service import GnmiService
 from gitops_ctl.lab.simulators.gnoi.guard import CallGuard
 from gitops_ctl.lab.simulators.gnoi.os_service import OsService
 from gitops_ctl.lab.simulators.gnoi.system_service import SystemService
@@ -75,6 +77,7 @@ class GnoiServer:
             cert_pb2_grpc.add_CertificateManagementServicer_to_server(
                 CertificateService(self.file, faults=self._faults, guard=self.guard), self._server
             )
+            gnmi_pb2_grpc.add_gNMIServicer_to_server(GnmiService(self.file, guard=self.guard), self._server)
         await self._server.start()
         await self.tls_proxy.listen(True)
         self._task = asyncio.create_task(self._run())

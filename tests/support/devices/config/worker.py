@@ -17,6 +17,7 @@ from gitops_ctl.api.cisco.device_operation import DeviceOperation
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
 from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.api.cisco.rollout import IOSXESoftwareRollout
+from gitops_ctl.api.cisco.telemetry import IOSXETelemetry
 from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.api.schemas.crd import build_crd
@@ -54,6 +55,7 @@ from tests.support.logs import captured_logs
 from tests.support.simulation.loop import LoopClock, run_virtually
 
 CONFIGS = f"/apis/config.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxeconfigs"
+TELEMETRIES = f"/apis/config.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxetelemetries"
 EVENTS = f"/apis/events.k8s.io/v1/namespaces/{NAMESPACE}/events"
 DEVICE = "access-1"
 LEASE = f"{LEASES}/{mutation_lease_name(NAMESPACE, DEVICE)}"
@@ -175,6 +177,7 @@ class ConfigRig:
         self.written: list[bytes] = []
         self.logs: list[Any] = []
         self.on_point: Callable[[str], None] = lambda _point: None
+        self.samples: Any = None
         self.is_away = False
         self.counts_logins = False
         self.is_killed = False
@@ -265,6 +268,7 @@ class ConfigRig:
                 self.plane = NetworkPlane(
                     self.controller, self.metrics, netconf=this, volume=self.directory, history=history, commands=this
                 )
+                self.plane.add_telemetry(lambda target, request: self.samples(target, request), self.metrics)  # noqa: PLW0108  a test sets it later
                 await self.plane.run()
 
     @contextlib.asynccontextmanager
@@ -312,6 +316,7 @@ class ConfigRig:
                 "events",
                 "ciscodevices",
                 "deviceoperations",
+                "iosxetelemetries",
                 "secrets",
             )
             resource = next(name for name in written if name in call.path)
@@ -442,7 +447,7 @@ def _build(api_version, kind, name, **members):
 
 @cache
 def _build_crds(config_kind):
-    kinds = (CiscoDevice, IOSXESoftwareRollout, IOSXESoftwareUpgrade, IOSXEConfig, DeviceOperation)
+    kinds = (CiscoDevice, IOSXESoftwareRollout, IOSXESoftwareUpgrade, IOSXEConfig, DeviceOperation, IOSXETelemetry)
     crds = [json.loads(json.dumps(build_crd(kind))) for kind in (*kinds, IOSXRConfig, DeviceConfig)]
     for crd in crds[len(kinds) :]:
         if crd["spec"]["names"]["kind"] != config_kind:  # only listed, and a schema takes time to install

@@ -270,6 +270,7 @@ COLUMNS = {
         kind: ["Device", "Policy", "Phase", "Grant", "Drift", "Checked", "Age"]
         for kind in ("IOSXEConfig", "IOSXRConfig", "DeviceConfig")
     },
+    "IOSXETelemetry": ["Device", "Phase", "Reason", "Age"],
     "DeviceOperation": ["Device", "User", "Command", "Phase", "Age"],
     "NetworkController": ["Type", "Endpoint", "Phase", "Version", "Age"],
     "NetworkControllerConfig": ["Controller", "Scope", "Mode", "Phase", "Drift", "Age"],
@@ -302,6 +303,7 @@ def test_crd_short_names():
         "IOSXRConfig": ("iosxrcfg",),
         "DeviceConfig": ("devcfg",),
         "DeviceOperation": ("devop",),
+        "IOSXETelemetry": ("iosxetel",),
         "NetworkController": ("netctrl",),
         "NetworkControllerConfig": ("nccfg",),
     }
