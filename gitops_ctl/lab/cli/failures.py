@@ -27,8 +27,8 @@ def configure(name: str, commands: tuple[str, ...], user: str) -> None:
         raise click.UsageError("give at least one command, such as 'snmp-server location basement'")
     if not user or not user.isprintable():
         raise click.BadParameter("give a name of printable characters", param_hint="--user")
-    _send(name, "configure", lines=lines, user=user)
-    echo(f"{user} changed {name} by hand")
+    notes = _send(name, "configure", lines=lines, user=user) or ()
+    echo(f"{user} changed {name} by hand", *(f"note: {note}" for note in notes))
 
 
 @click.command()

@@ -42,8 +42,8 @@ class LabFailures:
         assert native is not None
         return etree.tostring(native, encoding="unicode")
 
-    def configure(self, name: str, lines: Sequence[str], user: str) -> None:
-        enter_commands(self._require_power(name), lines, user=user)
+    def configure(self, name: str, lines: Sequence[str], user: str) -> list[str]:
+        return enter_commands(self._require_power(name), lines, user=user)
 
     def set_power(self, name: str, is_on: bool) -> bool:
         """Turn a switch on or off. Return False if it was in that state already."""

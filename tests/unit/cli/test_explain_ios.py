@@ -33,6 +33,7 @@ def checkout(tmp_path, monkeypatch, capsys):
     ("text", "data"),
     [
         ("ip  ssh   version 2", "system: {ssh: {version: 2}}"),
+        ("\x1b[32mip routing\x1b[0m", "system: {ip_routing: true}"),
         ("sw1(config)#no ip http server", "system: {http: {server: false}}"),
         ("no ip domain-lookup", "system: {ip_domain_lookup: false}"),
         ("ntp source lo 0", "ntp: {source_interface_type: Loopback, source_interface_id: 0}"),

@@ -17,8 +17,10 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.netconf.errors import RpcFailure
 
 
-def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) -> None:
+def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) -> list[str]:
     """Apply IOS configuration commands to a simulated switch's running configuration, as one change by `user`.
+
+    Return the notes on lines that had no effect, or a further one.
 
     Raises:
         Refused: USAGE, a line cannot be applied or the switch rejects it. Nothing is changed.
@@ -41,3 +43,4 @@ def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) 
     except RpcFailure as failure:
         message = f"the switch rejected the commands: {failure}"
         raise Refused(message, code=ErrorCode.USAGE, subject=switch.name, hint="correct the value") from None
+    return [f"line {number}: {note}" for number, note in result.notes]

@@ -1,13 +1,13 @@
 logging:
-  buffered_size: {$line: "logging buffered | {.} [{buffered_severity}]", $merges: true}
-  buffered_severity: {$line: "logging buffered | {.}", $when: "!buffered_size", $merges: true}
+  buffered_size: {$line: "~logging buffered | {.} [{buffered_severity}]", $merges: true}
+  buffered_severity: {$line: "~logging buffered | {.}", $when: "!buffered_size", $merges: true}
   console_severity: logging console | {.}
   console: {$line: ~logging console, $when: "!console_severity"}
   monitor_severity: logging monitor | {.}
   monitor: {$line: ~logging monitor, $when: "!monitor_severity"}
   history_size: logging history size | {.}
   history_severity: logging history | {.}
-  trap_severity: logging trap | {.}
+  trap_severity: ~logging trap | {.}
   facility: logging facility | {.}
   origin_id_type: logging origin-id | {.}
   origin_id_name: logging origin-id | string {.}

@@ -9,7 +9,7 @@ line:
     $within: line con 0
     session_timeout: session-timeout | {.} {session_timeout_output?output}
     access_classes: {$command: "access-class {access_list} {direction} {vrf_also?} [vrfname {vrf}]"}
-    exec_timeout_minutes: exec-timeout | {.} [{exec_timeout_seconds}]
+    exec_timeout_minutes: ~exec-timeout | {.} [{exec_timeout_seconds}]
     privilege_level: privilege level | {.}
     password: password | [level {password_level}] [{password_type}] {.}
     ipv6_access_classes: {$command: "ipv6 access-class {access_list} {direction} [vrfname {vrf}]"}
@@ -29,10 +29,10 @@ line:
     width: width | {.}
     history_size: history size | {.}
     transport_preferred_protocol: transport preferred | {.}
-    transport_input: transport input | {.}
-    transport_input_all: transport input | all
-    transport_input_none: transport input | none
-    transport_output: transport output | {.}
+    transport_input: ~transport input | {.}
+    transport_input_all: ~transport input | all
+    transport_input_none: ~transport input | none
+    transport_output: ~transport output | {.}
     escape_character: escape-character | {.}
     stopbits: stopbits | {.}
     speed: speed | {.}

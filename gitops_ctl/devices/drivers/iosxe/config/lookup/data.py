@@ -86,28 +86,44 @@ def _convert_text(path: KeyPath, text: str) -> str | int | bool:
     return text
 
 
-def merge_data(target: dict[str, Any], addition: JsonObject, path: KeyPath = ()) -> None:
-    """Add the data of a later command to `target`. Entries with the same name become one."""
-    for key, value in addition.items():
-        below = (*path, key)
-        if key not in target or find_key_shape(below).converter or not isinstance(value, dict | list):
-            target[key] = value
-        elif isinstance(value, dict):
-            merge_data(target[key], value, below)
-        else:
-            for item in value:
-                _merge_item(target[key], item, below)
+class DataMerger:
+    """Adds the data of commands to a configuration, which nothing else may change meanwhile."""
 
+    def __init__(self, configuration: dict[str, Any]) -> None:
+        self._configuration = configuration
+        self._entries: dict[int, dict[tuple[str, ...], dict[str, Any]]] = {}
+        """The entries by their names, for the `id` of each list."""
 
-def _merge_item(items: list[Any], item: Any, path: KeyPath) -> None:
-    names = list_entry_keys(path) if isinstance(item, dict) else ()
-    wanted = {name: _read_name(item, (*path, name)) for name in names}
-    for entry in reversed(items) if names else ():
-        if all(_read_name(entry, (*path, name)) == text for name, text in wanted.items()):
-            merge_data(entry, {key: value for key, value in item.items() if key not in wanted}, path)
+    def add(self, addition: JsonObject) -> None:
+        """Add the data of a later command. Entries with the same name become one."""
+        self._merge(self._configuration, addition, ())
+
+    def _merge(self, target: dict[str, Any], addition: JsonObject, path: KeyPath) -> None:
+        for key, value in addition.items():
+            below = (*path, key)
+            if key not in target or find_key_shape(below).converter or not isinstance(value, dict | list):
+                target[key] = value
+            elif isinstance(value, dict):
+                self._merge(target[key], value, below)
+            else:
+                for item in value:
+                    self._merge_item(target[key], item, below)
+
+    def _merge_item(self, items: list[Any], item: Any, path: KeyPath) -> None:
+        if not (keys := [(*path, name) for name in list_entry_keys(path)] if isinstance(item, dict) else []):
+            items += [item] * (item not in items)
             return
-    if names or item not in items:
-        items.append(item)
+
+        def identify(entry: JsonObject) -> tuple[str, ...]:
+            return tuple(_read_name(entry, key) for key in keys)
+
+        if id(items) not in self._entries:
+            self._entries[id(items)] = {identify(entry): entry for entry in items}
+        entry = self._entries[id(items)].setdefault(identify(item), item)
+        if entry is item:
+            items.append(item)
+        else:
+            self._merge(entry, {key: value for key, value in item.items() if (*path, key) not in keys}, path)
 
 
 def _read_name(entry: JsonObject, path: KeyPath) -> str:

@@ -40,6 +40,8 @@ def combine_lists(command: str, present: Collection[str], *, is_whole: bool = Fa
     """
     if command.startswith(f"{ALLOWED} "):
         lines = [line for line in present if line.startswith(f"{ALLOWED} ")]
+        if command.startswith(f"{ALLOWED} except ") and not is_whole:
+            return _keep_unchanged(lines, [command])
         return _keep_unchanged(lines, _combine_allowed([*lines, command], ALL_VLANS if is_whole else None))
     for pattern in _LISTS:
         if typed := pattern.fullmatch(command.removeprefix("no ")):

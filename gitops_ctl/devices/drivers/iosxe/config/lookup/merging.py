@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any, TypeAlias
 
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
+    DataMerger,
     PlacedLine,
     build_data,
     check_data,
@@ -14,7 +15,6 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
     find_key_shape,
     format_commands,
     list_entry_keys,
-    merge_data,
     render_lines,
 )
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
@@ -190,14 +190,15 @@ def _merge(readings: Sequence[Reading]) -> dict[str, Any]:
     readings = [reading for reading in readings if not (reading.form.is_mode and reading.line in parents)]
 
     configuration: dict[str, Any] = {}
+    merger = DataMerger(configuration)
     for reading in readings:
-        merge_data(configuration, build_data(reading.values))
+        merger.add(build_data(reading.values))
 
     # Another line may give what one needs, as `switchport mode` does for `switchport access vlan`.
     rendered = render_lines(configuration)
     for reading in readings:
         if reading.line not in rendered:
-            merge_data(configuration, build_data({**reading.values, **reading.assumed}))
+            merger.add(build_data({**reading.values, **reading.assumed}))
     return configuration
 
 

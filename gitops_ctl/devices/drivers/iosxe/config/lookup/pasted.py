@@ -20,6 +20,7 @@ REMOVED_REST: Final = "<configuration removed>"
 """Oxidized puts it in place of a community and of all words after that."""
 
 _MASKS: Final = re.compile(r"(?<!\S)<(?:(?:\w+[ -])?(?:removed|hidden|redacted)|secret [^\s<>]+)>(?!\S)", re.IGNORECASE)
+_COLOR: Final = re.compile(r"\x1b\[[0-9;]*m")
 _PROMPT: Final = re.compile(r"\s*(?:[\w.-]*\([\w-]+\) ?#|[\w.-]+[#>])\s*")
 _NO_SETTING: Final = re.compile(
     r"[!#].*|building configuration.*|current configuration.*|enter configuration commands.*|version \d\d\.\d.*"
@@ -53,7 +54,8 @@ def split_commands(text: str) -> Iterator[TypedLine]:
     """
     require_small_text(len(text))
 
-    lines = enumerate(re.split(r"\r*\n|\r", text.removeprefix("\ufeff").replace("\xa0", " ")), start=1)
+    text = _COLOR.sub("", text.removeprefix("\ufeff").replace("\xa0", " "))
+    lines = enumerate(re.split(r"\r{0,2}\n|\r", text), start=1)
     is_in_certificate = False
     for number, raw in lines:
         prompt = _PROMPT.match(raw)

@@ -203,7 +203,7 @@ def _select_forms(parents: PlacedLine | None) -> tuple[CommandForm, ...]:
 
 
 def _match_parent(mode: PlacedTemplate, parent: str) -> LineMatch | None:
-    return _match_whole(mode, parent) if _may_start(mode, parent) else None
+    return _match_whole(mode, parent) if parent.startswith(mode.first_letters) else None
 
 
 @lru_cache(maxsize=4096)
@@ -216,21 +216,25 @@ def _read_parents(form: CommandForm, parents: PlacedLine) -> dict[KeyPath, tuple
     return {path: texts for found in matches for path, texts in found.values.items()}
 
 
-def _may_start(template: PlacedTemplate, text: str) -> bool:
-    """Return False if the first letters rule a template out. That spares most templates the matcher."""
-    word = text[:3].partition(" ")[0].lower()
-    return template.first_letters.startswith(word) or word.startswith(template.first_letters)
+@lru_cache(maxsize=1024)
+def _select_by_start(forms: tuple[CommandForm, ...], start: str) -> list[CommandForm]:
+    """Return the forms that the first three letters of a line leave possible."""
+    word = start.partition(" ")[0].lower()
+    return [
+        form for form in forms if form.line.first_letters.startswith(word) or word.startswith(form.line.first_letters)
+    ]
 
 
 @lru_cache(maxsize=1024)  # the ports of a switch have the same lines
 def _match_forms(forms: tuple[CommandForm, ...], text: str) -> _FormMatches:
     stops: list[MatchStop] = []
-    settings = [(form, found) for form in forms for found in _match(form, form.line, text, stops)]
+    possible = _select_by_start(forms, text[:3])
+    settings = [(form, found) for form in possible for found in _match(form, form.line, text, stops)]
     removals = []
     if negated := re.match(r"no +", text, re.IGNORECASE):
         stops.clear()
         command = text[negated.end() :]
-        for form in sorted(forms, key=_rank_place):
+        for form in sorted(_select_by_start(forms, command[:3]), key=_rank_place):
             heads = _match(form, form.head, command, stops)
             removals += [(form, found, bool(heads)) for found in heads or _match(form, form.line, command, stops)]
 
@@ -247,8 +251,6 @@ def _match_forms(forms: tuple[CommandForm, ...], text: str) -> _FormMatches:
 
 
 def _match(form: CommandForm, template: PlacedTemplate, text: str, stops: list[MatchStop]) -> list[LineMatch]:
-    if not _may_start(template, text):
-        return []
     matcher = TemplateMatcher(template, text, has_one_item="$each" in form.rule)
     matches = [found for found in matcher.match() if template is form.head or is_valid_combination(found.values)]
     if matches and find_key_shape(template.path).unsupported:

@@ -110,6 +110,8 @@ class _TicketWalk:
         text = f"no {default[1]}" if default else line.text
 
         if numbered := split_numbered_acl(text):
+            if text.lower().startswith("no ") and text.split()[3:]:
+                self.console.note("as in IOS, it removes the whole list, not one entry")
             self._modes.clear()
             places: Sequence[PlacedLine] = [numbered[0]]
             text = numbered[1]

@@ -106,11 +106,15 @@ class DataConsole:
         if self._change_list(command, parents):
             return ()
         if not readings:
-            self._remove(text, _choose_removal(search.removals), parents)
+            removal = _choose_removal(search.removals)
+            if removal.form.rule.get("$line", "").startswith("~") and not removal.form.is_flag:
+                raise LineRefused(f"no key turns this off; give a value, or write `default {removal.command}`")
+            self._remove(text, removal, parents)
             return ()
         if readings[0].form.is_mode:
             return self._enter_mode(readings[0])
-        self._set(readings, is_numbered=spelling == text or not list_numbered(text, 0))
+        settings = [reading for reading in readings if not reading.form.is_mode]
+        self._set(settings, is_numbered=spelling == text or not list_numbered(text, 0))
         return [readings[0].line]
 
     def reset(self, text: str, parents: PlacedLine) -> Sequence[PlacedLine]:
@@ -151,7 +155,7 @@ class DataConsole:
         modes = effects.list_same_modes(mode, present)
         if modes == [mode] and mode not in present and "$within" not in reading.form.rule:
             if _PHYSICAL_PORT.fullmatch(mode) and self._secrets:
-                self._note(f"the data had no {mode}; check that the switch has that port")
+                self.note(f"the data had no {mode}; check that the switch has that port")
             self._edit((), [self._prepare(reading)])
         return [(*parents, line) for line in modes]
 
@@ -169,14 +173,14 @@ class DataConsole:
         if entry and is_numbered and not entry.startswith(f"{new.line.name[0]} "):
             raise LineRefused(f"IOS would ignore it, because the list has `{entry}`; remove that entry first")
         if entry:
-            self._note("the list has this entry already")
+            self.note("the list has this entry already")
             return
         if self._secrets and REDACTED in new.line.name[0]:
-            self._note("it is added as a new entry; secrets cannot be compared with those that the data refers to")
+            self.note("it is added as a new entry; secrets cannot be compared with those that the data refers to")
 
         removed = self._select(parents, effects.list_displaced(command, present))
         if lost := [line.text for line in removed if ADDRESS.match(line.text) and not ADDRESS.match(command)]:
-            self._note(f"as in IOS, it removes `{lost[0]}`")
+            self.note(f"as in IOS, it removes `{lost[0]}`")
         self._edit([*removed, *self._list_replaced(new)], [new])
         self._follow_defaults(new, present)
         if command.startswith("channel-group "):
@@ -192,6 +196,8 @@ class DataConsole:
             # Only the type of a secret goes with it; the other options stay.
             renewed = tuple(value.name for value in command.values if value.hidden)
             values = [value for value in old.command.values if value.name.startswith(renewed)]
+            if renewed and any(value.hidden and value not in values for value in old.command.values):
+                raise LineRefused(f"IOS takes a password or a secret, not both; put `no {old.name[0]}` before it")
             return [replace(old, command=replace(old.command, values=values))]
 
         is_on = not old.text.startswith("no ") and not command.text.startswith("no ")
@@ -228,7 +234,7 @@ class DataConsole:
         if change is None:
             return False
         if command.startswith("no ") and change == LineChange([], []):
-            self._note(_NOTHING_TO_REMOVE)
+            self.note(_NOTHING_TO_REMOVE)
 
         removed = self._select(parents, change.removed)
         added = []
@@ -264,7 +270,7 @@ class DataConsole:
         if longer and not (removed or removal.form.is_flag or removal.form.is_mode):
             raise LineRefused(f"the device has `{longer[0]}`; give that whole line after `no`")
         if not removed:
-            self._note(_NOTHING_TO_REMOVE)
+            self.note(_NOTHING_TO_REMOVE)
 
         # Without a mode, the other `switchport` keys need `switchport` itself.
         others = [line for line in present if "switchport " in line and line != f"{ALLOWED} all"]
@@ -299,12 +305,12 @@ class DataConsole:
         lines = [line for line in self._editor.walk_lines(parents) if line.parents == parents or _is_family(line)]
         removed = [line for line in lines if f"{line.text.removeprefix('no ')} ".startswith(f"{start} ")]
         if not removed:
-            self._note(_NOTHING_TO_REMOVE)
+            self.note(_NOTHING_TO_REMOVE)
         self._edit(removed, ())
 
     def _reset_interface(self, port: PlacedLine) -> None:
         if not (lines := self._editor.list_lines(port)):
-            self._note(_NOTHING_TO_REMOVE)
+            self.note(_NOTHING_TO_REMOVE)
         self._edit(lines, ())
         if any(line.text.endswith("shutdown") and line.name[0] == "shutdown" for line in lines):
             self.enter("no shutdown", port)
@@ -347,7 +353,7 @@ class DataConsole:
     def _select(self, parents: PlacedLine, texts: Collection[str]) -> list[DataLine]:
         return [line for line in self._editor.list_lines(parents) if line.text in texts] if texts else []
 
-    def _note(self, message: str) -> None:
+    def note(self, message: str) -> None:
         self.notes.append((self.line.number, message))
 
 

@@ -9,7 +9,7 @@ from typing import Any, Final, cast
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.iosxe.config.commands import Command, Commands, build_commands
-from gitops_ctl.devices.drivers.iosxe.config.lookup.data import PlacedLine, build_data, merge_data
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import DataMerger, PlacedLine, build_data
 from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import ALLOWED
 from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import Reading
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
@@ -18,6 +18,7 @@ from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, DataStep, build
 from gitops_ctl.documents.pointer import parse_pointer
 
 _NUMBERED_NAME: Final = re.compile(r"[\[,](id|name|sequence|seq|prefix)=([\w./:-]+)(?=[,\]])")
+_NOT_EXPRESSED: Final = "the data of this device cannot express it here"
 _FOLLOWING: Final = re.compile(r"switchport|neighbor \S+ activate")
 """The data of another command implies these lines."""
 
@@ -61,7 +62,9 @@ def build_new_line(reading: Reading) -> NewLine:
     """Return the command and the data of a reading, whose values must hold its secrets or their references."""
     assumed = build_data({**reading.values, **reading.assumed})
     lines = _list_lines(build_commands(build_data_tree(TABLES, assumed)))
-    return NewLine(next(line for line in lines if line.path == reading.line), build_data(reading.values), assumed)
+    if (line := next((line for line in lines if line.path == reading.line), None)) is None:
+        raise LineRefused(_NOT_EXPRESSED)
+    return NewLine(line, build_data(reading.values), assumed)
 
 
 class CommandEditor:
@@ -102,13 +105,13 @@ class CommandEditor:
         kept = [line for line in kept if not line.command.is_implied or line.path in entered]
         before.delete(removed, kept, added)
         for new in added:
-            merge_data(self.configuration, deepcopy(new.data))
+            DataMerger(self.configuration).add(deepcopy(new.data))
         after = _DataView(self.configuration, scope)
 
         # Assume further values only for a command that lacks them, as `switchport access vlan` does without a mode.
         if lacking := [new for new in added if not after.has_setting(new.line)]:
             for new in lacking:
-                merge_data(self.configuration, deepcopy(new.assumed))
+                DataMerger(self.configuration).add(deepcopy(new.assumed))
             after = _DataView(self.configuration, scope)
         _require_exact(kept, [new.line for new in added], after)
 
@@ -234,9 +237,11 @@ def _require_exact(kept: Sequence[DataLine], added: Sequence[DataLine], after: _
     if lost := next(filter(is_lacking, kept), None):
         raise LineRefused(f"the data cannot have this together with `{lost.text}`; remove that line first")
     if any(map(is_lacking, added)):
-        raise LineRefused("the data of this device cannot express it here")
+        raise LineRefused(_NOT_EXPRESSED)
 
     known = {line.path[:length] for line in (*kept, *added) for length in range(1, len(line.path) + 1)}
+    # The data has a subinterface in the entry of its port.
+    known |= {(line.path[0].partition(".")[0],) for line in added if line.path[0].startswith("interface ")}
     for line in after.lines:
         is_expected = line.path in known or (line.parents, line.name) in merged or line.command.is_implied
         if not (is_expected or line.is_default or (added and _FOLLOWING.fullmatch(line.text))):

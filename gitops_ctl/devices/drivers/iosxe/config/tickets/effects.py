@@ -17,9 +17,7 @@ _DISPLACED: Final = {
         r"{0} \S+ {1}(?: vrf-also)?"
     ),
     r"(neighbor \S+ (?:route-map|prefix-list|filter-list)|distribute-list|route-map) \S+ (in|out)": r"{0} \S+ {1}",
-    r"(service-policy (?:input|output|type control subscriber)|zone-member security|rd|ip router isis) \S+": r"{0} \S+",
-    r"((?:standby|vrrp) \d+ ip|set (?:ip next-hop|interface)|neighbor \S+ soft-reconfiguration) \S+": r"{0} [^ ]+",
-    r"(set (?:as-path prepend(?! last)|community)) .+": r"{0} (?!last).+",
+    r"((?:standby|vrrp) \d+ ip|neighbor \S+ soft-reconfiguration) \S+": r"{0} [^ ]+",
     r"(network \S+ \S+ area) \S+": r"{0} \S+",
     r"(ip|ipv6) ospf \d+ area \S+": r"{0} ospf \d+ area \S+",
     r"ip pim (?:sparse|dense|sparse-dense)-mode": r"ip pim (?:sparse|dense|sparse-dense)-mode",
@@ -176,6 +174,10 @@ def _normalize_ipv6(word: str) -> str:
 
 def list_same_modes(mode: str, present: Collection[str]) -> Sequence[str]:
     """Return the modes of the data that a line enters. It may name them otherwise than `show running-config` does."""
+    if acl := re.fullmatch(r"ip access-list (standard|extended) (\S+)", mode):
+        other = f"ip access-list {'standard' if acl[1] == 'extended' else 'extended'} {acl[2]}"
+        if other in present:
+            raise LineRefused(f"the device has `{other}`; remove that first")
     if re.fullmatch(r"router ospf \d+", mode):
         return [line for line in present if line.startswith(f"{mode} vrf ")] or [mode]
     if not (wanted := _parse_vtys(mode)):

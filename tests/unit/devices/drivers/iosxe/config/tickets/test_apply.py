@@ -34,6 +34,9 @@ def apply(before, ticket, taken=()):
     ("before", "ticket", "after"),
     [
         ("vlan 10;name a;vlan 20", "conf t;vlan 10;name b;vlan 30;no vlan 20;end;wr", "vlan 10;name b;vlan 30"),
+        ("", "int po1.9;encapsulation dot1Q 9", "int po1.9;encapsulation dot1Q 9"),
+        ("logging trap warnings", "default logging trap", ""),
+        ("", "aaa server radius dynamic-author;client 192.0.2.1", "aaa server radius dynamic-author;client 192.0.2.1"),
         ("vlan 10-13", "no vlan 10,12-13", "vlan 11"),
         ("", "vlan 10;name a;no vlan 10;vlan 10", "vlan 10"),
         (f"{TRUNK} 10-20", f"{PORT};{ALLOWED} remove 11;{ALLOWED} remove 12;{ALLOWED} add 30", f"{TRUNK} 10,13-20,30"),
@@ -145,6 +148,10 @@ def test_a_ticket_gives_the_configuration_that_ios_would_have(before, ticket, af
         (f"{OSPF};area 1 stub no-summary", f"{OSPF};no area 1 stub no-summary"),
         ("line vty 0 15;length 1", "!;line vty 0 4;length 2"),
         (BGP, "!;router bgp 2"),
+        ("line vty 0 4;transport input ssh", "line vty 0 4;no transport input"),
+        ("logging trap warnings", "!;no logging trap"),
+        ("username a password 0 x", f"!;username a secret {SECRET}"),
+        ("ip access-list standard A", f"!;{ACL}"),
     ],
 )
 def test_a_line_whose_effect_is_not_certain_is_refused_by_its_number(before, ticket):
