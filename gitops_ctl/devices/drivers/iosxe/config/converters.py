@@ -16,6 +16,7 @@ MAX_VLAN: Final = 4094
 KEPT_VLANS: Final = KEPT_SECRET
 """Stands for the allowed VLANs of a trunk that stay as the device has them."""
 _ETHERNET_TYPES: Final = (
+    "Ethernet",
     "FastEthernet",
     "GigabitEthernet",
     "TwoGigabitEthernet",
