@@ -55,6 +55,7 @@ nav:
       - Change:
           - howto/configure-devices.md
           - howto/tickets.md
+          - howto/rehearse-backups.md
           - howto/find-keys.md
           - howto/routes-and-filters.md
           - howto/review-device-changes.md

@@ -243,6 +243,9 @@ ANNOTATION_SITE: Final = f"{CONFIG_GROUP}/site"
 ANNOTATION_MODEL: Final = f"{CONFIG_GROUP}/model"
 """On a CiscoDevice: the product ID of the chassis that has its serial number. It is only shown."""
 
+ANNOTATION_TEXT_ONLY: Final = f"{CONFIG_GROUP}/text-only"
+"""On a CiscoDevice: the lines of its `show running-config` that NETCONF hid from `onboard`, masked. It is only shown."""
+
 ANNOTATION_NAC_SOURCE: Final = f"{CONFIG_GROUP}/nac-source"
 """The project that a file was resolved from, as a path relative to the directory of the file."""
 

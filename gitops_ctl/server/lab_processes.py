@@ -12,8 +12,8 @@ from gitops_ctl.server.state import SystemDirectory, default_directory, find_loc
 from gitops_ctl.server.supervisor import stop_process
 from gitops_ctl.server.system import take_down
 
-LabKind: TypeAlias = Literal["example", "rehearsal", "recording", "controller"]
-LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording", "controller")
+LabKind: TypeAlias = Literal["example", "rehearsal", "recording", "backups", "controller"]
+LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording", "backups", "controller")
 
 
 class LabProcesses:

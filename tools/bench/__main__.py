@@ -24,6 +24,7 @@ from gitops_ctl.core.progress import open_progress
 from gitops_ctl.server.programs.binaries import find_binaries
 from tools.bench import steady_state
 from tools.bench.authorization import measure_authorization
+from tools.bench.backups import measure_backups
 from tools.bench.campus import measure_campus
 from tools.bench.check import measure_check, measure_second_up, measure_startup
 from tools.bench.cold_apply import measure_cold_apply
@@ -151,6 +152,10 @@ async def onboarding(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_onboarding, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
 
 
+async def backups(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_backups, directory, report, files=sizes.of(20))
+
+
 async def idle_server(report: Report, sizes: Sizes, directory: Path) -> None:
     # At full size, long enough for each switch to be compared with Git once.
     window_s = 300.0 if sizes.share == 1 else sizes.window_s
@@ -261,6 +266,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "router-apply": router_apply,
     "network-check": network_check,
     "onboard": onboarding,
+    "backups": backups,
     "server": idle_server,
     "config-worker": config_worker,
     "history": history,
@@ -277,7 +283,17 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "write-cost": write_cost,
     **SCALING,
 }
-HEADLINE = ("fleet-change", "campus", "nac-resolve", "onboard", "check", "cold-configmaps", "image-transfer", "search")
+HEADLINE = (
+    "fleet-change",
+    "campus",
+    "nac-resolve",
+    "onboard",
+    "backups",
+    "check",
+    "cold-configmaps",
+    "image-transfer",
+    "search",
+)
 """What users wait for, chosen so that one round fits into 20 minutes."""
 
 

@@ -21,10 +21,14 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.progress import open_progress
-from gitops_ctl.devices.access.credentials import NETCONF_PORT, Login, SshEndpoint, select_ssh_port
+from gitops_ctl.devices.access.config_text.backups import read_backups
+from gitops_ctl.devices.access.config_text.fetching import build_command_endpoint
+from gitops_ctl.devices.access.config_text.saved import SavedConfiguration
+from gitops_ctl.devices.access.credentials import NETCONF_PORT, Login, SshEndpoint
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.driver import load_driver
+from gitops_ctl.devices.onboarding.host_keys import KnownHosts
 from gitops_ctl.devices.onboarding.lists.model import build_device
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice
 from gitops_ctl.devices.recording.recorder import DeviceRecorder
@@ -35,6 +39,7 @@ from gitops_ctl.devices.selftest.model import (
     LOGIN,
     READS,
     TABLES,
+    TEXT_ONLY,
     SelftestReport,
     SelftestResult,
     SelftestVerdict,
@@ -42,6 +47,7 @@ from gitops_ctl.devices.selftest.model import (
 from gitops_ctl.devices.selftest.reads import check_reads, describe_error
 from gitops_ctl.devices.selftest.run import check_writes, describe_writes, plan_writes, restore_device
 from gitops_ctl.devices.selftest.tables import list_tables
+from gitops_ctl.devices.selftest.text import check_text
 from gitops_ctl.devices.selftest.trials import SelftestTimers
 from gitops_ctl.devices.selftest.upgrade import check_upgrade
 from gitops_ctl.kube.telemetry.logs import configure_logs
@@ -67,6 +73,7 @@ class _Request:
     allow_unconfirmed_writes: bool
     tables: bool
     only: tuple[str, ...]
+    backup: SavedConfiguration | None
     access: AccessOptions
 
 
@@ -79,6 +86,12 @@ class _Request:
 @click.option("--allow-unconfirmed-writes", is_flag=True, help="Write even if the device has no rollback timer.")
 @click.option("--tables", is_flag=True, help="With --write, for a lab device only: also try the mapping tables.")
 @click.option("--only", multiple=True, metavar="KEY", help="With --tables: try this top-level key. Repeatable.")
+@click.option(
+    "--backup",
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    callback=lambda _context, _option, file: file and read_backups(file).backups[0].configuration,
+    help="Compare NETCONF with this saved `show running-config`, instead of running that command.",
+)
 @click.option(
     "--record",
     type=click.Path(dir_okay=False, path_type=Path),
@@ -118,7 +131,7 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
     finally:
         _write_report(report, output)
         if recorder is not None:
-            results = report.to_json()
+            results = report.omit_text_lines().to_json()
             public = report.list_public_texts()
             write = recorder.write(device, endpoint, driver=report.driver, results=results, public_texts=public)
             echo(*asyncio.run(write), err=True)
@@ -149,9 +162,9 @@ def _run_checks(runner: asyncio.Runner, device: DeviceUnderTest, request: _Reque
 
     is_allowed = request.allow_unconfirmed_writes
     run(check_reads(device, driver=request.driver.upper(), allows_unconfirmed=is_allowed))
-    ssh_port = select_ssh_port({}, device.endpoint)
-    assert ssh_port is not None
-    run(check_upgrade(device, SshShell(replace(device.endpoint, port=ssh_port))))
+    command_line = build_command_endpoint(device.endpoint, KnownHosts(request.access.known_hosts).find_optional)
+    run(check_text(device, request.backup or command_line))
+    run(check_upgrade(device, SshShell(command_line)))
     if not request.write:
         device.report.skip(ALL_WRITES, "it needs --write")
         return
@@ -225,6 +238,13 @@ def _fold_untried(results: Sequence[SelftestResult]) -> Iterator[tuple[str, Self
             yield from ((result.assumption.text, result) for result in alike)
 
 
+def _describe_text_only(report: SelftestReport) -> list[str]:
+    result = report.results.get(TEXT_ONLY.id)
+    if result is None or not result.items:
+        return []
+    return ["", "Only in the text, because NETCONF hides it:", *(f"  {line}" for line in result.items)]
+
+
 def _write_report(report: SelftestReport, form: OutputFormat) -> None:
     """Print the self-test's results in the format `form`. On a terminal, the default table wraps long details."""
     results = report.list_results()
@@ -245,4 +265,8 @@ def _write_report(report: SelftestReport, form: OutputFormat) -> None:
     form = OutputFormat.WIDE if form.is_table else form
     write_result(CommandResult("Selftest", report.to_json(), table, failed), form=form)
     if form.is_table:
-        echo("", ", ".join(f"{word.lower()}: {report.count(verdict)}" for verdict, word in _WORDS.items()))
+        echo(
+            *_describe_text_only(report),
+            "",
+            ", ".join(f"{word.lower()}: {report.count(verdict)}" for verdict, word in _WORDS.items()),
+        )

@@ -18,6 +18,8 @@ from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_first_parents
 from gitops_ctl.core.repository.tree import PathChange, find_entry
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
 from gitops_ctl.documents.nac.overrides import list_files
 from gitops_ctl.trust.authority.held import list_held_documents
@@ -56,6 +58,22 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
                 code=ErrorCode.HISTORY_REWRITTEN,
                 hint=f"run `git reset --soft {accepted[:12]}`, which keeps your files as they are, and commit again",
             )
+
+
+def report_data_problems(checkout: Checkout, updates: Sequence[DirectoryUpdate], *, device: str) -> None:
+    """Print the problems of the data, and exit with code 1 on an error. With `device`, only its warnings are shown."""
+    problems = list(dict.fromkeys(problem for update in updates for problem in update.problems))
+    if not device or any(problem.is_error for problem in problems):
+        report_problems(problems, checkout.path)
+        return
+
+    own: list[Diagnostic] = []
+    for project in (update.project for update in updates):
+        if (found := project.find_device(device)) is not None:
+            own += validate_project(replace(project, devices=(found,), problems=()))
+    report_problems(own, checkout.path)
+    if len(problems) > len(own):
+        echo("note: the data of other devices has warnings, which `gitops-ctl check` shows", err=True)
 
 
 def check_draft(draft: CommitDraft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:

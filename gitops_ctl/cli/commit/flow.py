@@ -24,6 +24,7 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.commit.checks import (
     TrustCheck,
     check_draft,
+    report_data_problems,
     require_no_rewrite,
     require_safe_edits,
     warn_of_overrides,
@@ -35,7 +36,6 @@ from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_argum
 from gitops_ctl.cli.commit.removals import choose_removal, report_left
 from gitops_ctl.cli.commit.work_branch import choose_trust_check
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
-from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -87,7 +87,10 @@ _CLUSTER_TIMEOUT_S: Final = 20.0
 
 @dataclass(frozen=True, slots=True)
 class CommitRequest:
-    """The options of a command that commits. Without a message, one is generated that names the devices or files."""
+    """The options of a command that commits. Without a message, one is generated that names the devices or files.
+
+    With `device`, the command is about that one, and the warnings about the data of others are not shown.
+    """
 
     message: str
     yes: bool
@@ -95,6 +98,7 @@ class CommitRequest:
     policy_path: str
     target: ClusterTarget
     deleted_values: str | None = None
+    device: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +144,9 @@ def commit_change(
         unconfirmed: the devices that from now on take writes which they cannot roll back.
         tree: the working tree, if the caller has read it already to plan its edits.
     """
-    open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree)
+    open_draft = partial(
+        _open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree, device=request.device
+    )
     choose = partial(choose_removal, choice=request.deleted_values, may_ask=not request.yes)
     with _open_previewed(checkout, open_draft, edits, request.target, choose) as previewed:
         return _commit_draft(checkout, previewed, request) if previewed else ""
@@ -224,6 +230,7 @@ def _open_draft(
     enforced: Collection[str] | None,
     unconfirmed: Collection[str],
     tree: RepositoryTree | None,
+    device: str = "",
 ) -> Iterator[tuple[CommitDraft, list[DirectoryUpdate]]]:
     """Resolve the data, and yield the unsigned commit with the updates of its resolved files."""
     parent = require_plain_head(checkout)
@@ -234,7 +241,7 @@ def _open_draft(
         edits = {**edits, **plan_opt_ins(apply_edits(tree, edits), unconfirmed)}
     tree = apply_edits(tree, edits)
     resolved = find_resolved_files(tree)
-    updates = resolve_data(checkout, tree, resolved, enforced=enforced)
+    updates = resolve_data(checkout, tree, resolved, enforced=enforced, device=device)
     paths = [path for update in updates for path in resolved.devices.get(update.target, ())]
     paths += (file.path for update in updates if update.is_for_controller for file in update.files)
     with build_draft(checkout, parent, updates, resolved=paths, rewritten=edits) as draft:
@@ -243,7 +250,12 @@ def _open_draft(
 
 
 def resolve_data(
-    checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles, *, enforced: Collection[str] | None
+    checkout: Checkout,
+    tree: RepositoryTree,
+    resolved: ResolvedFiles,
+    *,
+    enforced: Collection[str] | None,
+    device: str = "",
 ) -> list[DirectoryUpdate]:
     """Resolve the data of devices and network controllers, print its problems, and return the updates of their files.
 
@@ -256,7 +268,7 @@ def resolve_data(
 
         configs = None if enforced is None else [build_object_name(name) for name in enforced]
         updates += plan_controller_updates(tree.files, resolved.controllers, enforced=configs)
-    report_problems(dict.fromkeys(problem for update in updates for problem in update.problems), checkout.path)
+    report_data_problems(checkout, updates, device=device)
     known = sorted({file.name for update in updates for file in update.files})
     if enforced is not None and not known:
         hint = "start with `gitops-ctl onboard`, or run `gitops-ctl nac resolve PATH --write DIR` once"

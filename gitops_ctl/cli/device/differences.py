@@ -47,6 +47,12 @@ def describe_leftovers(declared: ChassisSettings, new: ChassisSettings, cause: s
     yield from _format_section("The new switch keeps this, which is not in Git:", (*diff.changed, *diff.added))
 
 
+def describe_text_only(lines: str) -> Iterator[str]:
+    """List the lines that NETCONF hid when the old chassis was last onboarded, as its CiscoDevice has them."""
+    title = "Only in the text of the old switch, at its last `onboard`. Check and enter what you need by hand:"
+    yield from _format_section(title, lines.splitlines())
+
+
 def describe_gaps(new: ChassisSettings, unread: Sequence[str]) -> Iterator[str]:
     """List the names that the new chassis will use without a definition, and the `unread` kinds of settings."""
     yield from _format_section("warning: the new switch will use names that neither it nor Git defines:", new.undefined)

@@ -24,13 +24,19 @@ from gitops_ctl.api.names import (
     ANNOTATION_MODEL,
     ANNOTATION_RECREATE,
     ANNOTATION_TAKES_OVER,
+    ANNOTATION_TEXT_ONLY,
     CLI_MANAGER,
     CONSENT_ANNOTATIONS,
 )
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.device.change import DeviceEdit, device_command
-from gitops_ctl.cli.device.differences import describe_differences, describe_gaps, describe_leftovers
+from gitops_ctl.cli.device.differences import (
+    describe_differences,
+    describe_gaps,
+    describe_leftovers,
+    describe_text_only,
+)
 from gitops_ctl.cli.device.missing_secrets import describe_secrets, give_values
 from gitops_ctl.cli.device.partial_lines import PartialLines
 from gitops_ctl.cli.nac.history_source import HistorySource, location_option, open_history
@@ -126,6 +132,7 @@ def replace_device(  # noqa: PLR0913 - one parameter per option
     request = ReplaceRequest(address, access, enforce, allow_unconfirmed, allow_partial, location)
 
     device = change.require_device(name)
+    change.request = replace(change.request, device=device.name)
     (live,) = change.fetch_live([device])
     ChassisReplacement(change, device, live, request).run()
 
@@ -332,6 +339,7 @@ class ChassisReplacement:
             yield from describe_leftovers(from_git, new, last.message)
         else:
             yield from describe_differences(last, new, profile)
+        yield from describe_text_only(self._old.metadata.annotations.get(ANNOTATION_TEXT_ONLY, ""))
         if self._resolved.cli:
             yield "The CLI templates of the data are sent too. This comparison does not include their effect."
         yield from describe_gaps(new, load_importer(driver).unread)

@@ -21,6 +21,7 @@ from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import OutputFormat, output_option
 from gitops_ctl.cli.setup.options import git_options
 from gitops_ctl.cli.tenant_options import GitAccess
+from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
 from gitops_ctl.devices.onboarding.lists.files import read_device_file
 from gitops_ctl.devices.onboarding.lists.model import DeviceList
@@ -32,7 +33,7 @@ from gitops_ctl.workflows.onboarding.repository import open_draft
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _CONTROLLER_OPTIONS: Final = ("controller_type", "project", "ca_file", "login_domain", "owns")
 _SWITCH_OPTIONS: Final = (
-    *("files", "netbox", "netbox_filter", "port", "groups", "image", "nodes"),
+    *("files", "netbox", "netbox_filter", "port", "groups", "backups", "image", "nodes"),
     *("private_key", "known_hosts", "allow_ssh_sha1", "jump_host", "jump_private_key"),
 )
 
@@ -47,6 +48,7 @@ class _OnboardOptions:
     netbox_filter: tuple[str, ...]
     port: int
     groups: tuple[str, ...]
+    backups: Path | None
     access: AccessOptions
     key: Path | None
     timeout: float
@@ -80,6 +82,11 @@ class _OnboardOptions:
 @click.option("--port", type=click.IntRange(1, 65535), default=830, show_default=True, help="Default NETCONF port.")
 @click.option(
     "--group", "groups", multiple=True, help="Put the new switches into this group, and take its values. Repeatable."
+)
+@click.option(
+    "--backups",
+    type=click.Path(exists=True, path_type=Path),
+    help="Find what NETCONF hides in the saved texts of this folder. Default: run `show running-config`.",
 )
 @login_options
 @click.option("--type", "controller_type", default="", help="Type of the controller. Default: that of the data.")
@@ -219,6 +226,7 @@ def _build_request(options: _OnboardOptions) -> OnboardRequest:
         port=options.port,
         groups=options.groups,
         nodes=options.nodes,
+        backups=read_backups(options.backups) if options.backups else None,
         access=options.access,
         setup=setup,
     )

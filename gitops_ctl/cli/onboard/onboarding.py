@@ -27,13 +27,16 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.devices.access.config_text.backups import BackupFolder
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets, plan_value_secrets
+from gitops_ctl.devices.onboarding.host_keys import KnownHosts
 from gitops_ctl.devices.onboarding.identity import list_declared_devices, match_devices, require_distinct_chassis
 from gitops_ctl.devices.onboarding.leftovers import is_onboarded
 from gitops_ctl.devices.onboarding.lists.model import DeviceList, combine_lists
 from gitops_ctl.devices.onboarding.lists.nac_project import read_project_hosts
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice
 from gitops_ctl.devices.onboarding.reading import read_devices
+from gitops_ctl.devices.onboarding.running_text import TextReader
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.server.cluster_install import install_product
@@ -44,6 +47,7 @@ from gitops_ctl.workflows.onboarding.device_files import (
     DraftEditor,
     ignore_inventories,
     stop_enforcing,
+    update_text_only,
 )
 from gitops_ctl.workflows.onboarding.editor import EditorSetup, plan_editor_setup, write_editor_files
 from gitops_ctl.workflows.onboarding.installation import follow_repository
@@ -62,6 +66,7 @@ class OnboardRequest:
     setup: SetupRequest
     groups: tuple[str, ...] = ()
     nodes: str | None = None
+    backups: BackupFolder | None = None
 
 
 class Onboarding:
@@ -168,10 +173,19 @@ class Onboarding:
         prepare_access(
             self.devices, access, {name: decode_secret(item) for name, item in self._setup.live.secrets.items()}
         )
+        parallel = get_parallel_sessions(access)
+        texts = TextReader(self._request.backups, KnownHosts(access.known_hosts), parallel=parallel)
+        self._note_missing_backups()
         with open_progress(sys.stderr) as progress:
-            run_async(read_devices(self.devices, parallel=get_parallel_sessions(access), progress=progress))
+            run_async(read_devices(self.devices, parallel=parallel, progress=progress, texts=texts))
         require_distinct_chassis(self.devices, self._repository.contents.devices)
         return [device for device in self.devices if device.facts is not None]
+
+    def _note_missing_backups(self) -> None:
+        if (backups := self._request.backups) is None:
+            return
+        if missing := [device.name for device in self.devices if not backups.find(device.name, device.listed.host)]:
+            echo(f"note: --backups has no IOS text with the file name or hostname of {format_list(missing)}", err=True)
 
     def _list_kinds(self) -> list[str]:
         drivers = {*self._in_data.values(), *(device.facts.driver for device in self.devices if device.facts)}
@@ -190,6 +204,7 @@ class Onboarding:
             groups=self._request.groups,
             has_lasting_nodes=self._has_lasting_nodes,
         )
+        update_text_only(self._repository, devices)
         ignore_inventories(self._repository, self._request.list_files)
         return self._repository.list_changes()
 

@@ -10,6 +10,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.devices.onboarding.prerequisites import AUTHORIZATION_COMMAND, CANDIDATE_COMMAND, list_missing_commands
+from gitops_ctl.devices.yang.listing import format_paths, group_paths
 
 _COLUMNS: Final = ("DEVICE", "RELEASE", "SERIAL", "ROLLBACK", "IMPORTED", "COMPARISON", "MISSING ON THE DEVICE")
 _FAILURES: Final = {
@@ -40,7 +41,7 @@ def write_report(devices: Sequence[OnboardedDevice], *, commit: str, namespace: 
     table = Table(_COLUMNS, tuple(map(_build_row, devices)), droppable=("SERIAL",))
     is_text = form.is_table
     if is_text:
-        echo(*_describe_left_out(devices), "")
+        echo(*_describe_left_out(devices), *_describe_text_only(devices), "")
     write_result(
         CommandResult("Onboarding", data, table, tuple(item.name for item in devices if item.facts)), form=form
     )
@@ -62,7 +63,9 @@ def _build_entry(device: OnboardedDevice) -> JsonObject:
         "platform": facts.profile.platform if facts else None,
         "canRollBack": facts.mode.has_rollback_timer if facts else None,
         "importedPercent": coverage.percent if coverage else None,
-        "notImported": list(coverage.lines) if coverage else [],
+        "notImported": [*coverage.lines, *format_paths(coverage.text_only)] if coverage else [],
+        "textOnly": [list(path) for path in facts.coverage.text_only] if facts and device.text_source else None,
+        "textProblem": device.text_problem or None,
         "differences": comparison.differences if comparison and is_compared(device) else None,
         "notes": [*filter(None, (comparison.problem, *comparison.notes))] if comparison else [],
         "missingCommands": [*list_missing_commands(device)],
@@ -104,6 +107,12 @@ def _describe_left_out(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
             yield from (f"  {line}" for line in left_out)
 
 
+def _describe_text_only(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
+    for group, paths in group_paths({item.name: item.facts.coverage.text_only for item in devices if item.facts}):
+        yield from ("", f"Not imported, because only the text has it and NETCONF hides it, on {format_list(group)}:")
+        yield from (f"  {line}" for line in format_paths(paths))
+
+
 def _describe_problems(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
     def list_messages(device: OnboardedDevice) -> Iterator[str]:
         if device.error is not None:
@@ -114,6 +123,8 @@ def _describe_problems(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
             yield device.facts.profile.release_note
         if device.facts is not None and device.is_imported:
             yield from device.facts.imported.partial_groups.values()
+        if device.text_problem:
+            yield f"what NETCONF hides is not known: {device.text_problem}; pass --backups FOLDER"
         if device.comparison is not None:
             yield from filter(None, (device.comparison.problem, *device.comparison.notes))
 

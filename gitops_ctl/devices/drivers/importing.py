@@ -20,6 +20,7 @@ from gitops_ctl.devices.drivers.registry import (
 )
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage, list_leaves, list_left_out
 from gitops_ctl.devices.yang.encoding.tree import parse_tree
+from gitops_ctl.devices.yang.listing import LinePath
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode
 
@@ -45,6 +46,9 @@ class NetconfImporter:
         "logins, SNMP, NTP, logging and route policies",
     )
     """What a device can have that `read` does not return, in words for the user."""
+
+    reads_text = False
+    """It has `list_text_only`."""
 
     def __init__(self, driver: NetconfDriver) -> None:
         self._driver = driver
@@ -96,6 +100,10 @@ class NetconfImporter:
         return ImportCoverage(
             len(leaves), len(leaves) - len(missing), 0, list_left_out(running, profile.schema, missing)
         )
+
+    def list_text_only(self, text: str, running: etree._Element, profile: DeviceProfile) -> list[LinePath]:
+        """Return the lines of a device's `show running-config` that `running` does not show, without secrets."""
+        raise NotImplementedError("the driver cannot read the text of a configuration")
 
     def check_import(self, configuration: JsonObject) -> "Iterable[ObjectDiagnostic]":
         """Return what `check` would report for imported data. A device's real configuration can have such problems."""

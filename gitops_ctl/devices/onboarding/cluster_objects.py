@@ -6,11 +6,19 @@ The Secrets go to the cluster only, never into Git.
 import os
 from base64 import b64decode, b64encode
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import accumulate
 from typing import Final
 
 from gitops_ctl.api.cisco.device import DeviceSpec
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
-from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_NODE, ANNOTATION_SITE, CISCO_API_VERSION, NODE_WHEN_NEEDED
+from gitops_ctl.api.names import (
+    ANNOTATION_MODEL,
+    ANNOTATION_NODE,
+    ANNOTATION_SITE,
+    ANNOTATION_TEXT_ONLY,
+    CISCO_API_VERSION,
+    NODE_WHEN_NEEDED,
+)
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.host_key import format_known_hosts_line
@@ -26,8 +34,10 @@ from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.model.names import MANAGED
 from gitops_ctl.devices.onboarding.identity import choose_login_name
 from gitops_ctl.devices.onboarding.model import OnboardedDevice, get_login_secret
+from gitops_ctl.devices.yang.listing import LinePath, format_paths
 
 _OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
+_MAX_TEXT_ONLY_BYTES: Final = 16_000
 
 
 def decode_secret(secret: JsonObject) -> dict[str, bytes]:
@@ -127,6 +137,15 @@ def name_jump_secret(address: str) -> str:
     return f"jump-{build_object_name(address)}-login"
 
 
+def format_text_only(paths: Sequence[LinePath]) -> str:
+    """Return the annotation with the lines that NETCONF hides. Kubernetes limits its size."""
+    lines = format_paths(paths)
+    fitting = sum(size <= _MAX_TEXT_ONLY_BYTES for size in accumulate(len(line.encode()) + 1 for line in lines))
+    if fitting < len(lines):
+        lines[fitting:] = [f"! and {len(lines) - fitting} more lines; take them from a backup"]
+    return "\n".join(lines)
+
+
 def build_cisco_device(device: OnboardedDevice, namespace: str, *, has_lasting_node: bool = True) -> JsonObject:
     """Build the CiscoDevice of a device that was read. The user name is in the Secret, with the password."""
     assert device.endpoint is not None
@@ -149,7 +168,11 @@ def build_cisco_device(device: OnboardedDevice, namespace: str, *, has_lasting_n
             "credentialSecretRef": {"name": name_jump_secret(jump.address)},
         }
     metadata: JsonObject = {"name": name, "namespace": namespace, "labels": {MANAGED: "true"}}
-    marks = {ANNOTATION_SITE: device.listed.site, ANNOTATION_MODEL: device.facts.model}
+    marks = {
+        ANNOTATION_SITE: device.listed.site,
+        ANNOTATION_MODEL: device.facts.model,
+        ANNOTATION_TEXT_ONLY: format_text_only(device.facts.coverage.text_only),
+    }
     if not has_lasting_node:
         marks[ANNOTATION_NODE] = NODE_WHEN_NEEDED
     if annotations := {key: value for key, value in marks.items() if value}:

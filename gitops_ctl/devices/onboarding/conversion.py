@@ -14,24 +14,29 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 
 Converted: TypeAlias = tuple[ImportResult, ImportCoverage]
+_Request: TypeAlias = tuple[str, bytes, DeviceProfile, str]
 
 
 @pause_gc()
-def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile) -> Converted:
+def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile, text: str = "") -> Converted:
     """Convert a running configuration into Network as Code data, and measure how much of it the data covers.
 
-    The XML is parsed without limits, so it must be what this program has serialized.
+    The XML is parsed without limits, so it must be what this program has serialized. `text` is that of the same
+    configuration, if it is known.
     """
     importer = load_importer(driver)
     running = etree.fromstring(xml, etree.XMLParser(resolve_entities=False, huge_tree=True))
     imported = import_resolvable(importer.parse(running, profile), profile)
-    return imported, importer.measure_coverage(running, imported.unmapped, profile)
+    coverage = importer.measure_coverage(running, imported.unmapped, profile)
+    if text:
+        coverage = coverage.add_text_only(importer.list_text_only(text, running, profile))
+    return imported, coverage
 
 
-def build_conversion_handler(_nothing: object) -> Callable[[tuple[str, bytes, DeviceProfile]], Converted | GitopsError]:
+def build_conversion_handler(_nothing: object) -> Callable[[_Request], Converted | GitopsError]:
     """Return `convert_configuration` as the handler of a `Sandbox`, which passes on results but not exceptions."""
 
-    def convert(request: tuple[str, bytes, DeviceProfile]) -> Converted | GitopsError:
+    def convert(request: _Request) -> Converted | GitopsError:
         try:
             return convert_configuration(*request)
         except GitopsError as error:

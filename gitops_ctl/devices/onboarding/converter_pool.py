@@ -34,10 +34,10 @@ class ConverterPool:
         for _ in range(count):
             self._idle.put(Sandbox(build_conversion_handler, None, deadline_s=_DEADLINE_S))
 
-    async def convert(self, driver: str, xml: bytes, profile: DeviceProfile) -> Converted:
+    async def convert(self, driver: str, xml: bytes, profile: DeviceProfile, text: str = "") -> Converted:
         """Return the result of `convert_configuration`, or raise its error."""
         convert = self._convert_in_process if self._has_processes else convert_configuration
-        return await asyncio.wrap_future(self._threads.submit(convert, driver, xml, profile))
+        return await asyncio.wrap_future(self._threads.submit(convert, driver, xml, profile, text))
 
     def close(self) -> None:
         """Wait for the conversions that have begun, and end the processes."""
@@ -45,10 +45,10 @@ class ConverterPool:
         while not self._idle.empty():
             self._idle.get().close()
 
-    def _convert_in_process(self, driver: str, xml: bytes, profile: DeviceProfile) -> Converted:
+    def _convert_in_process(self, driver: str, xml: bytes, profile: DeviceProfile, text: str) -> Converted:
         sandbox = self._idle.get()
         try:
-            response = sandbox.call((driver, xml, profile))
+            response = sandbox.call((driver, xml, profile, text))
         finally:
             self._idle.put(sandbox)
 

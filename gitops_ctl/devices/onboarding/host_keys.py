@@ -6,12 +6,16 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
+import structlog
+
 from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.core.host_key import KEY_TYPES, HostKey, find_pinned_keys
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.credentials import SSH_PORT, SshEndpoint
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, silence_library_logs
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
+
+log = structlog.get_logger(__name__)
 
 STORED_LOGIN: Final = "the stored login"
 _ANY_KEY: Final = tuple(HostKey(kind, b"") for kind in KEY_TYPES)
@@ -57,6 +61,14 @@ class KnownHosts:
             error.hint = f"add the line that `ssh-keyscan -p {port} {host}` prints, after you have checked the key"
             raise
         return PinnedKeys(keys, str(self._file), self._is_explicit or is_own)
+
+    def find_optional(self, host: str, port: int) -> tuple[HostKey, ...]:
+        """Return the keys that the file pins for a server that it need not have."""
+        try:
+            return self.find(host, port).keys
+        except TerminalError as error:
+            log.debug("no host key is pinned", host=host, port=port, error=error.message)
+            return ()
 
 
 def scan_host_keys(

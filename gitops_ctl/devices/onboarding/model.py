@@ -87,6 +87,8 @@ class OnboardedDevice:
         data_driver: the driver that the repository's data is for, if that has the device.
         login_name: the Secret for its login, if it has no CiscoDevice yet.
         is_imported: this run writes its data. Otherwise the repository's data is kept.
+        text_source: the backup or the command whose text NETCONF was compared with, if any.
+        text_problem: why there was no such text.
         keeps_running: its `facts` get the running configuration too.
     """
 
@@ -100,6 +102,8 @@ class OnboardedDevice:
     data_driver: str = ""
     login_name: str = ""
     keeps_running: bool = False
+    text_source: str = ""
+    text_problem: str = ""
 
     @property
     def name(self) -> str:

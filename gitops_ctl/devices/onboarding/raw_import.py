@@ -1,5 +1,7 @@
 """Turns the configuration of one device into raw data for `nac import`, and reads one that was saved as XML."""
 
+import re
+import shlex
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -56,6 +58,11 @@ def read_saved_xml(file: Path) -> DeviceRead:
     try:
         root = _parse_saved_xml(data)
     except etree.XMLSyntaxError as error:
+        if re.search(rb"^(?:hostname|version) [^<]", data, re.MULTILINE) and not data.lstrip().startswith(b"<"):
+            hint = f"start a simulated switch from it with `gitops-ctl lab --from {shlex.quote(str(file))}`, and onboard that"
+            raise Refused(
+                "the file has commands, not XML", code=ErrorCode.USAGE, subject=str(file), hint=hint
+            ) from None
         # The parser's message can quote the text, which holds secrets.
         raise refuse("the file is not well-formed XML", error.lineno or 0) from None
     if root.getroottree().docinfo.internalDTD is not None:

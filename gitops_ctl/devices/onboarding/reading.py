@@ -15,29 +15,39 @@ from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
 from gitops_ctl.devices.config.history.model import clean_text
-from gitops_ctl.devices.drivers.importing import load_importer, read_whole_device
+from gitops_ctl.devices.drivers.importing import DeviceRead, load_importer, read_whole_device
 from gitops_ctl.devices.drivers.netconf import select_mode
 from gitops_ctl.devices.drivers.operations import STATE
 from gitops_ctl.devices.drivers.registry import load_capability, supports
 from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.onboarding.conversion import Converted
 from gitops_ctl.devices.onboarding.converter_pool import ConverterPool
 from gitops_ctl.devices.onboarding.login_gate import LoginGate
 from gitops_ctl.devices.onboarding.model import DeviceFacts, OnboardedDevice
+from gitops_ctl.devices.onboarding.running_text import DeviceText, TextReader
 
 
-async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, progress: ProgressDisplay) -> None:
+async def read_devices(
+    devices: Sequence[OnboardedDevice], *, parallel: int, progress: ProgressDisplay, texts: TextReader | None = None
+) -> None:
     """Read each device that has an endpoint, and set its `facts` or its `error`.
+
+    With `texts`, what NETCONF shows is compared with the text of the configuration.
 
     Raises:
         BlockedError: DEVICE_CREDENTIAL_REFUSED, a device rejected an account before any other had accepted it.
     """
     waiting = [device for device in devices if device.endpoint is not None]
     with closing(ConverterPool(len(waiting))) as converter:
-        await _read_all(waiting, LoginGate(parallel), converter, progress)
+        await _read_all(waiting, LoginGate(parallel), converter, texts, progress)
 
 
 async def _read_all(
-    waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: ConverterPool, progress: ProgressDisplay
+    waiting: Sequence[OnboardedDevice],
+    gate: LoginGate,
+    converter: ConverterPool,
+    texts: TextReader | None,
+    progress: ProgressDisplay,
 ) -> None:
     total = len(waiting)
     done = 0
@@ -45,7 +55,7 @@ async def _read_all(
     async def read(device: OnboardedDevice) -> None:
         nonlocal done
         try:
-            device.facts = await _read_device(gate, converter, device)
+            device.facts = await _read_device(gate, converter, texts, device)
         except GitopsError as error:
             device.error = error
         done += 1
@@ -72,7 +82,9 @@ def _require_login_not_rejected(device: OnboardedDevice, username: str) -> None:
         )
 
 
-async def _read_device(gate: LoginGate, converter: ConverterPool, device: OnboardedDevice) -> DeviceFacts:
+async def _read_device(
+    gate: LoginGate, converter: ConverterPool, texts: TextReader | None, device: OnboardedDevice
+) -> DeviceFacts:
     assert device.endpoint is not None
     serial = model = ""
     async with gate.open_session(device.endpoint) as session:
@@ -87,7 +99,8 @@ async def _read_device(gate: LoginGate, converter: ConverterPool, device: Onboar
     _require_driver(device, driver, profile.product)
     if serial:
         canonical_identity(serial)
-    imported, coverage = await converter.convert(driver, etree.tostring(running), profile)
+    text = await texts.read(device.endpoint) if texts and load_importer(driver).reads_text else DeviceText()
+    imported, coverage = await _convert(converter, device, DeviceRead(driver, running, profile), text)
     # An error in the resolved data would stop the other devices too.
     for problem in load_importer(driver).check_import(imported.configuration) if device.is_imported else ():
         if problem.severity == "error":
@@ -95,6 +108,23 @@ async def _read_device(gate: LoginGate, converter: ConverterPool, device: Onboar
             raise Refused(problem.message, code=problem.code, subject=device.name, hint=hint)
     kept = running if device.keeps_running else None
     return DeviceFacts(driver, serial, profile, select_mode(session.capabilities), imported, coverage, model, kept)
+
+
+async def _convert(converter: ConverterPool, device: OnboardedDevice, read: DeviceRead, text: DeviceText) -> Converted:
+    """Convert a configuration, and note on the device whether it was compared with its text."""
+    assert read.running is not None
+    xml = etree.tostring(read.running)
+    device.text_problem = text.problem
+    try:
+        converted = await converter.convert(read.driver, xml, read.profile, text.text)
+    except GitopsError as error:
+        if not text.text:
+            raise
+        # A text that is too large must not keep the device out.
+        device.text_problem = error.message
+        return await converter.convert(read.driver, xml, read.profile)
+    device.text_source = text.source
+    return converted
 
 
 def _require_driver(device: OnboardedDevice, driver: str, system: str) -> None:

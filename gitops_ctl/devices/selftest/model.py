@@ -1,7 +1,7 @@
 """The assumptions that a selftest tries, and its results."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final
 
@@ -49,6 +49,9 @@ RELEASE: Final = Assumption("release", "Its YANG models are known", "some keys m
 READ: Final = Assumption("read", "The configuration can be read", "nothing can be compared or written")
 TEXT: Final = Assumption("text", "All of its text is UTF-8", "these values cannot be imported or restored; retype them")
 IMPORT: Final = Assumption("import", "All of it can be imported", "the rest stays on the device, and is not managed")
+TEXT_ONLY: Final = Assumption(
+    "text-only", "NETCONF shows every line", "these lines are neither managed nor copied to a replacement"
+)
 IMPORT_PLAN: Final = Assumption(
     "import-plan", "The import plans no change", "after `onboard`, enforcing would change the device"
 )
@@ -81,6 +84,7 @@ READS: Final = (
     TEXT,
     IMPORT,
     IMPORT_PLAN,
+    TEXT_ONLY,
     SYNC_STATE,
     *STATE_READS,
     STATE_TIME,
@@ -228,6 +232,13 @@ class SelftestReport:
 
     def count(self, verdict: SelftestVerdict) -> int:
         return sum(result.verdict is verdict for result in self.list_results())
+
+    def omit_text_lines(self) -> "SelftestReport":
+        """Return the report for a recording. Its anonymizer does not know the names that only the text has."""
+        result = self.results.get(TEXT_ONLY.id)
+        if result is None:
+            return self
+        return replace(self, results={**self.results, TEXT_ONLY.id: replace(result, items=())})
 
     def list_public_texts(self) -> set[str]:
         """Return the texts of the report that have nothing of the user's network. A recording keeps them whole."""

@@ -1,7 +1,7 @@
 """A listing is a configuration as people read it: commands below their parent lines. This module formats listings."""
 
 import difflib
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
@@ -34,6 +34,19 @@ class ListedLine:
 def format_paths(paths: Iterable[LinePath]) -> list[str]:
     """Return lines indented below their parents. A parent or a line is not repeated while it stays the same."""
     return [line for _, line in _add_parents(("", path) for path in paths)]
+
+
+def group_paths(paths_by_device: Mapping[str, Iterable[LinePath]]) -> list[tuple[tuple[str, ...], list[LinePath]]]:
+    """Return each line once, together with the others that the same devices have. The largest group comes first."""
+    devices_by_path: dict[LinePath, dict[str, None]] = {}
+    for device, paths in paths_by_device.items():
+        for path in paths:
+            devices_by_path.setdefault(path, {})[device] = None
+
+    groups: dict[tuple[str, ...], list[LinePath]] = {}
+    for path, devices in devices_by_path.items():
+        groups.setdefault(tuple(devices), []).append(path)
+    return sorted(groups.items(), key=lambda group: -len(group[0]))
 
 
 def diff_listings(old: Sequence[ListedLine], new: Sequence[ListedLine]) -> list[str]:

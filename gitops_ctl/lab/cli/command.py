@@ -13,14 +13,16 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.devices.access.config_text.backups import is_text_backup
 from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.drivers.netconf import select_mode
 from gitops_ctl.devices.recording.file import read_recording, write_report
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.lab.cli import failures
+from gitops_ctl.lab.cli.backups import describe_twins, load_twins
 from gitops_ctl.lab.cli.controller_command import controller
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration
@@ -47,20 +49,20 @@ def lab() -> None:
 @click.option("--discard", is_flag=True, help="Drop the commits and edits of the last rehearsal.")
 @click.option(
     "--from",
-    "recording",
+    "source",
     type=click.Path(path_type=Path),
-    metavar="FILE",
-    help="Serve the device of a file that `selftest --record` wrote, in place of the last such device.",
+    help="Serve a switch for each `show running-config` in this folder or file, or the device that "
+    "`selftest --record` wrote to this file. They replace the last such ones.",
 )
 @output_option
-def start(example: bool, discard: bool, recording: Path | None, output: OutputFormat) -> int:
+def start(example: bool, discard: bool, source: Path | None, output: OutputFormat) -> int:
     """Start five configured example switches to onboard, or, in a repository with devices, a rehearsal.
 
     A rehearsal has a clone of the repository, a simulated switch for each device, and a controller of its own. Use
     `commit` and `follow` in that clone; no real device can be reached from it. Pull the commits that you want to keep.
     """
-    if recording is not None:
-        _start_recording(recording, output, has_other_option=example or discard)
+    if source is not None:
+        _start_from(source, output, has_other_option=example or discard)
         return 0
     root = find_repository_root(Path())
     directory = LabDirectory("rehearsal")
@@ -108,9 +110,27 @@ def _start_example(output: OutputFormat) -> None:
     _report_login(directory, output, "gitops-ctl lab show access-1  # its running configuration", image=image.path)
 
 
-def _start_recording(path: Path, output: OutputFormat, *, has_other_option: bool) -> None:
+def _start_from(path: Path, output: OutputFormat, *, has_other_option: bool) -> None:
     if has_other_option:
         raise click.UsageError("--from cannot be combined with --example or --discard")
+    if path.is_dir() or is_text_backup(path):
+        _start_backups(path, output)
+    else:
+        _start_recording(path, output)
+
+
+def _start_backups(path: Path, output: OutputFormat) -> None:
+    twins, report = load_twins(path)
+    directory = LabDirectory("backups")
+    run_async(stop_lab(directory))
+    _serve_switches(directory, tuple(twin.switch for twin in twins))
+    if output.is_table:
+        echo(*describe_twins(twins))
+    suggestion = f"gitops-ctl ticket {twins[0].switch.name} 'vlan 30' 'name printers'  # then commit --enforce"
+    _report_login(directory, output, suggestion, more=report)
+
+
+def _start_recording(path: Path, output: OutputFormat) -> None:
     recording = read_recording(path)
     directory = LabDirectory("recording")
     require_servable(recording, str(path))
@@ -135,10 +155,18 @@ def _serve_switches(directory: LabDirectory, switches: tuple[LabSwitch, ...], ca
     run_async(start_switches(directory, plan, clock=SystemClock()))
 
 
-def _report_login(directory: LabDirectory, output: OutputFormat, suggestion: str, *, image: Path | None = None) -> None:
+def _report_login(
+    directory: LabDirectory,
+    output: OutputFormat,
+    suggestion: str,
+    *,
+    image: Path | None = None,
+    more: JsonObject = EMPTY,
+) -> None:
     """Write the lab's device list and password file for `onboard`, and print the switches with the next commands.
 
-    `suggestion` is one more command line to suggest, and `image` is one that the switches can be upgraded to.
+    `suggestion` is one more command line to suggest, and `image` is one that the switches can be upgraded to. `more`
+    has further keys for the JSON output.
     """
     device_list = directory.path / "switches.csv"
     password_file = directory.path / "password"
@@ -154,7 +182,7 @@ def _report_login(directory: LabDirectory, output: OutputFormat, suggestion: str
     if image is not None:
         files["image"] = str(image)
         suggestions.append(f"  gitops-ctl upgrade {shlex.quote(str(image))} --soak 1s")
-    _report(directory, files, output)
+    _report(directory, {**files, **more}, output)
     if output in (OutputFormat.TABLE, OutputFormat.WIDE):
         echo(
             "",
@@ -216,7 +244,7 @@ def show(name: str, output: str) -> None:
 @lab.command()
 @click.argument("kind", type=click.Choice(LAB_KINDS), required=False)
 def stop(kind: str | None) -> None:
-    """Stop the example, the rehearsal, the recorded device, the controller, or by default all. They forget their configuration.
+    """Stop one lab, or by default all. Their switches and the controller forget their configuration.
 
     The checkout of a rehearsal is kept, with its commits.
     """

@@ -54,6 +54,10 @@ def build_switch(planned: LabSwitch) -> SimulatedSwitch:
         platform=planned.platform,
     )
     switch.edit(planned.native)
+    if planned.text_only is not None:
+        switch.text_only = list(map(tuple, planned.text_only))
+        # The text has no cabling, so the simulator's usual uplinks would be made up.
+        switch.operational |= {"interfaces": [], "cdp": []}
     with switch.access() as datastores:
         datastores.startup = datastores.running
     return switch

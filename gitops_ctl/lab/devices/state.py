@@ -1,4 +1,4 @@
-"""The state directory of a lab. There are three: the example, the rehearsal of a repository, and a recorded device.
+"""The state directory of a lab. It serves the example, a rehearsal, a recorded device or the twins of backups.
 
 lab.json     the switches with their first configuration, and the login
 ports.json   the port of each switch; kept for the next start
@@ -11,6 +11,7 @@ checkout/    rehearsal only: the clone that this system follows
 """
 
 import json
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from typing import TypeAlias
@@ -32,6 +33,7 @@ class LabSwitch:
         management: the VLAN and the address whose loss locks clients out; empty if that is not simulated.
             For a router, the interface and the address.
         driver: `XR` for a router, which ignores `platform` and `mode`.
+        text_only: for the twin of a backup, the lines that only its `show running-config` has. Otherwise None.
     """
 
     name: str
@@ -42,6 +44,7 @@ class LabSwitch:
     native: str = field(repr=False)
     management: tuple[str, ...] = ()
     driver: str = "XE"
+    text_only: Sequence[Sequence[str]] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
@@ -18,11 +18,10 @@ from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_value, splice
-from gitops_ctl.documents.edit.flow import splice_addition
+from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, splice
+from gitops_ctl.documents.edit.fields import splice_field
 from gitops_ctl.documents.edit.location import DocumentLocation, list_documents
 from gitops_ctl.documents.nac.export import find_source
-from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.projects.trees import RepositoryTree, find_resolved_files, open_work_tree
 
@@ -122,28 +121,10 @@ class DeviceFiles:
 
     def set_field(self, document: DocumentLocation, path: tuple[str, ...], value: JsonValue) -> None:
         """Plan an edit that sets the field at `path` in a document, creating missing parents. None removes it."""
-        text = self.read(document)
-
-        def read(steps: tuple[str, ...]) -> object:
-            return read_value(text, document=document.index, pointer=format_pointer(steps))
-
-        if read(path) == (ABSENT if value is None else value):
-            return
-        try:
-            if read(path) is not ABSENT:
-                edit = YamlEdit(
-                    document.index, format_pointer(path), "remove" if value is None else "replace", after=value
-                )
-                text = splice(text, [edit])
-            else:
-                while read(path[:-1]) is ABSENT:
-                    value = {path[-1]: value}
-                    path = path[:-1]
-                text = splice_addition(text, YamlEdit(document.index, format_pointer(path), "add", after=value))
-        except SpliceRefused as error:
-            error.subject = str(document.file)
-            raise
-        self.edits[document.file.as_posix()] = text
+        before = self.read(document)
+        after = splice_field(replace(document, text=before), path, value)
+        if after != before:
+            self.edits[document.file.as_posix()] = after
 
     def annotate(self, document: DocumentLocation, name: str, value: str | None) -> None:
         """Plan an edit that sets an annotation of a document. None removes it."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.names import ANNOTATION_TEXT_ONLY
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
@@ -17,11 +18,12 @@ from gitops_ctl.devices.config.explain.text import format_diff
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import validate_project
-from gitops_ctl.devices.onboarding.cluster_objects import build_cisco_device
+from gitops_ctl.devices.onboarding.cluster_objects import build_cisco_device, format_text_only
 from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
+from gitops_ctl.documents.edit.fields import splice_field
 from gitops_ctl.documents.edit.location import find_document
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.loader import Document
@@ -155,6 +157,17 @@ def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevic
             splice(document.text, [YamlEdit(document.index, "/spec/driftPolicy", "replace", after="report")])
         )
     return released
+
+
+def update_text_only(repository: DraftRepository, devices: Sequence[OnboardedDevice]) -> None:
+    """Bring the lines that NETCONF hides up to date in the CiscoDevices that the repository has already."""
+    for device in devices:
+        if device.declared and device.text_source and device.facts:
+            declared = repository.contents.devices[device.listed.object_name]
+            file = repository.draft / declared.file
+            document = find_document(file, kind=declared.id.kind, name=declared.id.name)
+            lines = format_text_only(device.facts.coverage.text_only)
+            file.write_bytes(splice_field(document, ("metadata", "annotations", ANNOTATION_TEXT_ONLY), lines or None))
 
 
 def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> None:

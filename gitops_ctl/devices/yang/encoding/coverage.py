@@ -1,8 +1,8 @@
 """Counts how many of a device's configuration values an import covers, and formats the rest as CLI-like lines."""
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from lxml import etree
@@ -10,6 +10,7 @@ from lxml import etree
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.yang.encoding.compare import find_keys
 from gitops_ctl.devices.yang.encoding.masking import SENSITIVE, find_child_schema
+from gitops_ctl.devices.yang.listing import LinePath
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
 
@@ -45,12 +46,17 @@ class ImportCoverage:
         repeated: the imported leaves that only repeat another one, with the same value, in a second node.
         left_out: the rest, in the order of the device and without secrets. It has the words of the YANG model, which
             are close to the commands.
+        text_only: the lines that only `show running-config` has. Each counts as one of the `leaves`.
     """
 
     leaves: int
     imported: int
     repeated: int
     left_out: tuple[ConfigLine, ...]
+    text_only: tuple[LinePath, ...] = ()
+
+    def add_text_only(self, paths: Sequence[LinePath]) -> "ImportCoverage":
+        return replace(self, leaves=self.leaves + len(paths), text_only=tuple(paths))
 
     @property
     def lines(self) -> tuple[str, ...]:

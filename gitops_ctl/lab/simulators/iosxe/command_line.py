@@ -3,6 +3,8 @@
 from collections.abc import Iterator
 from typing import Any
 
+from gitops_ctl.devices.drivers.iosxe.config.listing.builder import build_listing
+from gitops_ctl.devices.yang.listing import format_paths
 from gitops_ctl.lab.simulators.iosxe.models import list_rommon
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
@@ -22,6 +24,8 @@ def answer_command(switch: SimulatedSwitch, command: str) -> str:
         vrf, (address, *options) = (words[1], words[2:]) if words[0] == "vrf" else ("default", words)
         is_answered = is_reachable(switch, native, vrf, address)
         lines = _format_ping(address, options, is_answered) if verb == "ping" else _format_trace(address, is_answered)
+    elif command == "show running-config":
+        lines = _show_running(switch)
     else:
         lines = _show(command, native, state)
     return "".join(f"\r\n{line}" for line in lines) or f'\r\nLine has invalid autocommand "{command}"'
@@ -45,6 +49,15 @@ def _list_interfaces(native: Tree) -> Iterator[tuple[str, str, Tree]]:
     for kind, entries in native.get("interface", {}).items():
         for (name,), entry in entries.items() if kind != "Port-channel-subinterface" else ():
             yield f"{kind}{name}", get_node(entry, "ip", "address", "primary", "address") or "unassigned", entry
+
+
+def _show_running(switch: SimulatedSwitch) -> Iterator[str]:
+    native = switch.read()
+    listing = [] if native is None else build_listing(native, switch.profile)
+    paths = [line.path for line in listing if line.is_command and not line.path[0].startswith("version ")]
+    yield from ("Building configuration...", "", "!", f"version {switch.profile.release}")
+    yield from format_paths((*paths, *switch.text_only))
+    yield "end"
 
 
 def _show(command: str, native: Tree, state: dict[str, Any]) -> Iterator[str]:

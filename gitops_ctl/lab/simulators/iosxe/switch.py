@@ -230,6 +230,8 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         self.is_syncing = False
         self._is_reloading = False
         self.cli_blocks: list[str] = []
+        self.text_only: list[tuple[str, ...]] = []
+        """Lines that `show running-config` has and NETCONF hides, each after its parent lines."""
         self.commands: deque[str] = deque(maxlen=1000)
         """The latest commands of the command line."""
         self.edit(f"<version>{release}</version><hostname>{name}</hostname>{management.to_xml() if management else ''}")
@@ -283,6 +285,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
             self.edit(self.management.to_xml() if self.management else "")
             datastores.startup = datastores.running
             self.operational["serial"] = serial
+            self.text_only = []
         self.set_power(is_on=True)
 
     @property

@@ -42,6 +42,7 @@ from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.onboarding import host_keys
 from gitops_ctl.devices.onboarding.conversion import convert_configuration
 from gitops_ctl.devices.onboarding.converter_pool import ConverterPool
+from gitops_ctl.devices.onboarding.running_text import DeviceText, TextReader
 from gitops_ctl.devices.worker.identity import WorkerIdentity
 from gitops_ctl.git.source.resolved_files import StaleSandbox
 from gitops_ctl.kube import client as kube_client
@@ -176,6 +177,7 @@ class CampusSystem:
         patch(kube_client, "HttpTransport", self._build_transport)
         patch(NetconfClient, "_open", lambda _client, endpoint: self.connections.open(endpoint))
         patch(host_keys, "scan_host_key", lambda _server: find_pinned_keys(f"a {HOST_KEY}", host="a", port=22)[0])
+        patch(TextReader, "read", lambda _reader, _endpoint: _call(DeviceText))
         patch(ConverterPool, "convert", lambda _pool, *arguments: _call(convert_configuration, *arguments))
         patch(StaleSandbox, "find_stale_files", lambda _sandbox, request: _call(check_commit, request))
         patch(TargetSystem, "start", lambda system, _namespace: _call(self._start, system.kubeconfig))

@@ -21,6 +21,7 @@ from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
 from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage, get_name, list_leaves, list_left_out
+from gitops_ctl.devices.yang.listing import LinePath
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -37,6 +38,7 @@ class NativeImporter(NetconfImporter):
         "the VLANs of a VTP server or client, and the priorities of stack members",
         "settings outside the native YANG model, such as app-hosting, netconf-yang, NACM, smart licensing and wireless",
     )
+    reads_text = True
 
     def read_saved(self, document: etree._Element) -> tuple[etree._Element, DeviceProfile]:
         found: list[etree._Element] = list(document.iter(NATIVE_TAG))
@@ -54,6 +56,11 @@ class NativeImporter(NetconfImporter):
         self, running: etree._Element | None, unmapped: Collection[str], profile: DeviceProfile
     ) -> ImportCoverage:
         return measure_coverage(running, unmapped, profile)
+
+    def list_text_only(self, text: str, running: etree._Element, profile: DeviceProfile) -> list[LinePath]:
+        from gitops_ctl.devices.drivers.iosxe.config.text.comparison import list_text_only  # noqa: PLC0415 - loads the reader
+
+        return list(dict.fromkeys(line.path for line in list_text_only(text, running, profile)))
 
     def check_import(self, configuration: JsonObject) -> Iterable[ObjectDiagnostic]:
         yield from check_addresses(configuration, self._driver.profile_type.dialect)

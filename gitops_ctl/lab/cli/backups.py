@@ -1,0 +1,81 @@
+"""Reads a folder of backups for `lab --from`, and says what the twins lack."""
+
+import sys
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.cli.output import echo
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list, group_by_cause
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.progress import open_progress
+from gitops_ctl.devices.access.config_text.backups import read_backups
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.listing import format_paths, group_paths
+from gitops_ctl.lab.devices.twins import SwitchTwin, plan_twins
+
+_LIMITS: Final = (
+    "A twin has only what the text has. It cannot show:",
+    "  - cabling, neighbors and routing sessions, so the network checks have nothing to judge;",
+    "  - a change that cuts off management access, or whether the real switch can roll back;",
+    "  - the VLANs of a VTP server or client, and SNMPv3 users;",
+    "  - the real secrets and serial numbers: its own are made up.",
+)
+_FIRST_WITH_NETCONF: Final = 16
+
+
+def load_twins(path: Path) -> tuple[list[SwitchTwin], JsonObject]:
+    """Return the twins of the backups in a file or folder, and the JSON keys that report them. Print each skipped file."""
+    folder = read_backups(path)
+    skipped = dict(folder.skipped)
+    with open_progress(sys.stderr) as progress:
+        progress.update(f"reading {len(folder.backups)} configurations")
+        planned = plan_twins(folder.backups)
+    twins = [item for item in planned if isinstance(item, SwitchTwin)]
+    skipped |= {
+        backup.file: item for backup, item in zip(folder.backups, planned, strict=True) if isinstance(item, str)
+    }
+
+    echo(*(f"skipped {file}: {cause}" for file, cause in skipped.items()), err=True)
+    if not twins:
+        hint = "correct the above, or name other backups"
+        raise Refused("no file gave a switch", code=ErrorCode.USAGE, subject=str(path), hint=hint)
+    report: JsonObject = {
+        "backups": list(map(_build_entry, twins)),
+        "skipped": [{"file": str(file), "message": cause} for file, cause in skipped.items()],
+    }
+    return twins, report
+
+
+def _build_entry(twin: SwitchTwin) -> JsonObject:
+    return {
+        "name": twin.switch.name,
+        "file": str(twin.backup.file),
+        "leftOut": [{"line": line.number, "path": list(line.path)} for line in twin.left_out],
+        "notes": list(_list_notes(twin)),
+    }
+
+
+def describe_twins(twins: Sequence[SwitchTwin]) -> Iterator[str]:
+    """Yield the lines that the twins lack, once for all twins that lack them, and then what else they cannot show."""
+    for group, paths in group_paths({twin.switch.name: [line.path for line in twin.left_out] for twin in twins}):
+        yield f"Left out of {format_list(group)}:"
+        yield from (f"  {line}" for line in format_paths(paths))
+        yield ""
+    if notes := group_by_cause((twin.switch.name, note) for twin in twins for note in _list_notes(twin)):
+        yield from (*notes, "")
+    yield from (*_LIMITS, "")
+
+
+def _list_notes(twin: SwitchTwin) -> Iterator[str]:
+    saved = twin.backup.configuration
+    if not saved.is_complete:
+        yield "the text lacks its last line, `end`, so it may be cut off"
+    if not saved.release:
+        yield f"the text has no `version` line, so the twin runs {twin.switch.release}"
+    elif int(saved.release.partition(".")[0]) < _FIRST_WITH_NETCONF:
+        yield f"IOS {saved.release} has no NETCONF with YANG, so the real switch cannot be managed"
+    elif Profile(saved.release).is_older:
+        yield f"IOS XE {saved.release} is older than {Profile.releases[0]}, so some settings cannot be written"

@@ -1,0 +1,106 @@
+"""Plans a simulated switch for each backup: a twin, which starts with the configuration of the text."""
+
+import hashlib
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from lxml import etree
+
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.system.forks import count_processes, map_slices
+from gitops_ctl.devices.access.config_text.backups import Backup
+from gitops_ctl.devices.drivers.iosxe.config.lookup.block import look_up_commands
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine, list_text_only
+from gitops_ctl.devices.drivers.model import TransactionMode
+from gitops_ctl.devices.yang.data.leaves import walk_leaves
+from gitops_ctl.devices.yang.tables.engine import validate_configuration
+from gitops_ctl.documents.nac.secrets import find_secret_key
+from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.lab.devices.seed import invent_secrets, render_seed
+from gitops_ctl.lab.devices.state import LabSwitch
+
+_FILES_PER_PROCESS: Final = 4
+_NEWEST_RELEASE: Final = "17.18"
+
+
+@dataclass(frozen=True, slots=True)
+class SwitchTwin:
+    """The simulated switch for a backup, and the lines of the text that it does not have."""
+
+    backup: Backup
+    switch: LabSwitch
+    left_out: Sequence[TextOnlyLine]
+
+
+def plan_twins(backups: Sequence[Backup]) -> list[SwitchTwin | str]:
+    """Return for each backup, in order, its twin or why it has none."""
+    processes = count_processes(len(backups) // _FILES_PER_PROCESS)
+    return map_slices(lambda part: list(map(_try_twin, part)), backups, processes=processes)
+
+
+def _try_twin(backup: Backup) -> SwitchTwin | str:
+    try:
+        return plan_twin(backup)
+    except Refused as error:
+        return error.message
+
+
+def plan_twin(backup: Backup) -> SwitchTwin:
+    """Return the twin of a backup. It has made-up secrets, and none of the text. Raises Refused if that is too large."""
+    saved = backup.configuration
+    profile = Profile(saved.release or _NEWEST_RELEASE, saved.platform)
+    configuration = dict(look_up_commands(saved.text).configuration)
+    _drop_unsupported(configuration, profile)
+    native = render_seed(configuration, profile, invent_secrets(configuration, _find_secrets(configuration), profile))
+
+    left_out = list_text_only(saved.text, etree.fromstring(native), profile)
+    # The same name gives the same chassis, so that a repository still fits after another start.
+    serial = f"LAB{hashlib.sha256(backup.name.encode()).hexdigest()[:8].upper()}"
+    switch = LabSwitch(
+        backup.name,
+        serial,
+        profile.release,
+        profile.platform,
+        TransactionMode.CONFIRMED_COMMIT,
+        native,
+        text_only=tuple(line.path for line in left_out),
+    )
+    return SwitchTwin(backup, switch, left_out)
+
+
+def _find_secrets(configuration: dict[str, Any]) -> dict[str, str]:
+    """Return the key of each `!env` reference, by its JSON pointer."""
+    keys = {leaf.pointer: find_secret_key(str(leaf.value)) for leaf in walk_leaves(configuration)}
+    return {pointer: key for pointer, key in keys.items() if key}
+
+
+def _drop_unsupported(configuration: dict[str, Any], profile: Profile) -> None:
+    """Remove the values that the model of this release and platform does not take, and those that need them."""
+    while True:
+        found = validate_configuration(configuration, profile, secret_pointers=_find_secrets(configuration))
+        pointers = {tuple(parse_pointer(item.pointer)) for item in found if item.severity == "error"}
+        if not pointers:
+            return
+        # Later items go first, so that the positions of the others stay.
+        for steps in sorted(pointers, key=_order_steps, reverse=True):
+            _remove_value(configuration, steps)
+
+
+def _order_steps(steps: Sequence[str]) -> list[str]:
+    return [step.zfill(9) for step in steps]
+
+
+def _remove_value(parent: Any, steps: Sequence[str]) -> None:
+    """Remove the value at a path. If there is none, as for a missing key, remove the mapping that lacks it."""
+    if not steps:
+        parent.clear()
+        return
+    key = int(steps[0]) if isinstance(parent, list) else steps[0]
+    child = parent[key]
+    has_next = len(steps) > 1 and (isinstance(child, list) or (isinstance(child, dict) and steps[1] in child))
+    if has_next:
+        _remove_value(child, steps[1:])
+    if not has_next or not child:
+        del parent[key]
