@@ -11,6 +11,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 
 DAILY: Final = "Daily"
 _DAY: Final = timedelta(days=1)
+_CLOSING_MARGIN: Final = timedelta(minutes=2)
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +39,13 @@ class ReloadWindow:
             days += 1
         start, end = (time.astimezone(zone) + days * _DAY for time in (self.not_before, self.not_after))
         return start.astimezone(UTC), end.astimezone(UTC)
+
+    def find_usable_period(self, now: datetime) -> tuple[datetime, datetime]:
+        """Like `find_period`, but skip a period that is about to close.
+
+        A device that is admitted in its last moment would miss it, and stay locked until the next one.
+        """
+        return self.find_period(now + min(_CLOSING_MARGIN, (self.not_after - self.not_before) / 10))
 
     def find_problem(self) -> str:
         """Return why the window cannot repeat, or ""."""

@@ -1,6 +1,6 @@
 """The steps of one reconcile of a frozen rollout.
 
-A reconcile reads, decides, admits at most one target, and returns one status. A new control, approval or epoch is
+A reconcile reads, decides, admits one target or one wave, and returns one status. A new control, approval or epoch is
 written first and acted on by the next reconcile, so that every step finds its preconditions in the cluster.
 """
 
@@ -145,7 +145,7 @@ class RolloutPipeline:
         if stopped := await self._stop_if_activation_waits():
             return stopped
 
-        # Drain, grant, soak or release the devices that have an upgrade. Then admit at most one more, canaries first.
+        # Drain, grant, soak or release the devices that have an upgrade. Then admit more, canaries first.
         results = await self._advance_targets(self._build_steps())
         return await self._finish_or_admit_next(results)
 
@@ -222,6 +222,11 @@ class RolloutPipeline:
         else:
             phase = RolloutPhase.CANCELLING
             message = "waiting for the outcome of claimed work; nothing new starts"
+            # A device that never comes back must not keep the others from their next upgrade.
+            if self._rollout.plan.activation_window:
+                ended = {target.device_name for target in targets if target.phase is TargetPhase.CANCELLED}
+                upgrades = {name: upgrade for name, upgrade in self._upgrades.items() if upgrade.device_name in ended}
+                await invalidate(self._deps, self._rollout, self._auth.invalidation, upgrades)
         return self._build_result(RolloutProgress(phase, targets, message, approved=self._rollout.approved), results)
 
     async def _cancel_target(self, steps: TargetSteps, target: FrozenTarget) -> TargetStepResult:

@@ -4,6 +4,7 @@ Hashing sorts copies, so a policy's lists keep the order in which they were writ
 """
 
 from collections.abc import Mapping
+from functools import lru_cache
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -41,6 +42,7 @@ _OPTIONAL: Final = frozenset({"workloadDrain", "disruptionProtections", "riskGro
 """Hashed fields that are omitted when empty. `configLeaseNamespace` is always included."""
 
 
+@lru_cache(maxsize=4)  # a rollout reads the same text several times for each device
 def parse_policy(text: str) -> FleetPolicy:
     """Parse the `policy.json` value of the policy ConfigMap.
 

@@ -106,7 +106,7 @@ class RolloutStage:
             return StageWait(RolloutProgress(phase, targets, message, reason, approved=True))
         if not self.activations or self.has_begun:
             return None
-        start, end = next(iter(self.activations.values())).window.find_period(now)
+        start, end = next(iter(self.activations.values())).window.find_usable_period(now)
         if now < start:
             message = f"prepared; the activation window opens at {to_rfc3339(start)}"
             targets = _mark_blocked(rollout, before, RolloutBlockReason.WINDOW_NOT_OPEN, message)

@@ -74,7 +74,7 @@ class TargetInputs:
     Attributes:
         rollout: None if it was deleted or recreated.
         active_pods: `namespace/name` of each running or terminating Pod on the target's Node.
-        upgrades: all upgrades in the namespace.
+        upgrades: those of the device, from all rollouts.
         secrets: the image source Secrets, by name.
         fleet: None until the informers have synced.
         history_lost: an upgrade of the device reports a lost claim journal.

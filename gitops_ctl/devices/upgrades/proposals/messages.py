@@ -45,6 +45,7 @@ def approval_text(
     """
     name = f"{rollout.namespace}/{rollout.name}"
     family = rollout.plan.image_family or "not declared"
+    down = f", acceptedDown: [{', '.join(rollout.down_devices)}]" if rollout.down_devices else ""
     lines = [
         f"Approve rollout {name}: {rollout.plan.target_version} on {len(rollout.targets)} devices",
         "Nothing starts until this is merged. Devices then start within the budgets, canaries first.",
@@ -63,7 +64,7 @@ def approval_text(
         "Targets in start order: wave, device, running version -> target, source, preflight",
         *_list_targets(rollout, preflights),
         (
-            f"By hand: add `approval: {{planHash: {rollout.plan_hash}}}` to the rollout's spec, in a commit signed "
+            f"By hand: add `approval: {{planHash: {rollout.plan_hash}{down}}}` to the rollout's spec, in a commit signed "
             "by someone with the verb approve; `gitops-ctl rollout approve` prepares it."
         ),
     ]

@@ -123,7 +123,10 @@ class StepDependencies:
         policy = await self.read_policy(initial)
         device = await self.read_device(initial.namespace, target.device_name)
         node = await self.read_node(target.node_name)
-        upgrades = tuple(map(decode_upgrade, (await self.client.list_all(UPGRADE.path(initial.namespace))).items))
+        listed = (await self.client.list_all(UPGRADE.path(initial.namespace))).items
+        upgrades = [
+            decode_upgrade(obj) for obj in listed if get_str(obj, "spec", "deviceRef", "name") == target.device_name
+        ]
         live = None if policy.record is None else policy.record.policy
         return TargetInputs(
             rollout=rollout,

@@ -44,7 +44,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_given_up, list_reloading
 from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
@@ -272,9 +272,10 @@ class _GrantContext:
             )
             cabling = self.deps.read_cabling()
             device = NamespacedName(upgrade.namespace, upgrade.device_name)
-            if blocker := check_spacing(cabling, device, granted):
+            unavailable = valid.fleet.unavailable if self.rollout.plan.is_in_waves else ()
+            if blocker := check_spacing(cabling, device, granted - list_given_up(self.rollout, unavailable)):
                 return blocker
-            if self.rollout.plan.is_in_waves and (blocker := check_partners(cabling, device, valid.fleet.unavailable)):
+            if blocker := check_partners(cabling, device, unavailable):
                 return blocker
         return await check_unavailable_budget(self.deps, ledger, valid.policy, valid.fleet, checked.upgrade)
 

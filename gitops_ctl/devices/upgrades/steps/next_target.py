@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import format_list
@@ -26,20 +26,20 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.plan.waves import LAST_WAVE, ReloadCabling, UnknownCabling, compute_wave_size
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_given_up, list_reloading
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, TargetStepResult, TargetSteps
 
 _ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
 _IN_PROGRESS: Final = _ACTIVE_PHASES | {TargetPhase.SOAKING}
-_CLOSING_MARGIN: Final = timedelta(minutes=2)
 
 
 class _Spacing(NamedTuple):
     """The devices that the next target may have to stay apart from."""
 
     cabling: ReloadCabling
-    reloading: Set[NamespacedName]
+    reloading: set[NamespacedName]
     unavailable: Sequence[FleetMember]
+    applies: bool = True
 
     def check(self, device: NamespacedName) -> Blocker | None:
         blocker = check_spacing(self.cabling, device, self.reloading)
@@ -49,7 +49,7 @@ class _Spacing(NamedTuple):
 async def admit_next(
     steps: TargetSteps, upgrades: Mapping[str, Upgrade], results: dict[str, TargetStepResult]
 ) -> RolloutProgress | Blocker:
-    """Admit the first eligible target, unless an upgrade is blocked, or soaks in a plan that does not go in waves.
+    """Admit the first eligible target, or fill the wave of a plan that has waves. A blocked upgrade stops that.
 
     Args:
         upgrades: the rollout's upgrades, by name.
@@ -59,7 +59,6 @@ async def admit_next(
         The rollout's progress, or a blocker that stops the whole rollout.
     """
     rollout = steps.rollout
-    budgets = BudgetPrecheck()
     if message := _describe_stop(rollout, upgrades, results):
         return _build_progress(rollout, results, message)
 
@@ -68,7 +67,17 @@ async def admit_next(
         return _wait_for_window(rollout, results, opens)
     if waiting and _is_wave_full(rollout, results, waiting[0].wave):
         return _build_progress(rollout, results, "")
+    return await _admit_waiting(steps, upgrades, results, waiting)
 
+
+async def _admit_waiting(
+    steps: TargetSteps,
+    upgrades: Mapping[str, Upgrade],
+    results: dict[str, TargetStepResult],
+    waiting: list[FrozenTarget],
+) -> RolloutProgress | Blocker:
+    rollout = steps.rollout
+    budgets = BudgetPrecheck()
     cabling = steps.deps.read_cabling() if rollout.plan.keeps_redundant_apart else UnknownCabling()
     if rollout.plan.is_in_waves:
         waiting.sort(key=lambda target: cabling.rank(rollout.get_key(target)))
@@ -88,7 +97,11 @@ async def admit_next(
             reason = "ReservationGranted" if upgrade is None else "PolicyEpochRearmed"
             progress = build_target_progress(target, TargetPhase.ADMITTED, reason, upgrade=upgrade)
             results[target.device_uid] = TargetStepResult(progress)
-            break
+            if not rollout.plan.is_in_waves or _is_wave_full(rollout, results, target.wave):
+                break
+            if spacing.applies:
+                spacing.reloading.add(rollout.get_key(target))
+            continue
 
         # A blocker stops the rollout, makes every target wait, or concerns this target alone.
         if outcome.reason in {RolloutBlockReason.SOURCE_CHANGED, RolloutBlockReason.CHILD_CONFLICT}:
@@ -113,18 +126,12 @@ async def _try_to_admit(
 
 
 def _find_next_opening(steps: TargetSteps) -> datetime | None:
-    """Return when a repeating window opens again, if it is closed or about to close. Otherwise return None.
-
-    A device that is admitted in the last moment would miss the window, and stay locked for the day.
-    """
+    """Return when a repeating window opens again, or None while devices may be admitted."""
     activation = next(iter(steps.stage.activations.values()), None)
     if activation is None or not activation.window.is_daily:
         return None
-
-    window = activation.window
     now = steps.deps.clock.wall()
-    margin = min(_CLOSING_MARGIN, (window.not_after - window.not_before) / 10)
-    start, _ = window.find_period(now + margin)
+    start, _ = activation.window.find_usable_period(now)
     return start if start > now else None
 
 
@@ -168,11 +175,12 @@ async def _read_spacing(steps: TargetSteps, cabling: ReloadCabling) -> _Spacing:
     """Return what the cabling may keep the next target apart from. A copy is kept apart from nothing."""
     plan = steps.rollout.plan
     if not plan.keeps_redundant_apart or (plan.strategy == PREPARE_ONLY and not steps.stage.activations):
-        return _Spacing(cabling, set(), ())
+        return _Spacing(cabling, set(), (), applies=False)
     ledger = await steps.deps.ledger(steps.rollout).read()
     fleet = await steps.deps.read_fleet(steps.rollout) if plan.is_in_waves else None
     unavailable = [member for member in fleet.members if member.unavailable] if fleet else []
-    return _Spacing(cabling, await list_reloading(steps.deps, ledger.reservations), unavailable)
+    reloading = await list_reloading(steps.deps, ledger.reservations)
+    return _Spacing(cabling, reloading - list_given_up(steps.rollout, unavailable), unavailable)
 
 
 def merge_waiting(

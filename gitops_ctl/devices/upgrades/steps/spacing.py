@@ -13,6 +13,7 @@ from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Reservation
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.waves import ReloadCabling
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 
@@ -27,6 +28,14 @@ async def list_reloading(deps: StepDependencies, reservations: Iterable[Reservat
         if upgrade is not None and upgrade.strategy != PREPARE_ONLY:
             devices.add(NamespacedName(upgrade.namespace, upgrade.device_name))
     return devices
+
+
+def list_given_up(rollout: FrozenRollout, members: Iterable[FleetMember]) -> set[NamespacedName]:
+    """Return the devices that are down with the approver's consent.
+
+    One that died in an earlier upgrade keeps its reservation. It holds back its partner, but not each of its neighbors.
+    """
+    return {member.key for member in members if member.is_down} & rollout.accepted_down
 
 
 def check_spacing(cabling: ReloadCabling, device: NamespacedName, reloading: Set[NamespacedName]) -> Blocker | None:

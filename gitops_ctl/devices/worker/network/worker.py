@@ -11,7 +11,7 @@ from typing import Final, Protocol
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory, read_aliases
@@ -26,6 +26,7 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_infor
 
 DRAIN_S: Final = 25.0
 """How long a running upgrade step may continue after `stop`. The next worker settles what is cut off."""
+_PROGRESS: Final = ("targets", "counts", "message", "conditions", "downDevices", "expectedWaves")
 
 
 class UpgradeRunner(Protocol):
@@ -224,8 +225,10 @@ class NetworkWorker:
 
     def _on_rollout_change(self, change: CacheChange[JsonObject]) -> None:
         self._changed.set()
-        for tasks in self._devices.values():
-            tasks.on_rollout_change()
+        names = _list_progressed(*change.values)
+        for key, tasks in self._devices.items():
+            if names is None or key.name in names:
+                tasks.on_rollout_change()
 
     def _on_upgrade_change(self, change: CacheChange[JsonObject]) -> None:
         if change.kind != "modified" or _get_phase(change.old) != _get_phase(change.new):
@@ -238,6 +241,24 @@ class NetworkWorker:
                 tasks = self._devices.get(NamespacedName(change.key.namespace, name))
                 if tasks is not None:
                     tasks.on_rollout_change()
+
+
+def _list_progressed(old: JsonObject | None, new: JsonObject | None) -> set[str] | None:
+    """Return the devices whose progress in a rollout has changed, or None if the change may concern every device.
+
+    A large rollout reports progress thousands of times, and each woken device searches all its targets.
+    """
+    if old is None or new is None or _drop_progress(old) != _drop_progress(new):
+        return None
+    before, after = (
+        {get_str(item, "deviceName"): item for item in get_objects(obj, "status", "targets")} for obj in (old, new)
+    )
+    return {name for name in before.keys() | after.keys() if before.get(name) != after.get(name)}
+
+
+def _drop_progress(rollout: JsonObject) -> JsonObject:
+    metadata = {**get_object(rollout, "metadata"), "resourceVersion": None}
+    return {**rollout, "metadata": metadata, "status": {**get_object(rollout, "status"), **dict.fromkeys(_PROGRESS)}}
 
 
 def _is_served(device: JsonObject | None) -> bool:

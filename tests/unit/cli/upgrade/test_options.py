@@ -56,6 +56,8 @@ def test_an_unclear_or_past_time_is_refused_and_never_means_now(at, until):
         ("--continue", "--at", "22:00"),
         ("--approve", "--exclude", "dist-1"),
         ("--approve", "--cancel"),
+        (__file__, "--repeat"),
+        (__file__, "--until", "2099-01-03 22:00", "--at", "2099-01-01 22:00", "--repeat"),
         (__file__, "--soak", "0s"),
         (__file__, "--checksum", ""),
         (__file__, "--url", "http://images.example.net/image.bin"),

@@ -30,6 +30,11 @@ def test_the_next_period_keeps_the_hours_on_the_local_clock(window, now, start, 
     assert find_bounds(window, at(now)) == (at(start), at(end))
 
 
+@pytest.mark.parametrize(("window", "start"), [(DAILY, "03-30T21:00"), (ONCE, "03-29T21:00")])
+def test_the_last_minute_is_skipped_only_if_the_window_opens_again(window, start):
+    assert parse_reload_window(window).find_usable_period(at("03-30T02:59"))[0] == at(start)
+
+
 def test_a_period_that_lasts_longer_after_the_clock_went_back_is_still_open():
     summer = {**BERLIN, "notBefore": "2030-10-24T20:00:00Z", "notAfter": "2030-10-25T02:00:00Z"}
     assert find_bounds(summer, at("10-29T02:30")) == (at("10-28T21:00"), at("10-29T03:00"))

@@ -393,6 +393,7 @@ def test_a_node_of_a_device_that_does_not_answer_is_not_ready_and_its_worker_liv
         await planes.node()
         await planes.network()
         await planes.harness.ready()
+        neighbors = (await planes.sample())["neighbors"]
         planes.netconf.away.add("access-1")
 
         async def is_lost() -> bool:
@@ -405,6 +406,7 @@ def test_a_node_of_a_device_that_does_not_answer_is_not_ready_and_its_worker_liv
         assert later["spec"]["renewTime"] > lease["spec"]["renewTime"]
         assert not (await planes.sample())["complete"]
         assert (await planes.sample())["unknownReason"]
+        assert (await planes.sample())["lastNeighbors"] == neighbors != []
         planes.netconf.away.clear()
         await planes.harness.ready()
 
@@ -412,6 +414,7 @@ def test_a_node_of_a_device_that_does_not_answer_is_not_ready_and_its_worker_liv
             return (await planes.sample())["complete"] and "unknownReason" not in await planes.sample()
 
         await planes.harness.until(is_complete, what="the next sample is complete")
+        assert "lastNeighbors" not in await planes.sample()
 
     in_planes(tmp_path, scenario)
 

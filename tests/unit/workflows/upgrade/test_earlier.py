@@ -67,3 +67,27 @@ def test_a_hand_written_file_is_never_removed():
 def test_a_request_without_work_ends_a_plan_only_if_it_covers_all_its_switches():
     assert evaluate("Failed", build_plan(), selected=["s1"]) == EarlierRollouts()
     assert evaluate("Failed", build_plan(), selected=["s1", "s2"]) == EarlierRollouts(halted=["old"])
+
+
+def build_nightly_plan(day, hour=22):
+    window = {"notBefore": f"2030-01-{day}T{hour}:00:00Z", "notAfter": f"2030-01-{day}T23:30:00Z", "repeat": "Daily"}
+    return {**build_plan("s1", "s2"), "activationWindow": window, "budgets": {"inWaves": True}}
+
+
+def evaluate_nightly(status, plan, **approval):
+    spec = {"plan": build_nightly_plan(10), "approval": {"planHash": "hash", **approval}}
+    live = {"spec": spec, "status": {"frozenPlan": {"hash": "hash"}, **status}}
+    declared = {"old": DocumentLocation(Path("old.yaml"), HEADER, 0, {"spec": spec})}
+    return judge_earlier(declared, LiveFleet({}, {}, {"old": live}), plan, selected=["s1", "s2"])
+
+
+def test_the_same_hours_on_a_later_day_are_the_same_request_and_other_hours_move_the_night():
+    scheduled = {"phase": "Paused", "conditions": [{"type": "Ready", "reason": "ActivationWindowNotOpen"}]}
+    assert evaluate_nightly(scheduled, build_nightly_plan(12)) == EarlierRollouts(running="old")
+    assert evaluate_nightly(scheduled, build_nightly_plan(12, hour=20)) == EarlierRollouts(halted=["old"])
+
+
+def test_a_request_replaces_an_upgrade_that_waits_for_a_switch_that_went_down_after_its_approval():
+    blocked = {"phase": "Paused", "effectivePolicy": {"epoch": 1}, "downDevices": [{"name": "spare"}]}
+    assert evaluate_nightly(blocked, build_nightly_plan(10)) == EarlierRollouts(halted=["old"])
+    assert evaluate_nightly(blocked, build_nightly_plan(10), acceptedDown=["spare"]) == EarlierRollouts(running="old")

@@ -146,6 +146,17 @@ async def test_a_window_that_is_not_open_is_waited_for(tmp_path):
     harness.journal.close()
 
 
+async def test_a_window_that_repeats_is_waited_for_after_it_has_closed(tmp_path):
+    harness = UpgradeHarness(tmp_path)
+    window = {"notBefore": ago(7200), "notAfter": ago(3600), "repeat": "Daily"}
+    await harness.grant()
+    harness.change(UPGRADES, harness.upgrade()["metadata"]["name"], "spec", "maintenanceWindow", to=window)
+    await denied(harness, "MaintenanceWindowNotOpen")
+    harness.clock.now_s += 22 * 3600
+    await then_succeeds(harness)
+    harness.journal.close()
+
+
 def fail_sibling(harness):
     """Another upgrade of the rollout failed."""
     obj = harness.upgrade()
