@@ -16,7 +16,7 @@ from tests.support.cluster.control_plane import (
     pytest_configure,
 )
 from tests.support.clusters.scheduling.control_planes import peer_plane
-from tests.support.clusters.scheduling.kueue import kueue, kueue_manager
+from tests.support.clusters.scheduling.kueue import kueue, kueue_manager, kueue_release
 from tests.support.clusters.scheduling.nfd import nfd
 from tests.support.devices.access.spacing import spaced_connections, unspaced_connections
 from tests.support.git.forge.gitea import gitea, gitea_unsigned
@@ -34,6 +34,7 @@ __all__ = [
     "kube_user",
     "kueue",
     "kueue_manager",
+    "kueue_release",
     "namespace",
     "newest_control_plane",
     "nfd",

@@ -17,8 +17,9 @@ from gitops_ctl.api.kinds import ALL_KINDS, get_crd_name
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.generate import to_yaml
-from gitops_ctl.lab.demo.chart_objects import DRAIN_FILE, DRAIN_VALUES, MODEL_FILE, MODEL_VALUES
+from gitops_ctl.lab.demo.chart_objects import DRAIN_FILE, DRAIN_VALUES
 from gitops_ctl.server.managed_topology import QUARANTINE_FILE, QUARANTINE_VALUES, TOPOLOGY_FILE, TOPOLOGY_VALUES
+from gitops_ctl.server.model_servers import MODEL_FILE, MODEL_VALUES
 from gitops_ctl.server.network_controllers import CONTROLLER_FILE, CONTROLLER_VALUES
 from gitops_ctl.workflows.crds import list_needed_crds
 

@@ -11,6 +11,7 @@ import os
 import re
 import sys
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
@@ -21,12 +22,15 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_strings
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.kubeconfig import load_context_from_files
 from gitops_ctl.server.manager import build_manager_spec
+from gitops_ctl.server.model_servers import build_model_arguments, fetch_model_namespaces
 from gitops_ctl.server.processes import RestartingProcess, read_log_tail
 from gitops_ctl.server.state import SystemDirectory, get_state_home
 from gitops_ctl.server.supervisor import is_running, spawn_detached
@@ -37,7 +41,7 @@ _TOKEN_S: Final = 24 * 3600
 _RENEW_S: Final = 600.0
 _POLL_S: Final = 0.05
 _KUBECONFIG: Final = "manager.kubeconfig"
-_LOGIN: Final = "administrator.json"
+_JOB: Final = "job.json"
 _TOKEN: Final = "manager.token"  # noqa: S105 - a file name
 
 
@@ -53,10 +57,20 @@ def list_manager_directories() -> list[SystemDirectory]:
 
 def read_login(directory: SystemDirectory) -> tuple[Path, str] | None:
     """Return the kubeconfig and the context with which the manager was last started, if that is recorded."""
-    if not (file := directory.certs / _LOGIN).is_file():
-        return None
-    kubeconfig, context = json.loads(file.read_bytes())
-    return Path(kubeconfig), context
+    job = _read_job(directory)
+    return (Path(get_str(job, "kubeconfig")), get_str(job, "context")) if job else None
+
+
+def read_model_namespaces(directory: SystemDirectory) -> frozenset[str]:
+    """Return the namespaces for model servers with which the manager was last started."""
+    return frozenset(get_strings(_read_job(directory), "modelNamespaces"))
+
+
+def _read_job(directory: SystemDirectory) -> JsonObject:
+    """Return how the manager was last started. Earlier releases did not record it."""
+    file = directory.certs / _JOB
+    job: JsonObject = json.loads(file.read_bytes()) if file.is_file() else {}
+    return job
 
 
 async def start_manager(client: KubeClient, directory: SystemDirectory, *, kubeconfig: Path, context: str) -> None:
@@ -72,7 +86,9 @@ async def start_manager(client: KubeClient, directory: SystemDirectory, *, kubec
         "current-context": "manager",
     }
     write_private(directory.certs / _KUBECONFIG, yaml.safe_dump(config).encode())
-    write_private(directory.certs / _LOGIN, json.dumps([str(kubeconfig), context]).encode())
+    namespaces = sorted(await fetch_model_namespaces(client))
+    job = {"kubeconfig": str(kubeconfig), "context": context, "modelNamespaces": namespaces}
+    write_private(directory.certs / _JOB, json.dumps(job).encode())
 
     log = directory.logs / "supervisor.log"
     pid = spawn_detached(__name__, json.dumps([str(directory.path), str(kubeconfig), context]), log=log)
@@ -106,6 +122,7 @@ async def _supervise(job: str) -> None:
     directory = SystemDirectory(Path(path))
     stopping = watch_shutdown_signals()
     spec = build_manager_spec(directory, directory.certs / _KUBECONFIG)
+    spec = replace(spec, argv=(*spec.argv, *build_model_arguments(read_model_namespaces(directory))))
     manager = RestartingProcess(spec, clock=SystemClock(), on_change=lambda _pid, _before: None)
 
     with directory.lock():

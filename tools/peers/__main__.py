@@ -22,12 +22,12 @@ from gitops_ctl.server.programs.manifests import fetch_module_files
 from gitops_ctl.server.programs.recipes import KWOK
 from tools.peers.beside import run_beside
 from tools.peers.descriptions import GITHUB, load_description
-from tools.peers.kueue_manager import KUEUE_MANAGER, KUEUE_WEBHOOKS
+from tools.peers.kueue_manager import OLDEST_KUEUE
 from tools.peers.signing_tools import install_signing_tools
 from tools.peers.sops import SOPS
 
 # What the most tests wait for comes first.
-_COMPILED = (KWOK, NFD, KUEUE, KUEUE_MANAGER)
+_COMPILED = (KWOK, NFD, KUEUE, OLDEST_KUEUE.manager)
 
 
 async def fetch_quick(progress: ProgressDisplay) -> int:
@@ -49,7 +49,7 @@ async def build_all(progress: ProgressDisplay) -> int:
     for recipe in _COMPILED:
         programs += len(await ProgramBuilder(progress=progress).ensure_programs((recipe,)))
     files = 0
-    for published in (KUEUE_CRDS, KUEUE_WEBHOOKS, NFD_CRDS, STAGES):
+    for published in (KUEUE_CRDS, OLDEST_KUEUE.webhooks, NFD_CRDS, STAGES):
         progress.update(f"manifests of {published.module}")
         files += len(await fetch_module_files(published))
     for description in (GITHUB,):

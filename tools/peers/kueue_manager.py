@@ -6,7 +6,8 @@ range of Services that are loopback addresses: the published configurations are 
 """
 
 import asyncio
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Final
 
@@ -17,11 +18,31 @@ from gitops_ctl.lab.programs.kueue import KUEUE, KUEUE_CRDS
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
+from gitops_ctl.server.programs.recipes import Recipe
 
-KUEUE_MANAGER: Final = replace(KUEUE, programs={"kueue": "sigs.k8s.io/kueue/cmd/kueue"}, memory_bytes=2 * 1024**3)
-KUEUE_WEBHOOKS: Final = ModuleFiles(
-    KUEUE.directory, KUEUE.module, KUEUE.version, ("config/components/webhook/manifests.yaml",)
-)
+
+@dataclass(frozen=True, slots=True)
+class KueueRelease:
+    """The programs and published files of one release. `minimal` builds the program without webhooks and integrations."""
+
+    minimal: Recipe
+
+    @property
+    def manager(self) -> Recipe:
+        return replace(self.minimal, programs={"kueue": "sigs.k8s.io/kueue/cmd/kueue"}, memory_bytes=2 * 1024**3)
+
+    @property
+    def crds(self) -> ModuleFiles:
+        return replace(KUEUE_CRDS, directory=self.minimal.directory, version=self.minimal.version)
+
+    @property
+    def webhooks(self) -> ModuleFiles:
+        return replace(self.crds, patterns=("config/components/webhook/manifests.yaml",))
+
+
+OLDEST_KUEUE: Final = KueueRelease(KUEUE)
+NEWEST_KUEUE: Final = KueueRelease(replace(KUEUE, name="kueue-newest", modules=Path(__file__).with_name("modules")))
+"""A module proxy may not list this version, but serves it by its exact number."""
 NAMESPACE: Final = "kueue-system"
 SERVICE: Final = "kueue-webhook-service"
 SECRET: Final = "kueue-webhook-server-cert"
@@ -36,17 +57,23 @@ _CONVERTED: Final = ("clusterqueues", "cohorts", "localqueues", "multikueueclust
 _TARGET: Final = {"namespace": NAMESPACE, "name": SERVICE, "port": PORT}
 
 
-async def find_kueue_manager(*, progress: ProgressDisplay) -> Path:
-    """The program from the cache, built first when it is missing.
+async def find_kueue_program(recipe: Recipe, *, progress: ProgressDisplay) -> Path:
+    """The recipe's program from the cache, built first when it is missing.
 
     Raises:
         GitopsError: as `Builder.programs`.
     """
-    return (await ProgramBuilder(progress=progress).ensure_programs((KUEUE_MANAGER,)))["kueue"]
+    (program,) = (await ProgramBuilder(progress=progress).ensure_programs((recipe,))).values()
+    return program
 
 
-def manager_process(program: Path, *, kubeconfig: Path, directory: Path, pods: bool = False) -> ProcessSpec:
-    """Its process; configuration and certificates are written into `directory`. `pods` adds the Pod integration."""
+def manager_process(
+    program: Path, *, kubeconfig: Path, directory: Path, pods: bool = False, gates: Sequence[str] = ()
+) -> ProcessSpec:
+    """Its process; configuration and certificates are written into `directory`. `pods` adds the Pod integration.
+
+    `gates` are feature gates to turn on.
+    """
     configuration = {
         "apiVersion": "config.kueue.x-k8s.io/v1beta2",
         "kind": "Configuration",
@@ -59,12 +86,12 @@ def manager_process(program: Path, *, kubeconfig: Path, directory: Path, pods: b
     }
     file = directory / "kueue.yaml"
     file.write_text(yaml.safe_dump(configuration))
-    gates = "--feature-gates=VisibilityOnDemand=false,MultiKueue=false"
-    flags = (f"--config={file}", f"--kubeconfig={kubeconfig}", gates, "--zap-log-level=2")
+    features = ",".join(["VisibilityOnDemand=false", "MultiKueue=false", *(f"{gate}=true" for gate in gates)])
+    flags = (f"--config={file}", f"--kubeconfig={kubeconfig}", f"--feature-gates={features}", "--zap-log-level=2")
     return ProcessSpec("kueue-manager", (str(program), *flags), directory / "kueue-manager.log")
 
 
-def manager_objects(*, pods: bool = False) -> list[dict[str, Any]]:
+def manager_objects(release: KueueRelease, *, pods: bool = False) -> list[dict[str, Any]]:
     """What has to be there before it starts, in the order in which it can be applied.
 
     Raises:
@@ -81,8 +108,8 @@ def manager_objects(*, pods: bool = False) -> list[dict[str, Any]]:
             "metadata": {"name": SECRET, "namespace": NAMESPACE},
         },
         {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": service},
-        *[_converting(tree) for tree in _load_objects(KUEUE_CRDS)],
-        *[_configured(tree, _GROUPS | {""} if pods else _GROUPS) for tree in _load_objects(KUEUE_WEBHOOKS)],
+        *[_converting(tree) for tree in _load_objects(release.crds)],
+        *[_configured(tree, _GROUPS | {""} if pods else _GROUPS) for tree in _load_objects(release.webhooks)],
     ]
 
 

@@ -30,6 +30,7 @@ class _ImportOptions:
     levels: tuple[str, ...]
     selector: str | None
     job_namespaces: tuple[str, ...]
+    model_namespaces: tuple[str, ...]
     queue_prefix: str
     dry_run: bool
     nodes: Path | None
@@ -61,6 +62,12 @@ def topology() -> None:
     "job_namespaces",
     multiple=True,
     help="Namespace that gets a LocalQueue for each queue. Repeatable. Default: default.",
+)
+@click.option(
+    "--model-namespace",
+    "model_namespaces",
+    multiple=True,
+    help="Namespace in which ModelDeployments may run. It gets LocalQueues too. Repeatable.",
 )
 @click.option("--queue-prefix", default="", help="Put this before the names of new queues, which are gpu and cpu.")
 @click.option("--dry-run", is_flag=True, help="Print the documents, and change nothing.")
@@ -110,6 +117,7 @@ def _parse_choices(options: _ImportOptions) -> ImportChoices:
         selector=None if options.selector is None else _parse_selector(options.selector),
         queue_prefix=options.queue_prefix,
         job_namespaces=[validate_namespace(name) for name in options.job_namespaces if name],
+        model_namespaces=[validate_namespace(name) for name in options.model_namespaces if name],
     )
 
 

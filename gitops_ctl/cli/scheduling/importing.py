@@ -19,6 +19,7 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.scheduling.import_report import format_effect, format_racks, format_usage
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides, read_manager_options
 from gitops_ctl.cli.setup.manager import ManagerSetup, plan_manager
+from gitops_ctl.cli.setup.model_servers import ModelServerSetup, plan_model_servers
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
 from gitops_ctl.clusters.scheduling.explain.checkout import load_checkout_documents
@@ -78,16 +79,23 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
     target = ClusterTarget(cluster.kubeconfig, cluster.context, "")
     host = run_async(load_cluster_config(target, with_credentials=False)).host
 
-    async def prepare(client: KubeClient) -> tuple[_Draft, ManagerSetup]:
+    async def prepare(client: KubeClient) -> tuple[_Draft, ManagerSetup, ModelServerSetup]:
         await setup.inspect(client)
         setup.require_same_cluster(cluster)
-        draft = _draft_files(request, choices, *await _read_cluster(client))
+        live, options = await _read_cluster(client)
+        draft = _draft_files(request, choices, live, options)
         await require_prerequisites(client, draft.plan, draft.files)
-        return draft, await plan_manager(client, cluster, host=host, image=image, url=setup.tenant.url)
+        manager = await plan_manager(client, cluster, host=host, image=image, url=setup.tenant.url)
+        requested = choices.model_namespaces
+        return (
+            draft,
+            manager,
+            await plan_model_servers(client, manager, options, requested=requested, sync=request.namespace),
+        )
 
-    draft, manager = run_with_client(target, prepare)
+    draft, manager, models = run_with_client(target, prepare)
     setup.plan_files(draft.files.contents)
-    steps = [*manager.describe(f"the cluster {host}"), *setup.describe(f"the cluster {host}")]
+    steps = [*manager.describe(f"the cluster {host}"), *models.describe(), *setup.describe(f"the cluster {host}")]
     nodes = pluralize(len(draft.plan.nodes), "Node")
     if setup.files:
         steps.append(f"have the manager of {host} label {nodes}, and write the flavors and quotas of the queues")
@@ -95,10 +103,12 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
     setup.commit(f"Import the racks of {nodes}", cluster=cluster)
 
     async def apply(client: KubeClient) -> None:
+        await models.grant(client)
         await manager.apply(client, cluster)
+        await models.update_manager(client, manager, cluster)
         if manager.directory.is_locked():
             echo(f"The manager runs on this machine. To stop it: {manager.directory.format_command('down')}", err=True)
-        await setup.follow(client, kinds=_KINDS)
+        await setup.follow(client, kinds=_KINDS, more=models.resources)
         _require_consents(draft)
         require_usable_nodes(draft.plan, draft.files)
         await wait_for_queues(client, draft.expected, draft.files, timeout_s=request.timeout_s)

@@ -15,6 +15,7 @@ from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import LEASE
 from gitops_ctl.server.cluster_manager import get_manager_directory, start_manager
 from gitops_ctl.server.manager import install_product
+from gitops_ctl.server.model_servers import build_model_arguments, fetch_model_namespaces
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
 from gitops_ctl.workflows.bootstrap.crd_plan import CrdPlan, plan_crds
@@ -58,9 +59,11 @@ class ManagerSetup:
             await start_manager(client, self.directory, kubeconfig=cluster.kubeconfig, context=cluster.context)
             return
         await stop_supervisor(self.directory)
+        arguments = build_model_arguments(await fetch_model_namespaces(client))
         for obj in load_product_objects():
             if obj["kind"] == "Deployment":
-                await force_apply(client, RestMapper(client), obj=with_image(obj, self.image), manager=PRODUCT_MANAGER)
+                deployment = with_image(obj, self.image, more_arguments=arguments)
+                await force_apply(client, RestMapper(client), obj=deployment, manager=PRODUCT_MANAGER)
 
 
 async def plan_manager(

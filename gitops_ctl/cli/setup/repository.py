@@ -29,6 +29,7 @@ from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.bootstrap.install import build_sync
 from gitops_ctl.workflows.bootstrap.permissions import list_resources
+from gitops_ctl.workflows.bootstrap.rbac import Resources
 from gitops_ctl.workflows.bootstrap.update import ExistingObjects, fetch_existing
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster, record_checkout_cluster
 from gitops_ctl.workflows.checkout.repository import find_user_repository, push_branch
@@ -181,11 +182,17 @@ class RepositorySetup:
             push_branch(self._repository, self.tenant.url)
 
     async def follow(
-        self, client: KubeClient, *, secrets: Sequence[JsonObject] = (), kinds: Collection[str] = ()
+        self,
+        client: KubeClient,
+        *,
+        secrets: Sequence[JsonObject] = (),
+        kinds: Collection[str] = (),
+        more: Resources | None = None,
     ) -> None:
         """Apply the GitSource, the Sync, its permissions and `secrets`, and wait until HEAD is applied.
 
-        An existing Sync gets further permissions only for objects of `kinds`, because HEAD is not verified yet.
+        An existing Sync gets further permissions only for objects of `kinds`, because HEAD is not verified yet,
+        and for the objects `more`.
         """
         tenant = self.tenant
         with open_checkout(self.checkout) as checkout:
@@ -193,7 +200,9 @@ class RepositorySetup:
             tree = checkout.store.links(head).tree
             declared = list_resources(checkout.store, tree, path=tenant.path, target_namespace="")
             resources = {item: resource for item, resource in declared.items() if item.kind in kinds}
-            await apply_tenant(client, checkout, tenant, self._existing, TenantNeeds(resources, secrets))
+            await apply_tenant(
+                client, checkout, tenant, self._existing, TenantNeeds({**resources, **(more or {})}, secrets)
+            )
 
         paths = (GIT_SOURCE.path(tenant.namespace, tenant.source), SYNC.path(tenant.namespace, tenant.sync))
         await request_comparisons(client, paths, make_request_token(client.clock))

@@ -142,10 +142,14 @@ def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
 
 
 def summarize_model(obj: JsonObject) -> JsonObject:
-    """Return the row of a ModelDeployment."""
+    """Return the row of a ModelDeployment. It also says if Pods missed the Nodes that hold the model."""
+    message = get_str(get_ready_condition(obj), "message", default="no status yet; check that the manager runs")
+    preference = get_condition(get_object(obj, "status"), "ModelPreferred") or EMPTY
+    if get_str(preference, "status") == "False":
+        message += f"; {get_str(preference, 'message')}"
     return {
         **build_row(resources.MODEL_DEPLOYMENT, obj),
-        "message": get_str(get_ready_condition(obj), "message", default="no status yet; check that the manager runs"),
+        "message": message,
         "roles": list(get_objects(obj, "status", "roles")),
         "waiting": list(get_objects(obj, "status", "waiting")),
     }

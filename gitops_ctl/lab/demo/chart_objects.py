@@ -8,7 +8,5 @@ from typing import Final
 
 from gitops_ctl.server.managed_topology import PLACEHOLDER, TOPOLOGY_VALUES
 
-MODEL_VALUES: Final = {"scheduling": {"options": {"model-namespaces": [PLACEHOLDER]}}}
-MODEL_FILE: Final = Path(__file__).with_name("model-deployments.yaml")
 DRAIN_VALUES: Final = {"managedTopology": {**TOPOLOGY_VALUES["managedTopology"], "drainNamespaces": [PLACEHOLDER]}}
 DRAIN_FILE: Final = Path(__file__).with_name("drain.yaml")

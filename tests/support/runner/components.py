@@ -12,6 +12,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Coroutine, Generator
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -19,14 +20,13 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.progress import LineProgress, stderr_progress
-from gitops_ctl.lab.programs.kueue import find_kueue
 from gitops_ctl.lab.programs.nfd import find_nfd
 from gitops_ctl.server.cluster.kwok import find_kwok
 from gitops_ctl.server.forge.gitea import build_gitea, find_gitea
 from gitops_ctl.server.programs.binaries import build_binaries, find_binaries
 from gitops_ctl.server.programs.conda import is_supported_platform
-from tests.support.runner.needs import may_use_server, needs_compiler, prefers_newest, uses
-from tools.peers.kueue_manager import find_kueue_manager
+from tests.support.runner.needs import choose_kueue, may_use_server, needs_compiler, prefers_newest, uses
+from tools.peers.kueue_manager import NEWEST_KUEUE, OLDEST_KUEUE, KueueRelease, find_kueue_program
 from tools.peers.signing_tools import install_signing_tools
 
 _ONLY_FOR_SLOW = ("chromedriver", "gcc", "go", "netconfd", "promtool")
@@ -49,8 +49,20 @@ def needs_newest_gitea(item: pytest.Item) -> bool:
 
 
 def needs_newest_kubernetes(item: pytest.Item) -> bool:
-    """The mark `needs("newest")` on a test of Gitea means the newest Gitea."""
-    return prefers_newest(item.config) and not uses(item, "gitea")
+    """The mark `needs("newest")` on a test of Gitea or Kueue means the newest release of that."""
+    return prefers_newest(item.config) and not uses(item, "gitea", "kueue")
+
+
+def _list_kueue_components(name: str, release: KueueRelease) -> tuple[Component, ...]:
+    def is_needed(prefix: str, item: pytest.Item) -> bool:
+        return choose_kueue(item.config) is release and uses(item, prefix)
+
+    return (
+        Component(name, partial(is_needed, "kueue"), partial(find_kueue_program, release.minimal)),
+        Component(
+            f"manager of {name}", partial(is_needed, "kueue_manager"), partial(find_kueue_program, release.manager)
+        ),
+    )
 
 
 COMPONENTS = (
@@ -58,15 +70,17 @@ COMPONENTS = (
     Component("forge", lambda item: uses(item, "gitea"), find_gitea),
     Component("kwok", lambda item: uses(item, "kwok"), find_kwok),
     Component("nfd", lambda item: uses(item, "nfd"), find_nfd),
-    Component("kueue", lambda item: uses(item, "kueue"), find_kueue),
-    Component("manager of kueue", lambda item: uses(item, "kueue_manager"), find_kueue_manager),
+    *_list_kueue_components("kueue", OLDEST_KUEUE),
+    *_list_kueue_components("newest kueue", NEWEST_KUEUE),
     Component("newest forge", needs_newest_gitea, build_gitea),
     Component("newest Kubernetes", needs_newest_kubernetes, build_binaries),
 )
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--newest", action="store_true", help="test with the newest Kubernetes and Gitea; compiles them")
+    parser.addoption(
+        "--newest", action="store_true", help="test with the newest Kubernetes, Gitea and Kueue; compiles them"
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -117,7 +131,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def _fits_releases(item: pytest.Item) -> bool:
     if prefers_newest(item.config):
-        return uses(item, "newest", "either", "gitea")
+        # The demo always runs the Kueue that the product pins.
+        return uses(item, "newest", "either", "gitea") or (uses(item, "kueue") and not item.get_closest_marker("e2e"))
     return not uses(item, "newest")
 
 

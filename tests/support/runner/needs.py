@@ -2,6 +2,8 @@
 
 import pytest
 
+from tools.peers.kueue_manager import NEWEST_KUEUE, OLDEST_KUEUE, KueueRelease
+
 _SERVER_MARKS = ("cluster", "contract", "peers", "e2e")
 _COMPILED = ("kwok", "nfd", "kueue", "newest")
 
@@ -24,5 +26,9 @@ def needs_compiler(item: pytest.Item) -> bool:
 
 
 def prefers_newest(config: pytest.Config) -> bool:
-    """Whether the tests that can use either release of Kubernetes or Gitea get the newest, and not the packaged one."""
+    """Whether the tests that can use either release of Kubernetes, Gitea or Kueue get the newest."""
     return config.getoption("newest")
+
+
+def choose_kueue(config: pytest.Config) -> KueueRelease:
+    return NEWEST_KUEUE if prefers_newest(config) else OLDEST_KUEUE

@@ -50,7 +50,7 @@ def check(tmp_path, monkeypatch, capsys):
 
 
 def test_valid_documents_pass(check):
-    (example,) = re.findall(r"```yaml\n(apiVersion: gitops-ctl.dev.*?)```", HOWTO.read_text(), re.DOTALL)
+    (example,) = re.findall(r"```yaml title=\S+\n(apiVersion: gitops-ctl.dev.*?)```", HOWTO.read_text(), re.DOTALL)
     assert check(DOCUMENT) == check(example) == (0, [])
 
 

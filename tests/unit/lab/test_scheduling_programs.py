@@ -6,7 +6,7 @@ import yaml
 
 from gitops_ctl.lab.programs.kueue import KUEUE, build_kueue_process
 from gitops_ctl.lab.programs.nfd import NFD, NFD_NAMESPACE, build_nfd_process
-from tools.peers.kueue_manager import ADDRESS, KUEUE_MANAGER, manager_process
+from tools.peers.kueue_manager import ADDRESS, NEWEST_KUEUE, OLDEST_KUEUE, manager_process
 
 
 def test_nfd_master_listens_nowhere_and_knows_its_namespace_and_node(tmp_path: Path) -> None:
@@ -34,5 +34,5 @@ def test_the_full_manager_serves_webhooks_on_a_loopback_address_only(tmp_path: P
 
 
 def test_versions_are_pinned_and_the_manager_is_built_apart() -> None:
-    assert (NFD.version, KUEUE.version, KUEUE_MANAGER.version) == ("v0.19.0", "v0.17.0", "v0.17.0")
-    assert KUEUE.key() != KUEUE_MANAGER.key()
+    assert (NFD.version, KUEUE.version, NEWEST_KUEUE.manager.version) == ("v0.19.0", "v0.17.0", "v0.19.2")
+    assert KUEUE.key() != OLDEST_KUEUE.manager.key()

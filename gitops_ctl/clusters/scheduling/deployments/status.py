@@ -32,7 +32,8 @@ PARKED: Final = DeploymentObstacle(
 )
 NOT_ENABLED: Final = DeploymentObstacle(
     "NamespaceNotEnabled",
-    "the manager may not create Pods in this namespace; add it to scheduling.options.model-namespaces in the chart",
+    "the manager may not create Pods in this namespace; run `gitops-ctl topology import --model-namespace NAMESPACE`, "
+    "or with Helm add it to scheduling.options.model-namespaces",
     is_stalled=True,
 )
 
@@ -149,7 +150,8 @@ def _build_preference_condition(replicas: Sequence[Replica]) -> Condition:
         return Condition("ModelPreferred", "True", "OnModelNodes", f"{len(placed)} Pods are on Nodes with the model")
     message = (
         f"{placed.count(False)} of {len(placed)} Pods are not on the Nodes with the model. Either those had no room, or the "
-        "preference is not in effect: a topology-aware queue needs Kueue 0.18 with TASRespectNodeAffinityPreferred"
+        "preference is not in effect: a topology-aware queue needs Kueue 0.18 or newer with its feature gate "
+        "TASRespectNodeAffinityPreferred, which is off by default"
     )
     return Condition("ModelPreferred", "False", "PlacedElsewhere", message)
 

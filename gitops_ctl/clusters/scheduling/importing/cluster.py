@@ -35,7 +35,7 @@ async def require_prerequisites(client: KubeClient, plan: ImportPlan, files: Top
         raise Refused(message, code=ErrorCode.USAGE, hint="install it, alone or with NVIDIA's GPU Operator")
     for item in map(ObjectId.from_object, files.added):
         if item.kind == "LocalQueue" and await client.find(NAMESPACE.path(name=item.namespace)) is None:
-            hint = f"run `kubectl create namespace {item.namespace}`, or correct --job-namespace"
+            hint = f"run `kubectl create namespace {item.namespace}`, or correct its name in the options"
             raise Refused(f"there is no namespace {item.namespace}", code=ErrorCode.USAGE, hint=hint)
 
 

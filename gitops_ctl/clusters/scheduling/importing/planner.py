@@ -41,6 +41,7 @@ class ImportChoices:
     selector: JsonObject | None = None
     queue_prefix: str = ""
     job_namespaces: Sequence[str] = ()
+    model_namespaces: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,7 +195,7 @@ def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: Im
             files.add_local_queue(name, "default")
 
     for queue in _list_queues(files):
-        for namespace in choices.job_namespaces:
+        for namespace in (*choices.job_namespaces, *choices.model_namespaces):
             files.add_local_queue(queue.id.name, namespace)
 
 

@@ -14,7 +14,7 @@ from yaml._yaml import CParser
 
 MAX_BYTES: Final = 2**20
 """The size limit of a snapshot."""
-_FIELDS: Final = ("apiVersion", "revision", "nodes")
+_FIELDS: Final = ("apiVersion", "kind", "revision", "nodes")
 _NULLS: Final = frozenset({"", "~", "null", "Null", "NULL"})
 _MAX_DEPTH: Final = 16
 _MERGE: Final = "<<"
@@ -87,6 +87,7 @@ class TopologySnapshot:
     revision: str
     nodes: Mapping[str, Mapping[str, str]] | None
     positions: Mapping[Path, SnapshotPosition] = field(default_factory=dict, repr=False)
+    kind: str = ""
 
     def position(self, *path: str) -> SnapshotPosition:
         """Return the position of a field, or of its nearest ancestor."""
@@ -262,6 +263,7 @@ class _SnapshotBuilder:
             self._text(entries.get("revision")),
             None if nodes is None or _is_null(nodes[1]) else self._nodes(nodes[1]),
             self._positions,
+            kind=self._text(entries.get("kind")),
         )
 
     def _nodes(self, node: _Node) -> Mapping[str, Mapping[str, str]]:

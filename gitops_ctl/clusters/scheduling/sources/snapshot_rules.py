@@ -14,6 +14,7 @@ from gitops_ctl.clusters.scheduling.names import (
     PROFILE,
     READ_ONLY_PARENTS,
     TOPOLOGY,
+    WORKER_API_VERSION,
     is_blank,
     is_label_key,
     is_label_value,
@@ -31,6 +32,8 @@ from gitops_ctl.core.name_formats import is_subdomain
 ALLOW_NODE_DROP: Final = "gitops-ctl.dev/allow-node-drop"
 """Annotation on a TopologySource in Git that approves one drop. Its value is the digest of the drop."""
 SNAPSHOT_API_VERSION: Final = f"{TOPOLOGY}/v1alpha1"
+_UPSTREAM_KIND: Final = "TopologySourceConfiguration"
+"""The header that gpustack-operator documents for the same content."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,8 +155,10 @@ def is_writable(key: str, write_prefix: str) -> bool:
 def _check_content(
     snapshot: TopologySnapshot, scope: SourceScope, options: SchedulingOptions
 ) -> Iterator[SnapshotProblem]:
-    if snapshot.api_version != SNAPSHOT_API_VERSION:
+    if (snapshot.api_version, snapshot.kind) not in ((SNAPSHOT_API_VERSION, ""), (WORKER_API_VERSION, _UPSTREAM_KIND)):
         message = f"apiVersion must be {SNAPSHOT_API_VERSION}"
+        if snapshot.kind or snapshot.api_version == WORKER_API_VERSION:
+            message += f" without a kind, or {WORKER_API_VERSION} with the kind {_UPSTREAM_KIND}"
         yield SnapshotProblem(SnapshotRule.API_VERSION, message, position=snapshot.position("apiVersion"))
     if is_blank(snapshot.revision):
         yield SnapshotProblem(

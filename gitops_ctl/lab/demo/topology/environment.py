@@ -24,7 +24,6 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, g
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.lab.demo.chart_objects import MODEL_FILE
 from gitops_ctl.lab.demo.driver import DemoDriver
 from gitops_ctl.lab.demo.environment import DEMO_MANAGER, DemoCluster, DemoEnvironment
 from gitops_ctl.lab.demo.repository import DemoRepository, create_plain_repository
@@ -38,6 +37,7 @@ from gitops_ctl.lab.programs.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_proce
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.managed_topology import load_rendered_objects
 from gitops_ctl.server.manager import build_manager_process, install_product
+from gitops_ctl.server.model_servers import MODEL_FILE
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
 
 QUEUE: Final = "epyc"

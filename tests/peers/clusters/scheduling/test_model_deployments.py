@@ -25,7 +25,7 @@ from tests.support.waiting import until
 from tools.render_install import chart_objects
 
 __all__ = ["kueue_pod_plane", "kwok", "people"]
-pytestmark = [pytest.mark.peers, pytest.mark.slow]
+pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.exclusive("kueue pods")]
 
 RACK = "example.net/rack"
 PROFILE = "topology.gpustack.ai/profile"
@@ -253,7 +253,7 @@ async def test_roles_are_admitted_together_or_not_at_all(model_namespace: ModelN
 
 
 async def test_nodes_that_hold_the_model_are_preferred(model_namespace: ModelNamespace) -> None:
-    """The queue has no topology, so kube-scheduler chooses. Kueue 0.17 would choose without reading the preference."""
+    """The queue has no topology, so kube-scheduler chooses. Without its feature gate, Kueue would ignore the preference."""
     digests = {node: f"sha256:{str(number) * 64}" for number, node in enumerate(("gpu-c2", "gpu-a2", "gpu-b1"))}
     for node, digest in digests.items():
         drivers = [{"name": "model.csi.gpustack.ai", "nodeID": node}]
@@ -279,7 +279,7 @@ async def test_nodes_that_hold_the_model_are_preferred(model_namespace: ModelNam
     ]
     assert term["preference"]["matchExpressions"] == [{"key": HOSTNAME, "operator": "In", "values": ["gpu-a2"]}]
 
-    # In the topology-aware queue, Kueue 0.17 packs the Pods, although their Nodes have room.
+    # In the topology-aware queue, Kueue without the gate packs the Pods, although their Nodes have room.
     for node, digest in digests.items():
         await model_namespace.put(
             model_namespace.build(build_role("main"), name=f"aware-{node}", modelDigests=[digest])

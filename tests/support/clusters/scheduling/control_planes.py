@@ -18,7 +18,7 @@ import yaml
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.progress import stderr_progress
-from gitops_ctl.lab.programs.kueue import KUEUE_CRDS, build_kueue_process
+from gitops_ctl.lab.programs.kueue import build_kueue_process
 from gitops_ctl.lab.programs.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.cluster.kwok import Kwok
@@ -31,6 +31,7 @@ from gitops_ctl.server.supervisor import start_supervisor, stop_supervisor
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.clusters.scheduling.nfd import node_feature
 from tests.support.waiting import block_until
+from tools.peers.kueue_manager import KueueRelease
 
 WORKER_NAMESPACE = "gpustack-system"
 HOME = "nfd-home"
@@ -191,9 +192,11 @@ def stopped_plane(plane: ControlPlaneHandle) -> None:
     asyncio.run(stop_supervisor(plane.directory))
 
 
-def _running(plane: ControlPlaneHandle, *, nfd: Path, kueue: Path, kwok: bool) -> Iterator[TopologyPlane]:
+def _running(
+    plane: ControlPlaneHandle, *, nfd: Path, kueue: Path, release: KueueRelease, kwok: bool
+) -> Iterator[TopologyPlane]:
     """Both components on a control plane that is ready; ended afterwards, with their logs where pytest shows them."""
-    install_definitions(plane, load_published_objects(NFD_CRDS, KUEUE_CRDS))
+    install_definitions(plane, load_published_objects(NFD_CRDS, release.crds))
     for name in (NFD_NAMESPACE, WORKER_NAMESPACE):
         plane.request("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
     # Users of their own, so that the audit log tells who did what.
@@ -220,25 +223,27 @@ def _running(plane: ControlPlaneHandle, *, nfd: Path, kueue: Path, kwok: bool) -
 
 
 @pytest.fixture(scope="module")
-def peer_plane(nfd: Path, kueue: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[TopologyPlane]:
+def peer_plane(
+    nfd: Path, kueue: Path, kueue_release: KueueRelease, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[TopologyPlane]:
     """Without controllers, for one module."""
     plane = started_plane(
         tmp_path_factory.mktemp("peers") / "plane", ControlPlaneOptions(durable=False, controllers=False)
     )
     try:
-        yield from _running(plane, nfd=nfd, kueue=kueue, kwok=False)
+        yield from _running(plane, nfd=nfd, kueue=kueue, release=kueue_release, kwok=False)
     finally:
         stopped_plane(plane)
 
 
 @pytest.fixture(scope="module")
 def topology_plane(
-    nfd: Path, kueue: Path, kwok: Kwok, tmp_path_factory: pytest.TempPathFactory
+    nfd: Path, kueue: Path, kueue_release: KueueRelease, kwok: Kwok, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[TopologyPlane]:
     """With controllers and kwok, for one module."""
     options = ControlPlaneOptions(durable=False, audit=True, nodes=1, node_names=(HOME,), event_ttl="10m")
     plane = started_plane(tmp_path_factory.mktemp("topology") / "plane", options, kwok=kwok)
     try:
-        yield from _running(plane, nfd=nfd, kueue=kueue, kwok=True)
+        yield from _running(plane, nfd=nfd, kueue=kueue, release=kueue_release, kwok=True)
     finally:
         stopped_plane(plane)

@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.progress import stderr_progress
-from gitops_ctl.lab.programs.kueue import find_kueue
 from tests.doubles.kueue_objects import condition, set_condition
-from tools.peers.kueue_manager import find_kueue_manager
+from tests.support.runner.needs import choose_kueue
+from tools.peers.kueue_manager import KueueRelease, find_kueue_program
 
 API_VERSION = "kueue.x-k8s.io/v1beta2"
 BASE = f"/apis/{API_VERSION}"
@@ -23,15 +23,21 @@ HOSTNAME = "kubernetes.io/hostname"
 
 
 @pytest.fixture(scope="session")
-def kueue() -> Path:
-    """The small program, built when it is missing."""
-    return asyncio.run(find_kueue(progress=stderr_progress()))
+def kueue_release(pytestconfig: pytest.Config) -> KueueRelease:
+    """The oldest supported release, or with `--newest` the newest."""
+    return choose_kueue(pytestconfig)
 
 
 @pytest.fixture(scope="session")
-def kueue_manager() -> Path:
+def kueue(kueue_release: KueueRelease) -> Path:
+    """The small program, built when it is missing."""
+    return asyncio.run(find_kueue_program(kueue_release.minimal, progress=stderr_progress()))
+
+
+@pytest.fixture(scope="session")
+def kueue_manager(kueue_release: KueueRelease) -> Path:
     """The full manager with its webhooks, built when it is missing."""
-    return asyncio.run(find_kueue_manager(progress=stderr_progress()))
+    return asyncio.run(find_kueue_program(kueue_release.manager, progress=stderr_progress()))
 
 
 def topology(name: str, *levels: str) -> dict[str, Any]:

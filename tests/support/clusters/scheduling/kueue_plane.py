@@ -1,7 +1,7 @@
 """A per-module control plane with the full Kueue manager and its webhooks. Tests mark Nodes ready themselves."""
 
 from base64 import b64decode
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -21,7 +21,7 @@ from tests.support.clusters.scheduling.control_planes import (
 )
 from tests.support.clusters.scheduling.kueue import BASE, cluster_queue
 from tests.support.waiting import block_until
-from tools.peers.kueue_manager import SECRET, SERVICE_RANGE, manager_objects, manager_process
+from tools.peers.kueue_manager import SECRET, SERVICE_RANGE, KueueRelease, manager_objects, manager_process
 
 _COLLECTIONS = {
     "Namespace": "/api/v1/namespaces",
@@ -46,29 +46,44 @@ class KueuePlane:
 
 
 @pytest.fixture(scope="module")
-def kueue_plane(kueue_manager: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[KueuePlane]:
+def kueue_plane(
+    kueue_manager: Path, kueue_release: KueueRelease, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[KueuePlane]:
     """The manager serves its webhooks; import this into a test module."""
-    yield from _run(kueue_manager, tmp_path_factory.mktemp("kueue"), None)
+    yield from run_kueue_plane(kueue_manager, kueue_release, tmp_path_factory.mktemp("kueue"))
 
 
 @pytest.fixture(scope="module")
-def kueue_pod_plane(kueue_manager: Path, kwok: Kwok, tmp_path_factory: pytest.TempPathFactory) -> Iterator[KueuePlane]:
+def kueue_pod_plane(
+    kueue_manager: Path, kueue_release: KueueRelease, kwok: Kwok, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[KueuePlane]:
     """Like `kueue_plane`, with Kueue's Pod integration, the scheduler, the controller-manager and kwok."""
-    yield from _run(kueue_manager, tmp_path_factory.mktemp("kueue"), kwok)
+    yield from run_kueue_plane(kueue_manager, kueue_release, tmp_path_factory.mktemp("kueue"), pods=True, kwok=kwok)
 
 
-def _run(program: Path, directory: Path, kwok: Kwok | None) -> Iterator[KueuePlane]:
-    pods = kwok is not None
+def run_kueue_plane(
+    program: Path,
+    release: KueueRelease,
+    directory: Path,
+    *,
+    pods: bool = False,
+    kwok: Kwok | None = None,
+    gates: Sequence[str] = (),
+) -> Iterator[KueuePlane]:
+    """Run a control plane with Kueue. Without `kwok`, Kueue chooses the Nodes of Pods, but nothing binds or starts them."""
+    has_kwok = kwok is not None
     options = ControlPlaneOptions(
-        durable=False, controllers=pods, nodes=int(pods), audit=True, service_range=SERVICE_RANGE
+        durable=False, controllers=has_kwok, nodes=int(has_kwok), audit=True, service_range=SERVICE_RANGE
     )
     plane = started_plane(directory / "plane", options, kwok=kwok)
     user = plane.kubeconfig_for("kueue", ("system:masters",))
     made = KueuePlane(
-        plane, PeerProcess(manager_process(program, kubeconfig=user, directory=directory, pods=pods)), pods
+        plane,
+        PeerProcess(manager_process(program, kubeconfig=user, directory=directory, pods=pods, gates=gates)),
+        has_kwok,
     )
     try:
-        _install(plane, pods=pods)
+        _install(plane, release, pods=pods)
         made.manager.start()
         _mount(plane, directory / "certificates")
         made.manager.until_says("Starting workers")
@@ -80,8 +95,8 @@ def _run(program: Path, directory: Path, kwok: Kwok | None) -> Iterator[KueuePla
         stopped_plane(plane)
 
 
-def _install(plane: ControlPlaneHandle, *, pods: bool) -> None:
-    trees = manager_objects(pods=pods)
+def _install(plane: ControlPlaneHandle, release: KueueRelease, *, pods: bool) -> None:
+    trees = manager_objects(release, pods=pods)
     definitions = [obj for obj in trees if obj["kind"] == "CustomResourceDefinition"]
     for obj in trees:
         if obj["kind"] != "CustomResourceDefinition":

@@ -44,6 +44,20 @@ def test_two_nodes_of_one_zone_in_different_racks_are_accepted(options):
     assert rules(nodes, options=options) == []
 
 
+@pytest.mark.parametrize(
+    ("header", "expected"),
+    [
+        ("apiVersion: worker.gpustack.ai/v1alpha1\nkind: TopologySourceConfiguration", []),
+        ("apiVersion: worker.gpustack.ai/v1alpha1\nkind: TopologySource", [SnapshotRule.API_VERSION]),
+        ("apiVersion: worker.gpustack.ai/v1alpha1", [SnapshotRule.API_VERSION]),
+    ],
+)
+def test_the_header_of_gpustack_is_accepted_with_its_kind(header, expected):
+    decoded = decode(f"{header}\nrevision: a\nnodes:\n  node-a: {{{REGION}: north}}\n")
+    assert not decoded.problems
+    assert [item.rule for item in content_problems(decoded.snapshot, REACH, options=SchedulingOptions())] == expected
+
+
 @BOTH
 def test_an_unknown_node_is_refused(options):
     assert rules({"unknown": NODE}, options=options) == [SnapshotRule.NODE_SELECTED]
