@@ -44,7 +44,7 @@ def test_three_replicas_of_eight_pods_give_three_admitted_workloads(plane, run, 
     add_nodes(plane, "gpu05", "gpu06")
     run(second)
 
-    create, enable, commit, show = re.findall(r"(?m)^\$ (.*)", PAGE)
+    create, enable, add, commit, show = re.findall(r"(?m)^\$ (.*)", PAGE)
     run(create)
     # No controller runs here that would give a new namespace its account.
     plane.request("POST", "/api/v1/namespaces/serving/serviceaccounts", {"metadata": {"name": "default"}})
@@ -52,6 +52,7 @@ def test_three_replicas_of_eight_pods_give_three_admitted_workloads(plane, run, 
     run(enable)
     ((name, text),) = re.findall(r'(?s)```yaml title="(.*?)"\n(.*?)```', PAGE)
     (tmp_path / "racks" / name).write_text(text)
+    run(add)
     run(commit)
 
     def list_hosts():
