@@ -71,7 +71,7 @@ async def test_placement_follows_the_weights_that_are_there_and_moves_no_pod(mod
         }
     )
 
-    # Without a preference, Kueue fills the Nodes in the order of their names.
+    # Without a preference, Kueue would begin with the first Node.
     await store_weights(namespace, "gpu-c2")
     await store_weights(namespace, "gpu-b1", has_plugin=False)
     await store_weights(namespace, "gpu-b2", ready="False")
@@ -87,9 +87,7 @@ async def test_placement_follows_the_weights_that_are_there_and_moves_no_pod(mod
     )
 
     # After a download, only the next replica goes there.
-    free = min({"gpu-a1", "gpu-a2"} - {get_host(second)})
-    target = "gpu-c1" if get_host(second) != "gpu-c1" else free
-    await store_weights(namespace, target)
+    await store_weights(namespace, "gpu-b2")
     scaled = await place(namespace, "second", replicas=2)
-    assert [get_host(pod) for pod in scaled] == [get_host(second), target]
+    assert [get_host(pod) for pod in scaled] == [get_host(second), "gpu-b2"]
     assert collect_uids([first, second]) < collect_uids(await namespace.list_objects(namespace.pods))
