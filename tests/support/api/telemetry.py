@@ -6,7 +6,7 @@ COUNTERS = "/interfaces/interface/state/counters"
 
 
 def build_telemetry(*subscriptions, name="counters", device="access-1") -> dict[str, Any]:
-    """By default, with the subscription of the first example in cisco-virtual-kubelet's docs/telemetry.md."""
+    """By default, with the subscription of the first example for telemetry in cisco-virtual-kubelet's manual."""
     listed = list(subscriptions) or [{"paths": [COUNTERS], "sampleInterval": 30_000_000_000}]
     spec = {"deviceRef": {"name": device}, "subscriptions": listed}
     return {

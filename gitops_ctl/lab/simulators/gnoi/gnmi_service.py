@@ -1,7 +1,7 @@
 """The gNMI service of a simulated switch: samples of the OpenConfig counters of its interfaces.
 
 As on a Catalyst 9300 (https://github.com/jeremycohoe/cisco-ios-xe-mdt), each interface is one update, whose value is
-JSON with the 64-bit counters as texts. A module as the origin is refused, as cisco-virtual-kubelet's docs/telemetry.md
+JSON with the 64-bit counters as texts. A module as the origin is refused, as the manual of cisco-virtual-kubelet
 reports of IOS XE.
 """
 

@@ -68,14 +68,14 @@ def build_text(name: str = "access-1", *, release: str = "17.15", ports: int = 2
 
 
 def save_as_oxidized(text: str) -> str:
-    """With `remove_secret`, as lib/oxidized/model/ios.rb does."""
+    """With `remove_secret`, as its model for IOS does."""
     text = re.sub(r"(?m)^(snmp-server community).*", r"\1 <configuration removed>", text)
     text = re.sub(r"(?m)^(.*(?:secret|password|ascii) [0-9]) \S+$", r"\1 <secret hidden>", text)
     return f"! Cisco IOS XE Software, Version 17.15.03\n! Chassis type: C9300-48P\n! VTP: VTP version : 1\n!\n{text}"
 
 
 def save_as_rancid(text: str) -> str:
-    """With FILTER_PWDS=ALL and NOCOMMSTR, as lib/ios.pm does."""
+    """With FILTER_PWDS=ALL and NOCOMMSTR, as its module for IOS does."""
     text = re.sub(r"(?m)^(snmp-server community) \S+", r"!\1 <removed>", text)
     text = re.sub(r"(?m)^(.* (?:secret|password)) [0-9] \S+$", r"!\1 <removed>", text)
     return f"!RANCID-CONTENT-TYPE: cisco\n!\n!Chassis type: C9300-48P\n!\nconfig-register 0x102\n{text}"

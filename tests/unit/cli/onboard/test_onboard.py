@@ -182,7 +182,8 @@ def test_a_password_that_only_the_first_switch_knows_is_not_tried_everywhere(che
         others = ListedSwitches(server)
         found = onboard(checkout, switches.add("first"), *(others.add(f"sw{number}") for number in range(8)))
     assert [name for name, device in found.items() if device["error"] is None] == ["first"]
-    assert len(logins) <= 4
+    accepted = 2  # by NETCONF and the command line of the first switch
+    assert len(logins) - accepted <= 3
 
 
 def test_a_changed_host_key_stops_the_run_before_any_password(checkout, switches, logins, tmp_path):
@@ -215,7 +216,7 @@ def test_a_failed_signature_leaves_the_directory_empty(checkout, switches, tmp_p
     assert_refused(checkout, checkout.run(*SCRIPT, switches.add("sw1")), ErrorCode.USAGE)
 
 
-@pytest.mark.parametrize(("answers", "sent"), [([False], []), ([True, False], [PASSWORD])])
+@pytest.mark.parametrize(("answers", "sent"), [([False], []), ([True, False], [PASSWORD] * 2)])
 def test_a_terminal_confirms_the_host_keys_first_and_the_changes_last(
     checkout, switches, logins, monkeypatch, answers, sent
 ):

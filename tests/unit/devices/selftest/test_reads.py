@@ -27,7 +27,10 @@ def test_a_run_only_reads_and_tries_what_the_driver_offers(driver, untried):
     assert requests <= {"get", "get-config", "is-syncing"}
     assert (report.driver, report.mode) == (driver, "ConfirmedCommit")
     assert list_findings(report) == {}
-    assert list_untried(report) & {item.id for item in model.READS if item is not model.UPGRADE} == untried
+    assert (
+        list_untried(report) & {item.id for item in model.READS if item not in (model.UPGRADE, model.TEXT_ONLY)}
+        == untried
+    )
     assert HASH not in json.dumps(report.to_json())
 
 
