@@ -1,6 +1,7 @@
 """Plans the edit of the data files for a ticket, and checks that the files then resolve to exactly its result."""
 
 import re
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass
@@ -13,12 +14,13 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.history.data_edit import Files, build_device_tree, count_steps, get_value
 from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.drivers.iosxe.config.lookup.data import list_entry_keys
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import TicketResult, apply_ticket, build_refusal
 from gitops_ctl.devices.drivers.iosxe.config.tickets.console import SecretNames
 from gitops_ctl.devices.yang.data.diff import diff_data
-from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, build_data_tree
+from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import SpliceRefused
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
@@ -127,7 +129,8 @@ class TicketPlanner:
         result = self._results[device.name]
         tree = build_data_tree(TABLES, _mark_secrets(device))
         if difference := next(diff_data(tree, build_data_tree(TABLES, result.configuration)), None):
-            raise self._explain_difference(self._devices[device.name], difference.steps)
+            repeated = _find_repeated_entry(device.configuration, tree.find(difference.steps), result.configuration)
+            raise self._explain_difference(self._devices[device.name], repeated or difference.steps)
 
         alone = ResolvedProject(self._project.root, (device,))
         errors = [(item.pointer, item.message, item.hint) for item in validate_project(alone) if item.is_error]
@@ -170,6 +173,25 @@ class TicketPlanner:
     def _list_new_warnings(self, project: ResolvedProject) -> Iterator[Diagnostic]:
         known = {problem.message for problem in validate_project(self._project)}
         return (problem for problem in validate_project(project) if problem.message not in known)
+
+
+def _find_repeated_entry(configuration: JsonObject, node: DataNode | None, wanted: JsonObject) -> DataKey:
+    """Return the key in `wanted` of an entry that the list `node` has twice, or ().
+
+    Entries of two layers do not merge if they differ in a plain value, such as the name of a VLAN.
+    """
+    if node is None or node.kind != "values":
+        return ()
+    names = list_entry_keys(tuple(step.text.partition("[")[0] for step in node.key))
+    entries = [item for item in get_value(configuration, node.pointer) if isinstance(item, dict)]
+    counts = Counter(tuple(str(entry.get(name)) for name in names) for entry in entries)
+
+    parent = build_data_tree(TABLES, wanted).find(node.key[:-1])
+    for member in parent.members.values() if parent else ():
+        entry = get_value(wanted, member.pointer)
+        if member.kind == "entry" and member.name == node.name and counts[tuple(str(entry.get(n)) for n in names)] > 1:
+            return member.key
+    return ()
 
 
 def _mark_secrets(device: ResolvedDevice) -> JsonObject:

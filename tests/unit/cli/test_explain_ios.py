@@ -168,6 +168,7 @@ def test_a_line_has_data_only_if_it_is_found(text, result):
         "username admin privilege 15 secret 0 {}",
         "snmp-server community {} RO",
         "no snmp-server community {}",
+        "snmp-server community 7 {}",
         "snmp-server host 192.0.2.1 version 2c {}",
         "enable secret two {}",
         "enabel secret {}",

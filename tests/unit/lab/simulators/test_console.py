@@ -75,12 +75,12 @@ def test_the_stored_forms_of_real_devices_are_understood(kind, stored):
 
 def test_a_secret_is_kept_as_a_hash_and_excludes_a_password():
     switch = SimulatedSwitch("sw")
-    native = configure(switch, "username ops privilege 15 secret first")
+    native = configure(switch, "username ops privilege 15 secret first one")
 
     assert native["username"]["ops",]["secret"]["secret"].startswith("$9$")
     with pytest.raises(Refused):
         configure(switch, "username ops password second")
-    assert [DeviceLogins(switch).check("ops", password) for password in ("first", "second")] == [True, False]
+    assert [DeviceLogins(switch).check("ops", password) for password in ("first one", "second")] == [True, False]
 
 
 def test_failed_logins_start_a_quiet_period_in_which_the_right_password_fails_too():

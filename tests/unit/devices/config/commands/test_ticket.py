@@ -96,6 +96,7 @@ def test_a_group_gets_what_its_devices_share_and_a_device_keeps_its_ports(site):
         ("access", ("no vlan 20",), "template vlans"),
         ("sw1", ("int gi1/0/2", "no switchport access vlan"), "line 3"),
         ("sw1", ("int gi1/0/1", "ip address 192.0.2.1 255.255.255.0"), "line 3"),
+        ("sw1", ("vlan 10", "name other", "vlan 31"), "line 3, `name ...`: it needs a change to group access"),
         ("sw3", (), "sw3"),
     ],
 )

@@ -190,6 +190,9 @@ class TemplateMatcher:
         word = self._read_word(state)
         if not word or (state.text[-1:].isdigit() or state.text.endswith(REDACTED)):
             return
+        # In `snmp-server community 7 WORD`, the digit is a type. As the secret, it would turn WORD into an ACL.
+        if shape.secret and re.match(r"[05-9] +\S", self._line[state.end :]):
+            return
         if shape.secret:
             found = state.advance(state.end + len(word), REDACTED).bind(path, REDACTED)
             yield replace(found, free_words=state.free_words + 1, secrets={**state.secrets, path: (word,)})

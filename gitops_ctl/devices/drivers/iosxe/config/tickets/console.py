@@ -88,6 +88,7 @@ class DataConsole:
 
     def accepts(self, text: str, parents: PlacedLine) -> bool:
         """Return True if a line is a command of this mode."""
+        text = effects.spell_as_present(text, ())
         return bool(effects.find_family(text, parents)) or self.search(text, parents)[1].has_match
 
     def enter(self, text: str, parents: PlacedLine) -> Sequence[PlacedLine]:
@@ -340,7 +341,7 @@ class DataConsole:
             elif MASK in words:
                 raise LineRefused("the secret is masked; give its value")
             else:
-                values[path] = words
+                values[path] = tuple(word.replace(effects.SPACE_IN_PASSWORD, " ") for word in words)
         return build_new_line(replace(reading, values=values))
 
     def _edit(self, removed: Sequence[DataLine], added: Sequence[NewLine]) -> None:
