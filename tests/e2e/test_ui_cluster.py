@@ -59,10 +59,11 @@ async def test_the_card_follows_a_migration_from_start_to_end_and_then_shows_dri
         await wait_for_card(browser, dict.fromkeys(("In Git", "On the machines", "In Cilium"), "enabled"))
         await start_from_card(browser, demo)
 
-        await wait_for_card(browser, {"In Git": "replaced", "Progress": "2-await-cni: running", "Pull request": "Open"})
+        waiting = {"In Git": "replaced", "Progress": "2-await-cni: running", "Pull request": "Open"}
+        facts = await wait_for_card(browser, waiting)
         await check_page(browser, "cluster-waiting")
         url = (await demo.find_operation("replaced"))["status"]["pullRequest"]["url"]
-        assert await browser.read_texts(f'{CARD} a[href="{url}"]') == [url]
+        assert url in facts["Pull request"]
         assert await browser.read_texts(f"{CARD} .start, form[method=post]") == []
 
         await scenario.merge_values()

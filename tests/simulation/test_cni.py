@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 import pytest
 
+from gitops_ctl.clusters.operations.summary import summarize_operation
 from gitops_ctl.clusters.operations.worker import cluster
 from tests.support.clusters.operations.simulation.real_worker import scripted_target
 from tests.support.clusters.operations.simulation.scenarios import (
@@ -109,3 +110,22 @@ def test_the_rules_see_a_removal_while_an_agent_runs_the_old_mode() -> None:
     live = Live(datetime(2026, 3, 1, tzinfo=UTC), {"cp-1": LiveMachine("cp-1", "controlplane", "disabled")})
     live.act({"id": "x/1-y/z#1", "action": "remove-kube-proxy"})
     assert live.broken == ["kube-proxy was removed while an agent runs the old mode"]
+
+
+@pytest.mark.ci
+def test_a_firewall_on_one_machine_stops_the_migration_before_anything_changes(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cluster, "TargetCluster", scripted_target)
+
+    async def play(harness) -> None:
+        worker = harness.live.machines["node-1"]
+        worker.active += b"---\napiVersion: v1alpha1\nkind: NetworkDefaultActionConfig\ningress: block\n"
+        worker.persistent = worker.active
+        harness.commit()
+        await harness.until(lambda: harness.phase == "Paused", quiet_s=5.0)
+
+        summary = summarize_operation(harness.operation)
+        assert (summary["reason"], summary["step"]) == ("ReplacementBreaksFeature", "replaced/1-preflight")
+        assert all(word in summary["message"] for word in ("firewall", "node-1"))
+        assert (harness.live.proxy, harness.live.effects, harness.get("proposals")) == (True, [], {})
+
+    end_of(Scenario("firewall", "replaced", play, real_worker=True))

@@ -49,3 +49,27 @@ async def test_a_link_that_is_no_web_address_stays_text(tmp_path, monkeypatch):
         page = await view.read("cluster")
     assert "javascript:&lt;b&gt;" in page
     assert 'href="javascript' not in page
+
+
+@pytest.mark.ci
+async def test_the_page_shows_drift_progress_the_pull_request_and_the_way_back(tmp_path, monkeypatch):
+    monkeypatch.setattr(reader, "FRESH_S", 0)
+    drift = {"reason": "KubeProxyDrift", "since": talos.MOMENT}
+    cni = {"kubeProxy": "replaced", "observedMode": "enabled", "drift": drift}
+    pull_request = {"url": "https://git.example.net/net/values/pulls/7", "state": "Merged"}
+    machines = [{"name": "cp-1", "role": "controlplane", "state": "Done"}]
+    ended = {"phase": "Succeeded", "step": "replaced/7-probe-service", "machines": machines}
+    async with open_view(tmp_path) as view:
+        await view.add(resources.TALOS_CLUSTER, with_status(talos.a_cluster(cni={"kubeProxy": "replaced"}), cni=cni))
+        await view.add(resources.TALOS_OPERATION, with_status(talos.an_operation(), **ended, pullRequest=pull_request))
+        page = await view.read("cluster")
+
+    expected = (
+        "KubeProxyDrift",
+        "7-probe-service: done",
+        "1 of 1 done",
+        f'href="{pull_request["url"]}"',
+        "spec:\n  cni:\n    kubeProxy: enabled",
+        "gitops-ctl cni kube-proxy enabled --cluster north",
+    )
+    assert [text for text in expected if text not in page] == []
