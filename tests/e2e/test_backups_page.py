@@ -21,7 +21,7 @@ FILES = {
             "ip routing", "ip routing\ninterface GigabitEthernet1/0/9\n ip access-group UNDEFINED in"
         )
     ),
-    "iol.cfg": "version 17.12\nhostname R1\ninterface Ethernet0/0\n description core\nstack-mac persistent timer 0\nend\n",
+    "iol.cfg": "version 17.12\nhostname R1\ninterface Ethernet0/0\n description core\nredundancy-mode unknown\nend\n",
     "n9k": "version 10.4(5) Bios:version 01.09\nhostname n9k\n",
 }
 
@@ -46,5 +46,5 @@ def test_five_commands_lead_from_backups_to_a_ticket_on_the_twins(wheel_programs
 
         site.run("lab", "replace", "r1")
         replaced = site.run("device", "replace", "r1", "--yes")
-        assert "stack-mac persistent timer 0" in replaced.out
+        assert "redundancy-mode unknown" in replaced.out
         assert "UNDEFINED" not in replaced.out + replaced.err

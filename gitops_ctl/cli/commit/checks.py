@@ -1,8 +1,10 @@
 """Checks of a draft (a commit that is not signed yet): valid files, no rewritten branch, and the trust policy."""
 
+import io
+import sys
 import tempfile
-from collections.abc import Mapping, Sequence
-from contextlib import chdir
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import chdir, contextmanager, redirect_stdout
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -74,6 +76,18 @@ def report_data_problems(checkout: Checkout, updates: Sequence[DirectoryUpdate],
     report_problems(own, checkout.path)
     if len(problems) > len(own):
         echo("note: the data of other devices has warnings, which `gitops-ctl check` shows", err=True)
+
+
+@contextmanager
+def hold_back_output() -> Iterator[None]:
+    """Print what the block writes to stdout only if it raises."""
+    held = io.StringIO()
+    try:
+        with redirect_stdout(held):
+            yield
+    except BaseException:
+        sys.stdout.write(held.getvalue())
+        raise
 
 
 def check_draft(draft: CommitDraft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:

@@ -15,7 +15,7 @@ made while the question is open is not signed, and step 5 fails if another commi
 
 import asyncio
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
@@ -24,6 +24,7 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.commit.checks import (
     TrustCheck,
     check_draft,
+    hold_back_output,
     report_data_problems,
     require_no_rewrite,
     require_safe_edits,
@@ -148,7 +149,9 @@ def commit_change(
         _open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree, device=request.device
     )
     choose = partial(choose_removal, choice=request.deleted_values, may_ask=not request.yes)
-    with _open_previewed(checkout, open_draft, edits, request.target, choose) as previewed:
+    with _open_previewed(
+        checkout, open_draft, edits, request.target, choose, is_quiet=bool(request.device)
+    ) as previewed:
         return _commit_draft(checkout, previewed, request) if previewed else ""
 
 
@@ -184,13 +187,16 @@ def _open_previewed(
     edits: Mapping[str, bytes | None],
     target: ClusterTarget,
     choose: Callable[[Sequence[DeviceDiff]], bool],
+    *,
+    is_quiet: bool = False,
 ) -> Iterator[_PreviewedDraft | None]:
     """Yield the checked draft with its preview, or None if it changes nothing.
 
-    `choose` says whether the commit is to remove the values that would stay because Git does not own them.
+    `choose` says whether the commit is to remove the values that would stay because Git does not own them. With
+    `is_quiet`, the check of the files prints nothing unless it fails.
     """
     with open_draft(edits=edits) as (draft, updates):
-        previewed = _check_and_preview(checkout, draft, updates, target)
+        previewed = _check_and_preview(checkout, draft, updates, target, is_quiet)
         lists = _choose_removal_lists(previewed, target.namespace, choose) if previewed else {}
         if previewed is None or not lists:
             yield previewed
@@ -201,7 +207,7 @@ def _open_previewed(
     files = apply_edits(open_work_tree(checkout.path), edits).files
     removals = plan_removals(files, previewed.changed, lists)
     with open_draft(edits={**edits, **removals}) as (draft, updates):
-        yield _check_and_preview(checkout, draft, updates, target)
+        yield _check_and_preview(checkout, draft, updates, target, is_quiet)
 
 
 def _choose_removal_lists(
@@ -308,7 +314,7 @@ def _commit_draft(checkout: Checkout, previewed: _PreviewedDraft, request: Commi
 
 
 def _check_and_preview(
-    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], target: ClusterTarget
+    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], target: ClusterTarget, is_quiet: bool
 ) -> _PreviewedDraft | None:
     """Check the files of an unsigned commit, and work out what it changes. Return None if it changes nothing."""
     changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
@@ -317,7 +323,8 @@ def _check_and_preview(
         print_left_out(draft)
         return None
 
-    check_draft(draft, updates, changed.files)
+    with hold_back_output() if is_quiet else nullcontext():
+        check_draft(draft, updates, changed.files)
     require_safe_edits(changed)
     return _build_previewed(checkout, draft, changed, updates, target)
 

@@ -9,12 +9,17 @@ from gitops_ctl.devices.yang.partial.groups import find_partial_groups
 from gitops_ctl.devices.yang.profile import DeviceProfile
 
 
-def describe_differences(last: StoredState, new: ChassisSettings, profile: DeviceProfile) -> Iterator[str]:
-    """Compare the new chassis, which has `profile`, with the last state that the history has of the old one."""
+def describe_differences(
+    last: StoredState, new: ChassisSettings, profile: DeviceProfile, *, text_only: str = ""
+) -> Iterator[str]:
+    """Compare the new chassis, which has `profile`, with the last state that the history has of the old one.
+
+    `text_only` has the lines of the old one that NETCONF hid, which no comparison covers.
+    """
     diff = compare_settings(read_settings(last.content, last.entry.origin.driver, last.profile, profile), new)
     when = to_rfc3339(last.entry.at)
     hidden = list(_list_hidden(last))
-    verdict = "may differ from" if hidden else "shows no difference from"
+    verdict = "may differ from" if hidden or text_only else "shows no difference from"
     if diff.lost or diff.added or diff.changed:
         verdict = "differs from"
 

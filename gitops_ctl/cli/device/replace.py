@@ -334,12 +334,13 @@ class ChassisReplacement:
         secrets = SecretOrigins(secret_values, [declared])
         new = predict_settings(plan, driver, profile, secrets)
 
+        text_only = self._old.metadata.annotations.get(ANNOTATION_TEXT_ONLY, "")
         if isinstance(last, GitopsError):
             from_git = predict_settings(plan_first_write(declared, None, profile), driver, profile, secrets)
             yield from describe_leftovers(from_git, new, last.message)
         else:
-            yield from describe_differences(last, new, profile)
-        yield from describe_text_only(self._old.metadata.annotations.get(ANNOTATION_TEXT_ONLY, ""))
+            yield from describe_differences(last, new, profile, text_only=text_only)
+        yield from describe_text_only(text_only)
         if self._resolved.cli:
             yield "The CLI templates of the data are sent too. This comparison does not include their effect."
         yield from describe_gaps(new, load_importer(driver).unread)
