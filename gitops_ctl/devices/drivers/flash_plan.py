@@ -24,6 +24,7 @@ from gitops_ctl.devices.access.operational.model import (
 )
 from gitops_ctl.devices.access.preflight import PreflightCheck
 from gitops_ctl.devices.drivers.operations import INSTALL, UpgradeDriver, require_capability
+from gitops_ctl.devices.model.versions import matches_target
 
 
 @dataclass(frozen=True, slots=True)
@@ -177,7 +178,7 @@ def _list_inactive(contents: FlashContents) -> list[FlashRemoval]:
 def _plan_version(version: SoftwareVersion, files: Sequence[SoftwareFile]) -> FlashRemoval | None:
     """Return how to remove a version's packages, or None if it has none or that would harm somebody's file."""
     sources = list_source_paths(version)
-    own = [file for file in files if file.version == version.name or file.path in sources]
+    own = [file for file in files if matches_target(file.version, version.name) or file.path in sources]
     packages = [file for file in own if file.path.endswith((".pkg", ".conf")) or is_gnoi_copy(file.path)]
     size = sum(file.size for file in packages)
     if not packages:
