@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_RECREATE, GROUP, OWN_GROUPS, VERSION
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
@@ -102,6 +102,27 @@ class DeclarationReader:
         if problem := await self._check_ownership(sync, owner, obj):
             return GitDeclaration(message=f"the Sync in its owner annotation {problem}")
         return await self._read_from_source(NamespacedName(owner.namespace, owner.source), sync, obj)
+
+    async def is_removed(self, obj: JsonObject) -> bool:
+        """Return True if the accepted revision clearly no longer has an object, and its Sync prunes.
+
+        A document that is hidden, may be in a broken file, or may be rendered is not removed. Raises as `read`.
+        """
+        owner = parse_owner(obj)
+        if owner is None:
+            return False
+        sync = await self._client.find(f"{_API}/namespaces/{owner.namespace}/syncs/{owner.sync}") or EMPTY
+        revision = self._find_revision(NamespacedName(owner.namespace, owner.source))
+        if isinstance(revision, GitDeclaration) or await self._check_ownership(sync, owner, obj):
+            return False
+        if not get_bool(sync, "spec", "prune", "enabled") or "render" in get_object(sync, "spec"):
+            return False
+
+        documents = await asyncio.to_thread(self._read_screened, revision, sync)
+        identity = ObjectId.from_object(obj)
+        known = (*documents.by_id, *documents.hidden_ids)
+        is_named = any((item.group_kind, item.name) == (identity.group_kind, identity.name) for item in known)
+        return not (is_named or documents.problems or documents.hidden_broken)
 
     async def read_all(self, objects: Mapping[ObjectId, OwnedObject]) -> dict[ObjectId, GitDeclaration]:
         """Return what Git declares about each live object, reading each Sync, inventory and document set only once.

@@ -61,8 +61,11 @@ class GitAuthorizer:
         declared = await self._reader.read(device)
         if declared.document is not None:
             return is_replacement(declared.document.tree, device)
-        is_undeclared = declared.is_known and not declared.is_in_doubt and parse_owner(device) is not None
-        return is_undeclared and is_terminating(device)
+        if is_terminating(device):
+            return declared.is_known and not declared.is_in_doubt and parse_owner(device) is not None
+
+        # The admission policy refuses to delete a locked device, so its prune waits for this release.
+        return await self._reader.is_removed(device)
 
     async def _get_approval(self, rollout: JsonObject, declared: GitDeclaration, key: str) -> GitBlock:
         """Read the approval block `key` from Git, and check whether the approval in the status has been revoked since.

@@ -57,9 +57,9 @@ def plan_action(  # noqa: C901, PLR0911  one return for each step
     if journal.lost_follow_up is not None:
         return UpgradeAction(UpgradeStep.RESTORE_FOLLOW_UP, journal=journal)
 
-    # Another chassis, or the same one after an erase, may answer at the address. A receipt can still be invalidated.
+    # A spare may answer at the address. The Lease keeps other work from it until the CiscoDevice has changed.
     if upgrade.is_device_removed and upgrade.phase != "Prepared":
-        return UpgradeAction(UpgradeStep.DONE)
+        return UpgradeAction(UpgradeStep.WAIT)
 
     # No stage starts if people have attested the outcome, the upgrade has ended, or the gate is closed.
     is_attested = upgrade.recovery is not None and upgrade.recovery.outcome == VERIFIED_BY_HAND
