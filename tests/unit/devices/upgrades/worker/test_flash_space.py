@@ -260,3 +260,10 @@ async def test_an_image_that_gnoi_has_staged_is_read_back(switch, monkeypatch, i
     switch.stage(f"flash:gNOI_iosxe_{NEW}.bin", switch.image if is_same else bytes(switch.package.size))
     await switch.run()
     assert (switch.status["phase"], switch.mutations(), switch.removed) == (phase, [], [])
+
+
+async def test_a_version_whose_build_ends_like_its_extension_is_removed(switch):
+    switch.add_version(OLDER)
+    switch.set_free(1.4)
+    assert await switch.approve_and_run() == ["17.12.04.0.1"]
+    assert (switch.status["phase"], switch.removed) == ("Succeeded", [OLDER, switch.copy])
