@@ -10,8 +10,8 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
+from gitops_ctl.devices.model.replacement import is_replacement
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
-from gitops_ctl.devices.upgrades.replacement import is_replacement
 from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval

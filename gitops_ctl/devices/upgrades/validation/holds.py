@@ -12,7 +12,7 @@ from gitops_ctl.api.names import ANNOTATION_INTRODUCED_COMMIT
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.upgrades.replacement import is_replacement
+from gitops_ctl.devices.model.replacement import is_replacement
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.documents.shape import ObjectDiagnostic

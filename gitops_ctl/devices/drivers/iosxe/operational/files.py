@@ -1,7 +1,7 @@
 """Parses what an IOS-XE device reports about the files on its flash, and builds the filters for that. No I/O.
 
 Listing a partition makes a Catalyst 9300 log about a hundred SELinux denials. Reading one entry by its key logs none
-(docs/internals.md of bforejt/nautobot-upgrades).
+(https://github.com/bforejt/nautobot-upgrades/blob/main/docs/internals.md).
 """
 
 import posixpath
