@@ -93,6 +93,7 @@ def retire(change: DeviceEdit, names: tuple[str, ...]) -> None:
     with change.undo_unless_signed(partial(tie_logins, logins=logins, is_tied=False)):
         change.cluster.run(partial(tie_logins, logins=logins, is_tied=True))
         change.commit(f"Retire {listed}")
+    _wait_for_release(change, live)
     _leave_pauses(change, live)
 
 
@@ -133,6 +134,21 @@ def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> No
                 change.annotate(document, ANNOTATION_ALLOW_PRUNE, guard.digest)
 
 
+def _is_on_its_way(change: DeviceEdit) -> bool:
+    """Return True if the command has made a commit that the controller will read without a further step."""
+    is_sent = change.request.push or not len(change.checkout.repository.remotes)
+    return is_sent and change.checkout.commit("HEAD") != change.parent
+
+
+def _wait_for_release(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
+    """Wait briefly for each switch that an upgrade holds. Until its release, `follow` would report a failed prune."""
+    is_coming = _is_on_its_way(change)
+    for device in (device for device in leaving if device.upgrade_name):
+        is_coming = is_coming and change.cluster.run(partial(wait_for_removal, device=device))
+        if not is_coming:
+            echo(f"Until the upgrade has released {device.key.name}, its deletion shows as failed, and is retried.")
+
+
 def _leave_pauses(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
     """Wait until the controller has removed each device that a pause names, and then take its name out of the pauses.
 
@@ -146,8 +162,7 @@ def _leave_pauses(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
         edit = partial(drop_from_pauses, device=device.key)
         return await edit_pauses(client, NamespacedName.from_object(device.sync), edit)
 
-    is_sent = change.request.push or not len(change.checkout.repository.remotes)
-    is_coming = is_sent and change.checkout.commit("HEAD") != change.parent
+    is_coming = _is_on_its_way(change)
     for device in (device for device in leaving if device.is_named_by_pause()):
         is_coming = is_coming and change.cluster.run(partial(leave, device=device))
         if not is_coming:

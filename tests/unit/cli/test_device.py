@@ -15,6 +15,7 @@ from gitops_ctl.devices.onboarding.cluster_objects import decode_secret
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING, SimulatedSwitch
+from gitops_ctl.workflows.changes import live_devices
 from tests.support.api.devices import a_lock
 from tests.support.devices.config.example_network import CONFIGS, INVENTORY
 from tests.support.devices.config.onboarded import (
@@ -304,7 +305,8 @@ def test_with_review_on_a_job_is_a_proposal_that_leaves_the_switch_as_it_is(netw
     assert_sound(network)
 
 
-def test_a_switch_in_an_upgrade_is_not_renamed_but_can_be_retired(network):
+def test_a_switch_in_an_upgrade_is_not_renamed_but_can_be_retired(network, monkeypatch):
+    monkeypatch.setattr(live_devices, "_REMOVAL_WAIT_S", 0)
     patch(DEVICE, "access-2", {"status": {"topologyLock": a_lock()}}, subresource="status")
     refuse(network, "device", "rename", "access-2", "floor-2", "--yes", code=ErrorCode.DEVICE_LOCKED)
     network.run("device", "retire", "access-2", "--yes")

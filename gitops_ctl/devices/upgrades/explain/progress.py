@@ -284,6 +284,9 @@ def format_device(device: JsonObject) -> str:
 def describe_device(device: JsonObject) -> str:
     """Say in plain words what happens on a device. Return "" while it only waits for its turn."""
     phase, reason, step, message = (get_str(device, name) for name in ("phase", "reason", "step", "message"))
+    if reason == "DeviceRetired":
+        return "retired or replaced, and no longer part of this upgrade"
+
     text = _STEPS.get(step, "")
     if step in _FAILED_STEPS or phase == "Failed":
         text = f"{step or phase}: {get_str(device, 'obstacle') or message}"
