@@ -190,12 +190,8 @@ class TemplateMatcher:
         word = self._read_word(state)
         if not word or (state.text[-1:].isdigit() or state.text.endswith(REDACTED)):
             return
-        # In `snmp-server community 7 WORD`, the digit is a type. As the secret, it would turn WORD into an ACL.
-        if shape.secret and re.match(r"[05-9] +\S", self._line[state.end :]):
-            return
         if shape.secret:
-            found = state.advance(state.end + len(word), REDACTED).bind(path, REDACTED)
-            yield replace(found, free_words=state.free_words + 1, secrets={**state.secrets, path: (word,)})
+            yield from self._match_secret(path, word, state)
         elif word == MASK:
             return
         elif shape.converter:
@@ -212,6 +208,12 @@ class TemplateMatcher:
             for separator in re.findall(r"\}\[?([-/:,])", self._template.text):
                 if separator in word:
                     yield from self._match_word(path, word.partition(separator)[0], state)
+
+    def _match_secret(self, path: KeyPath, word: str, state: LineMatch) -> Iterator[LineMatch]:
+        # In `snmp-server community 7 WORD`, the digit is a type. As the secret, it would turn WORD into an ACL.
+        if not re.match(r"[05-9] +\S", self._line[state.end :]):
+            found = state.advance(state.end + len(word), REDACTED).bind(path, REDACTED)
+            yield replace(found, free_words=state.free_words + 1, secrets={**state.secrets, path: (word,)})
 
     def _match_free_text(self, path: KeyPath, state: LineMatch) -> Iterator[LineMatch]:
         text = self._line[state.end :]

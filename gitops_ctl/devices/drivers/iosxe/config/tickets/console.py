@@ -341,7 +341,7 @@ class DataConsole:
             elif MASK in words:
                 raise LineRefused("the secret is masked; give its value")
             else:
-                values[path] = tuple(word.replace(effects.SPACE_IN_PASSWORD, " ") for word in words)
+                values[path] = tuple(word.replace(effects.ESCAPED_SPACE, " ") for word in words)
         return build_new_line(replace(reading, values=values))
 
     def _edit(self, removed: Sequence[DataLine], added: Sequence[NewLine]) -> None:

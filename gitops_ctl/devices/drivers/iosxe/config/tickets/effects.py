@@ -72,7 +72,7 @@ _IPV6: Final = re.compile(r"(?<!\S)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?!
 _CLEAR_PASSWORD: Final = re.compile(
     r"(user\w* +\S+(?: +pr\w* +\d+)? +(?:sec|pas)\w*)(?: +0)? +((?![0-9] )\S(?!.* pr\w* +\d+$).*)", re.IGNORECASE
 )
-SPACE_IN_PASSWORD: Final = "\ue002"
+ESCAPED_SPACE: Final = "\ue002"
 """A user's password is the rest of the line. This stands for its spaces, so that it is read as one word."""
 _NUMBERED: Final = re.compile(r"((?:sequence |ip(?:v6)? prefix-list \S+ seq )?)([0-9]+) (permit|deny|remark|eval)(.*)")
 
@@ -163,7 +163,7 @@ def choose_sequence(text: str, parents: PlacedLine, present: Iterable[str]) -> i
 def spell_as_present(text: str, present: Iterable[str]) -> str:
     """Return a line with the type of its clear-text password, and with IPv6 addresses as the data writes them."""
     if found := _CLEAR_PASSWORD.fullmatch(text):
-        return f"{found[1]} 0 {found[2].replace(' ', SPACE_IN_PASSWORD)}"
+        return f"{found[1]} 0 {found[2].replace(' ', ESCAPED_SPACE)}"
     if not _IPV6.search(text):
         return text
     known = {_normalize_ipv6(word): word for line in present for word in _IPV6.findall(line)}
