@@ -5470,7 +5470,8 @@ spec:
       ? '''' : '' and the network worker of the namespace'') + '' only, not by '' + request.userInfo.username'
     message: this status is written by gitops-ctl only
     reason: Forbidden
-  - expression: '!variables.isManager || size(variables.ofWorker) == 0'
+  - expression: '!variables.isManager || variables.ofWorker.all(name, name == ''healthObservation.network'' && ''legacyHandoff''
+      in variables.new && !(''healthObservation'' in variables.new))'
     messageExpression: 'variables.kind + ''/status: '' + variables.ofWorker.join('', '') + '' is written by the network worker
       only'''
     message: this member of the status is written by the network worker only
