@@ -68,16 +68,16 @@ def build_cluster_card(key: tuple[str, str], live: LiveObjects) -> ClusterCard:
     cluster = live.get_object(resources.TALOS_CLUSTER, *key)
     cni = get_object(cluster, "status", "cni")
     holder = live.get_object(resources.TALOS_OPERATION, key[0], get_str(cluster, "status", "lock", "holder"))
-    operation = holder or find_migration(cluster, live.get_objects(resources.TALOS_OPERATION).values())
+    migration = find_migration(cluster, live.get_objects(resources.TALOS_OPERATION).values())
+    operation = holder or migration
 
-    configured = get_str(cni, "kubeProxy") or _find_machines_mode(key, live)
     observed = get_str(cni, "observedMode", default="unknown")
     is_idle = not is_unfinished(operation) and not get_object(cluster, "status", "lock")
-    can_start = is_idle and configured in _PROVIDERS and observed != "unknown"
+    can_start = is_idle and observed != "unknown"
     return ClusterCard(
         modes={
             "In Git": _describe_mode(get_mode(cluster)),
-            "On the machines": _describe_mode(configured),
+            "On the machines": _describe_mode(get_str(cni, "kubeProxy", default="not set by a migration")),
             "In Cilium": _describe_mode(observed),
         },
         drift=get_object(cni, "drift"),
@@ -85,7 +85,7 @@ def build_cluster_card(key: tuple[str, str], live: LiveObjects) -> ClusterCard:
         steps=_list_shown_steps(operation),
         machines=format_machines_done(get_objects(operation, "status", "machines")),
         pull_request=get_object(operation, "status", "pullRequest"),
-        start=_build_start(cluster, live, configured=configured) if can_start else None,
+        start=_build_start(cluster, live, target=_find_next_mode(cluster, migration)) if can_start else None,
     )
 
 
@@ -93,17 +93,12 @@ def _describe_mode(mode: str) -> str:
     return f"{mode} ({_PROVIDERS[mode]})" if mode in _PROVIDERS else mode
 
 
-def _find_machines_mode(key: tuple[str, str], live: LiveObjects) -> str:
-    """Return the mode that the control planes report, for a cluster whose status no migration has set."""
-    states = {
-        get_str(machine, "status", "observed", "kubeProxy")
-        for (namespace, _), machine in live.get_objects(resources.TALOS_MACHINE).items()
-        if (namespace, get_str(machine, "spec", "clusterRef", "name")) == key
-        and get_str(machine, "spec", "role") == "controlplane"
-    } - {""}
-    if not states:
-        return "unknown"
-    return "replaced" if states == {"disabled"} else "enabled"  # one control plane is enough to deploy kube-proxy
+def _find_next_mode(cluster: JsonObject, migration: JsonObject) -> str:
+    """Return the mode that a new migration would go to."""
+    configured = get_str(cluster, "status", "cni", "kubeProxy")
+    if migration and not configured:
+        return get_str(migration, "spec", "target")  # it ended before it changed a machine
+    return "replaced" if (configured or get_mode(cluster)) == "enabled" else "enabled"
 
 
 def _list_shown_steps(obj: JsonObject) -> tuple[ShownStep, ...]:
@@ -127,8 +122,7 @@ def _list_shown_steps(obj: JsonObject) -> tuple[ShownStep, ...]:
     return tuple(shown)
 
 
-def _build_start(cluster: JsonObject, live: LiveObjects, *, configured: str) -> MigrationStart:
-    target = "replaced" if configured == "enabled" else "enabled"
+def _build_start(cluster: JsonObject, live: LiveObjects, *, target: str) -> MigrationStart:
     namespace, name = get_key(cluster)
     is_ambiguous = sum(other == name for _, other in live.get_objects(resources.TALOS_CLUSTER)) > 1
     prepare = ("gitops-ctl", "cni", "kube-proxy", target, "--cluster", f"{namespace}/{name}" if is_ambiguous else name)

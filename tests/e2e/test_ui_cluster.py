@@ -23,13 +23,17 @@ CARD = f'[id="TalosCluster/{NAMESPACE}/{CLUSTER}"]'
 
 async def wait_for_card(browser, expected):
     """Wait, without loading the page again, until each fact has its expected text. Return all facts."""
+    seen = []
 
     async def read_if_shown():
         texts = await browser.read_texts(f"{CARD} .facts > *")
         facts = dict(zip(texts[::2], texts[1::2], strict=True))
+        if facts not in seen:
+            seen.append(facts)
+            print(facts)
         return facts if all(text in facts.get(label, "") for label, text in expected.items()) else None
 
-    return await until(read_if_shown, what=f"the card shows {expected}", timeout_s=240)
+    return await until(read_if_shown, what=f"the card shows {expected}", timeout_s=120)
 
 
 async def start_from_card(browser, demo):
@@ -56,7 +60,7 @@ async def test_the_card_follows_a_migration_from_start_to_end_and_then_shows_dri
         browser = await stack.enter_async_context(open_browser(tmp_path / "browser"))
         await browser.open(address)
         await browser.follow("Cluster")
-        await wait_for_card(browser, dict.fromkeys(("In Git", "On the machines", "In Cilium"), "enabled"))
+        await wait_for_card(browser, dict.fromkeys(("In Git", "In Cilium"), "enabled"))
         await start_from_card(browser, demo)
 
         waiting = {"In Git": "replaced", "Progress": "2-await-cni: running", "Pull request": "Open"}

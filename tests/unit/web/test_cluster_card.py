@@ -23,13 +23,20 @@ def build_card(cluster, *others):
 
 
 @pytest.mark.parametrize(
-    ("on_machine", "in_cilium", "target"),
-    [("enabled", "enabled", "replaced"), ("disabled", "replaced", "enabled"), ("enabled", "unknown", None)],
+    ("in_git", "in_cilium", "target"),
+    [("enabled", "enabled", "replaced"), ("replaced", "replaced", "enabled"), ("enabled", "unknown", None)],
 )
-def test_the_card_offers_the_other_mode_if_the_cluster_has_cilium(on_machine, in_cilium, target):
-    cluster = with_status(talos.a_cluster(), cni={"observedMode": in_cilium})
-    start = build_card(cluster, with_status(talos.a_machine(), observed={"kubeProxy": on_machine})).start
+def test_the_card_offers_the_other_mode_if_the_cluster_has_cilium(in_git, in_cilium, target):
+    cluster = with_status(talos.a_cluster(cni={"kubeProxy": in_git}), cni={"observedMode": in_cilium})
+    start = build_card(cluster).start
     assert (start and start.commands[0]) == (target and f"gitops-ctl cni kube-proxy {target} --cluster north")
+
+
+def test_after_a_cancel_the_card_offers_the_same_migration_with_a_new_consent():
+    cluster = with_status(talos.a_cluster(cni={"kubeProxy": "replaced"}), cni={"observedMode": "enabled"})
+    cluster["metadata"]["annotations"] = {"ichor.maesh.dev/confirm-kube-proxy-switch": "replaced"}
+    start = build_card(cluster, with_status(talos.an_operation(), phase="Cancelled")).start
+    assert (start.provider, start.needs_new_consent) == ("Cilium", True)
 
 
 def test_a_paused_migration_shows_where_it_stopped_and_offers_no_other():
