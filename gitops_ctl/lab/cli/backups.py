@@ -73,6 +73,8 @@ def _list_notes(twin: SwitchTwin) -> Iterator[str]:
     saved = twin.backup.configuration
     if not saved.is_complete:
         yield "the text lacks its last line, `end`, so it may be cut off"
+    if any(line.path[0].startswith("interface Ethernet") and "switchport " in line.path[-1] for line in twin.left_out):
+        yield "Cisco's YANG model has no `switchport` settings for ports such as Ethernet0/0"
     if not saved.release:
         yield f"the text has no `version` line, so the twin runs {twin.switch.release}"
     elif int(saved.release.partition(".")[0]) < _FIRST_WITH_NETCONF:

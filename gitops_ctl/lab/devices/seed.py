@@ -10,9 +10,11 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.profile import DeviceProfile
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 
 _PREFIXES_BY_TYPE: Final = {"5": "$1$lab$", "7": "00", "8": "$8$lab$", "9": "$9$lab$"}
+_SHORT_LENGTH: Final = 6
+"""A key of OSPF or VRRP has at most 8 characters, with the two that start type 7."""
 _TO_LETTERS: Final = str.maketrans("0123456789", "GHIJKLMNOP")
 
 
@@ -24,7 +26,12 @@ def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: 
     values = {pointer: hashlib.sha256(key.encode()).hexdigest()[:16] for pointer, key in keys.items()}
     if not values:
         return {}
-    desired = render_configuration(configuration, profile, secrets=values)
+    try:
+        desired = render_configuration(configuration, profile, secrets=values)
+    except InvalidConfiguration as error:
+        refused = {item.pointer for item in error.diagnostics}
+        values = {pointer: value[:_SHORT_LENGTH] if pointer in refused else value for pointer, value in values.items()}
+        desired = render_configuration(configuration, profile, secrets=values)
     result = dict(values)
     for *_, parent, leaf in desired.secret_leaves:
         for kind in (node.value for node in parent.children.values() if node.write_only and leaf.pointer in values):

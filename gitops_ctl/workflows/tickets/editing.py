@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import reduce
 from typing import Any
 
@@ -16,11 +16,13 @@ from gitops_ctl.devices.config.history.data_edit import Files, build_device_tree
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import list_entry_keys
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
-from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES
+from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import TicketResult, apply_ticket, build_refusal
 from gitops_ctl.devices.drivers.iosxe.config.tickets.console import SecretNames
 from gitops_ctl.devices.yang.data.diff import diff_data
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree
+from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
+from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import SpliceRefused
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
@@ -134,7 +136,8 @@ class TicketPlanner:
 
         alone = ResolvedProject(self._project.root, (device,))
         errors = [(item.pointer, item.message, item.hint) for item in validate_project(alone) if item.is_error]
-        edits = IOS_XE.check_edit(self._devices[device.name].configuration, device.configuration)
+        earlier = self._devices[device.name]
+        edits = (*IOS_XE.check_edit(earlier.configuration, device.configuration), *_list_ineffective(earlier, device))
         for pointer, message, hint in (*errors, *((item.pointer, item.message, item.hint) for item in edits)):
             line = result.find_line(tree.find_by_pointer(pointer).key)
             problem = message.removesuffix(f" (device {device.name})")
@@ -173,6 +176,20 @@ class TicketPlanner:
     def _list_new_warnings(self, project: ResolvedProject) -> Iterator[Diagnostic]:
         known = {problem.message for problem in validate_project(self._project)}
         return (problem for problem in validate_project(project) if problem.message not in known)
+
+
+def _list_ineffective(before: ResolvedDevice, after: ResolvedDevice) -> Iterator[MappingDiagnostic]:
+    """Yield the new values that would not reach the device, for which `check` only warns."""
+    known = Counter(item.message for item in _validate_mapping(before))
+    for item in _validate_mapping(after):
+        known[item.message] -= 1
+        if known[item.message] < 0:
+            yield replace(item, hint="take the line out of the ticket, or send it with a CLI template")
+
+
+def _validate_mapping(device: ResolvedDevice) -> list[MappingDiagnostic]:
+    pointers = [secret.pointer for secret in device.secrets]
+    return validate_configuration(device.configuration, Profile(), secret_pointers=pointers)
 
 
 def _find_repeated_entry(configuration: JsonObject, node: DataNode | None, wanted: JsonObject) -> DataKey:

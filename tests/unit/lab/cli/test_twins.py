@@ -59,3 +59,18 @@ def test_what_the_release_lacks_is_left_out():
     line = "crypto engine compliance shield disable"
     twins = [plan(f"version {release}\nhostname sw\n{line}\nend\n") for release in ("17.9", "17.15")]
     assert [[item.path for item in twin.left_out] for twin in twins] == [[(line,)], []]
+
+
+@pytest.mark.parametrize("key", ["amber", "7 0822455D0A16"])
+def test_a_secret_of_at_most_eight_characters_is_made_up_too(key):
+    lines = f" ip ospf authentication-key {key}\n vrrp 1 authentication text amber\n"
+    twin = plan(f"version 17.12\nhostname sw\ninterface Vlan3\n{lines}end\n")
+    assert twin.left_out == []
+    assert "amber" not in twin.switch.native
+
+
+def test_the_password_in_a_variable_of_eem_is_left_out():
+    lines = "event manager environment _email_password amber\nevent manager environment _email_to noc@example.net\n"
+    twin = plan(f"version 17.12\nhostname sw\n{lines}end\n")
+    assert [line.number for line in twin.left_out] == [3]
+    assert "amber" not in repr((twin, twin.switch.native))

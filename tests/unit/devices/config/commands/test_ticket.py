@@ -129,3 +129,22 @@ def test_the_commands_of_nac_diff_repeat_an_edit(site):
     site.write({DEVICES: PORTS, "change.txt": "\n".join(line for line in shown.split("\n") if line.startswith("  "))})
     assert site.run("ticket", "sw1", "-f", "change.txt").code == 0
     assert read_data(site) == edited != {**edited, DEVICES: PORTS}
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ("vlan 30", f"event manager environment _email_password {SECRET}"),
+        ("ip dhcp pool desks", "do reload"),
+        ("interface Ethernet0/0", "switchport mode trunk"),
+    ],
+    ids=["secret in a variable", "command of another mode", "value without effect"],
+)
+def test_a_line_that_fits_a_key_but_must_not_be_saved_is_refused(site, lines):
+    refused = site.run("ticket", "sw1", *lines)
+
+    assert refused.code == 1
+    assert "line 2" in refused.err
+    assert SECRET not in refused.out + refused.err
+    assert read_data(site)[DEVICES] == PORTS

@@ -6,7 +6,7 @@ from functools import cache
 from typing import Any, Final, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.core.redact import has_url_password
 from gitops_ctl.devices.drivers.iosxe.config.commands import Commands, build_commands, render_commands
 from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
@@ -14,6 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.data.tree import build_data_tree, find_list_keys
+from gitops_ctl.devices.yang.encoding.masking import SENSITIVE
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
@@ -170,6 +171,9 @@ def find_error(configuration: JsonObject) -> str:
 
 def find_value_error(configuration: JsonObject) -> str:
     """Return the first reason for which a value must not be written into the data, or ""."""
+    variables = get_list(configuration, "eem", "environment_variables")
+    if any(isinstance(item, dict) and "value" in item and SENSITIVE.search(str(item["name"])) for item in variables):
+        return "the value holds a secret; write all of it as `!env NAME` in eem.environment_variables.value"
     for leaf in walk_leaves(configuration):
         text = str(leaf.value)
         if has_url_password(text) or (

@@ -176,6 +176,9 @@ def is_parent(line: PlacedLine) -> bool:
 
 
 def _find_text_problem(text: str) -> str:
+    # It is no abbreviation of `domain-name` or `dot1x`.
+    if text.lower().startswith("do "):
+        return "`do` runs a command on the switch, and is no configuration"
     if len(text) > MAX_LINE_LENGTH and not text.lower().startswith("ban"):
         return f"the line is longer than {MAX_LINE_LENGTH:,} characters"
     if REMOVED_REST in text:

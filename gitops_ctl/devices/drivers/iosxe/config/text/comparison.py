@@ -33,7 +33,9 @@ _CONTINUED: Final = re.compile(
 """IOS splits these lists into lines of its own choice."""
 _SECRET_TYPE: Final = re.compile(rf" [0-9](?= {re.escape(REDACTED)})|(?<={re.escape(REDACTED)}) 7$")
 _SEQUENCE: Final = re.compile(r"^(?:sequence )?[0-9]+ (?=permit |deny |remark )")
-_WORD: Final = re.compile(r"[a-z]+|[0-9]+")
+_WORD: Final = re.compile(r"[a-z]+|[0-9]+(?:(?:\.[0-9]+){3}|(?:/[0-9]+)+)?")
+"""An IPv4 address or the number of a port is one word."""
+_INTERFACE: Final = re.compile(r"interface (?:\S+-subinterface )?([a-z-]+) ?([0-9][0-9/.:]*)")
 _NEGATIONS: Final = frozenset(("no", "false", "disable"))
 
 _TypedPath: TypeAlias = tuple[TypedLine, ...]
@@ -149,7 +151,9 @@ def _build_key(path: Sequence[str]) -> _Key:
     key = []
     for text in path:
         words = _SECRET_TYPE.sub("", _SEQUENCE.sub("", " ".join(text.split()))).split()
-        key.append((*sorted(filter(str.isalpha, words)), *(word for word in words if not word.isalpha())))
+        # In an entry of an ACL, the order tells the source from the destination.
+        options = [] if words[:1] in (["permit"], ["deny"]) else sorted(filter(str.isalpha, words))
+        key.append((*options, *(word for word in words if word not in options)))
     return tuple(key)
 
 
@@ -163,4 +167,9 @@ def _list_items(start: re.Match[str]) -> set[str]:
 
 
 def _split_words(text: str) -> frozenset[str]:
-    return frozenset(_WORD.findall(text.replace(REDACTED, "").lower()))
+    """Return the words of a line. Its interface is one more, so that a value cannot pass for that number."""
+    text = text.replace(REDACTED, "").lower()
+    words = set(_WORD.findall(text))
+    if interface := _INTERFACE.match(text):
+        words.add(interface[1] + interface[2])
+    return frozenset(words)

@@ -15,7 +15,10 @@ _PLAIN: Final = re.compile(
     r"|(?:flash|bootflash|nvram):[\w./-]*"
 )
 _SNMP: Final = re.compile(r"snmp(?:-server)?")
-_SNMP_WITH_SECRET: Final = ("host", "user", "community", "mib")
+_SNMP_WITH_SECRET: Final = ("host", "user", "group", "community", "mib")
+"""A group of version 1 or 2c is named after its community."""
+_BEFORE_SECRET: Final = re.compile(r"(?:.* )?(?:username|esp|ascii)|rmon event .* trap|event manager environment")
+"""Starts of commands that a secret may follow, although no word looks sensitive."""
 _MAX_WORDS: Final = 40
 
 
@@ -34,7 +37,9 @@ def mask_command(text: str, names: Collection[str]) -> str:
 
 def _may_precede_secret(words: list[str]) -> bool:
     *before, last = words
-    if _SNMP.fullmatch(last):
+    if _SNMP.fullmatch(last) or words == ["aaa", "authentication"]:
         return False
+    if _BEFORE_SECRET.fullmatch(" ".join(words)):
+        return True
     is_snmp = bool(before) and _SNMP.fullmatch(before[-1]) is not None
-    return (is_snmp and last in _SNMP_WITH_SECRET) or last == "username" or SENSITIVE.search(last) is not None
+    return (is_snmp and last in _SNMP_WITH_SECRET) or SENSITIVE.search(last) is not None

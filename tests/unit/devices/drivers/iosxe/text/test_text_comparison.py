@@ -3,6 +3,7 @@
 import pytest
 from lxml import etree
 
+from gitops_ctl.devices.drivers.iosxe.config.lookup.block import look_up_commands
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import list_text_only
 from gitops_ctl.devices.drivers.iosxe.config.text.masking import mask_command
@@ -62,12 +63,46 @@ def test_a_setting_without_a_known_command_is_shown_by_its_words():
 
 
 @pytest.mark.parametrize(
+    ("kind", "shown", "hidden"),
+    [("GigabitEthernet", "1/0/2", "1/0/1"), ("GigabitEthernet", "1/0/2", "2/0/1"), ("Vlan", "4", "3")],
+)
+def test_the_setting_of_one_interface_does_not_stand_for_that_of_another(kind, shown, hidden):
+    content = (
+        f"<interface><{kind}><name>{hidden}</name></{kind}>"
+        f"<{kind}><name>{shown}</name><made-up><level>3</level></made-up></{kind}></interface>"
+    )
+    text = "".join(f"interface {kind}{name}\n made-up level 3\n" for name in (shown, hidden))
+    assert compare(text, content) == [(f"interface {kind}{hidden}", "made-up level 3")]
+
+
+def test_an_address_is_not_shown_by_another_with_the_same_numbers():
+    content = "<made-up><peer>10.1.2.3</peer></made-up>"
+    assert compare("made-up peer 10.1.2.3\nmade-up peer 10.3.2.1\n", content) == [("made-up peer 10.3.2.1",)]
+
+
+def test_an_acl_entry_does_not_stand_for_that_of_the_other_direction():
+    text = "ip access-list extended A\n 10 permit ip any host 192.0.2.1\n"
+    native = render_seed(look_up_commands(text).configuration, PROFILE)
+    assert compare(f"{text} 20 permit ip host 192.0.2.1 any\n", native) == [
+        ("ip access-list extended A", "20 permit ip host 192.0.2.1 any")
+    ]
+
+
+def test_a_method_list_is_no_secret():
+    assert mask_command("aaa authentication login default local-case", ()).endswith(" local-case")
+
+
+@pytest.mark.parametrize(
     "line",
     [
         "username guest secret 9 {}",
         "snmp-server community {} RO",
         "snmp-server host 192.0.2.1 informs version 2c {} udp-port 1162",
         "snmp-server user monitor readers v3 auth sha {}",
+        "snmp-server group {} v2c",
+        "rmon event 1 log trap {} owner operations",
+        "event manager environment _email_password {}",
+        "interface Vlan3\n ospfv3 encryption ipsec spi 500 esp aes-cbc 128 {}",
         "vtp password {}",
         "crypto isakmp key {} address 192.0.2.1",
         "tacacs-server host 192.0.2.1 key {}",
