@@ -359,7 +359,10 @@ class DataConsole:
 
 
 def _choose_removal(removals: Sequence[Removal]) -> Removal:
-    if len({removal.command for removal in removals}) > 1:
+    commands = {removal.command for removal in removals}
+    if len(commands) > 1 and any(REDACTED in command for command in commands):
+        raise LineRefused("it is not clear which word is the secret; remove the entry from the file")
+    if len(commands) > 1:
         raise LineRefused("an abbreviation fits several commands; write more of it")
     return max(removals, key=lambda removal: (removal.is_head, removal.form.is_mode))
 
