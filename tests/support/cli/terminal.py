@@ -202,7 +202,8 @@ def _run_program(
         os.dup2(stream.fileno(), number)
         stream.close()
 
-    # The fork server chose the buffering for its own streams.
-    sys.stdout.reconfigure(line_buffering=os.isatty(1))
+    # The streams of the fork server remember their buffering, and that they can seek.
+    sys.stdout = os.fdopen(1, "w", closefd=False)
+    sys.stderr = os.fdopen(2, "w", buffering=1, errors="backslashreplace", closefd=False)
     with open(0, closefd=False) as sys.stdin:
         sys.exit(main.run(arguments))
