@@ -168,6 +168,17 @@ class Cabling:
             return self.get_site(device) == self.get_site(down)  # it may be the other gateway
         return any(_backs_up(links, device, down) for links in (self._paths, self._managed_paths))
 
+    def list_joint_partners(self, device: NamespacedName, down: Set[NamespacedName]) -> set[NamespacedName]:
+        """Return the devices that are `down` and together leave `device` as the last way, as two of three uplinks do."""
+        if len(down) < 2:
+            return set()
+
+        other_uplinks = (uplinks - {device} for uplinks in self._host_uplinks.get(device, ()))
+        partners = {other for uplinks in other_uplinks if uplinks <= down for other in uplinks}
+        for links in (self._paths, self._managed_paths):
+            partners.update(_list_backed_up(links, device, down))
+        return partners
+
     def _has_lone_gateway(self, device: NamespacedName) -> bool:
         """Return True if the device has an HSRP or VRRP address, and no partner is known."""
         return device in self._devices and bool(self._devices[device].gateways) and not self.has_partner(device)
@@ -280,6 +291,30 @@ def _backs_up(links: _Links, device: NamespacedName, down: NamespacedName) -> bo
     """Return True if two neighbors of `down` can reach each other without it, but only through `device`."""
     others = set(links.get(down, ())) - {device}
     return len(others) > 1 and _count_parts(links, others, {down, device}) > _count_parts(links, others, {down})
+
+
+def _list_backed_up(links: _Links, device: NamespacedName, down: Set[NamespacedName]) -> Iterator[NamespacedName]:
+    """Like `_backs_up`, while all of `down` are lost. Those that are cabled to each other count as one."""
+    lost = {device, *down}
+    if _count_parts(links, set(links.get(device, ())) - lost, lost) < 2:
+        return
+
+    for group in _group_by_cable(links, down):
+        others = {peer for member in group for peer in links.get(member, ())} - lost
+        if len(others) > 1 and _count_parts(links, others, lost) > _count_parts(links, others, down):
+            yield from (member for member in group if not others.isdisjoint(links.get(member, ())))
+
+
+def _group_by_cable(links: _Links, devices: Set[NamespacedName]) -> Iterator[list[NamespacedName]]:
+    """Split devices into groups whose members reach each other without any other device."""
+    left = set(devices)
+    while left:
+        group = [left.pop()]
+        for member in group:
+            found = left.intersection(links.get(member, ()))
+            left -= found
+            group += found
+        yield group
 
 
 def _count_parts(links: _Links, nodes: Collection[NamespacedName], down: Set[NamespacedName]) -> int:

@@ -32,8 +32,10 @@ class ReloadRules:
         return self._cabling.may_join({device}, reloading)
 
     def list_partners(self, device: NamespacedName, down: Iterable[NamespacedName]) -> list[NamespacedName]:
-        """Return those of the devices that are `down` for which `device` stands in."""
-        return sorted(other for other in down if other != device and self._cabling.is_partner(device, other))
+        """Return those of the devices that are `down` for which `device` stands in, singly or together."""
+        others = set(down) - {device}
+        partners = {other for other in others if self._cabling.is_partner(device, other)}
+        return sorted(partners | self._cabling.list_joint_partners(device, others))
 
     def rank(self, device: NamespacedName) -> tuple[object, ...]:
         """Return a sort key that puts the edge of the network first, and a device that reloads alone last."""

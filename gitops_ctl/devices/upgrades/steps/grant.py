@@ -44,7 +44,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_given_up, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_accepted_down, list_reloading
 from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
@@ -267,15 +267,15 @@ class _GrantContext:
         valid = checked.valid
         if self.rollout.plan.keeps_redundant_apart and upgrade.strategy != PREPARE_ONLY:
             waiting = (ReservationState.RESERVED, ReservationState.BOUND)
-            granted = await list_reloading(
-                self.deps, (item for item in ledger.reservations if item.state not in waiting)
-            )
+            granted = (item for item in ledger.reservations if item.state not in waiting)
+            unavailable = valid.fleet.unavailable if self.rollout.plan.is_in_waves else ()
+            reloading = await list_reloading(self.deps, granted, accepted=list_accepted_down(self.rollout, unavailable))
+
             cabling = self.deps.read_cabling()
             device = NamespacedName(upgrade.namespace, upgrade.device_name)
-            unavailable = valid.fleet.unavailable if self.rollout.plan.is_in_waves else ()
-            if blocker := check_spacing(cabling, device, granted - list_given_up(self.rollout, unavailable)):
+            if blocker := check_spacing(cabling, device, reloading):
                 return blocker
-            if blocker := check_partners(cabling, device, unavailable):
+            if blocker := check_partners(cabling, device, unavailable, reloading):
                 return blocker
         return await check_unavailable_budget(self.deps, ledger, valid.policy, valid.fleet, checked.upgrade)
 

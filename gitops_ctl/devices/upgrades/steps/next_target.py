@@ -26,7 +26,7 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.plan.waves import LAST_WAVE, ReloadCabling, UnknownCabling, compute_wave_size
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_given_up, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_accepted_down, list_reloading
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, TargetStepResult, TargetSteps
 
 _ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
@@ -43,7 +43,7 @@ class _Spacing(NamedTuple):
 
     def check(self, device: NamespacedName) -> Blocker | None:
         blocker = check_spacing(self.cabling, device, self.reloading)
-        return blocker or check_partners(self.cabling, device, self.unavailable)
+        return blocker or check_partners(self.cabling, device, self.unavailable, self.reloading)
 
 
 async def admit_next(
@@ -179,8 +179,9 @@ async def _read_spacing(steps: TargetSteps, cabling: ReloadCabling) -> _Spacing:
     ledger = await steps.deps.ledger(steps.rollout).read()
     fleet = await steps.deps.read_fleet(steps.rollout) if plan.is_in_waves else None
     unavailable = [member for member in fleet.members if member.unavailable] if fleet else []
-    reloading = await list_reloading(steps.deps, ledger.reservations)
-    return _Spacing(cabling, reloading - list_given_up(steps.rollout, unavailable), unavailable)
+    accepted = list_accepted_down(steps.rollout, unavailable)
+    reloading = await list_reloading(steps.deps, ledger.reservations, accepted=accepted)
+    return _Spacing(cabling, reloading, unavailable)
 
 
 def merge_waiting(

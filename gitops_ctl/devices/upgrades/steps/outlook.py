@@ -27,10 +27,10 @@ async def build_outlook(
         return {"downDevices": None}
 
     cabling = deps.read_cabling()
-    keys = [rollout.get_key(target) for target in rollout.targets]
+    partners = {key: cabling.list_partners(key, down) for key in map(rollout.get_key, rollout.targets)}
     entries: list[JsonValue] = []
     for device in down:
-        held_back = [key.name for key in keys if cabling.list_partners(key, [device])][:_MAX_HELD_BACK]
+        held_back = [key.name for key in partners if device in partners[key]][:_MAX_HELD_BACK]
         name = device.name if device.namespace == rollout.namespace else str(device)
         entries.append({"name": name, **({"holdsBack": list(held_back)} if held_back else {})})
 

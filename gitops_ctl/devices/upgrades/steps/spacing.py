@@ -20,21 +20,27 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 _KEPT_APART: Final = "neighbors, redundant pairs, switches on the way to another, and those with unknown cabling"
 
 
-async def list_reloading(deps: StepDependencies, reservations: Iterable[Reservation]) -> set[NamespacedName]:
-    """Return the devices of those reservations whose upgrade includes a reload."""
+async def list_reloading(
+    deps: StepDependencies, reservations: Iterable[Reservation], *, accepted: Set[NamespacedName]
+) -> set[NamespacedName]:
+    """Return the devices of those reservations whose upgrade includes a reload.
+
+    A device that died in its upgrade keeps its reservation. If it is `accepted` as down, it holds back its partner, but
+    not each of its neighbors. One that is down for a reload in progress always counts.
+    """
     devices = set()
     for record in reservations:
         upgrade = await deps.read_upgrade(record.child_namespace, record.child_name)
-        if upgrade is not None and upgrade.strategy != PREPARE_ONLY:
-            devices.add(NamespacedName(upgrade.namespace, upgrade.device_name))
+        if upgrade is None or upgrade.strategy == PREPARE_ONLY:
+            continue
+        device = NamespacedName(upgrade.namespace, upgrade.device_name)
+        if not (upgrade.is_failed and device in accepted):
+            devices.add(device)
     return devices
 
 
-def list_given_up(rollout: FrozenRollout, members: Iterable[FleetMember]) -> set[NamespacedName]:
-    """Return the devices that are down with the approver's consent.
-
-    One that died in an earlier upgrade keeps its reservation. It holds back its partner, but not each of its neighbors.
-    """
+def list_accepted_down(rollout: FrozenRollout, members: Iterable[FleetMember]) -> set[NamespacedName]:
+    """Return the devices that are down with the approver's consent."""
     return {member.key for member in members if member.is_down} & rollout.accepted_down
 
 
@@ -47,9 +53,18 @@ def check_spacing(cabling: ReloadCabling, device: NamespacedName, reloading: Set
     return Blocker(RolloutBlockReason.UNAVAILABLE_BUDGET, message, scope="cabling")
 
 
-def check_partners(cabling: ReloadCabling, device: NamespacedName, members: Iterable[FleetMember]) -> Blocker | None:
-    """Return a blocker if a redundant partner of `device` is unavailable, whether or not the approval accepts that."""
-    partners = cabling.list_partners(device, (member.key for member in members if member.unavailable))
+def check_partners(
+    cabling: ReloadCabling,
+    device: NamespacedName,
+    members: Iterable[FleetMember],
+    reloading: Set[NamespacedName] = frozenset(),
+) -> Blocker | None:
+    """Return a blocker if a redundant partner of `device` is unavailable, whether or not the approval accepts that.
+
+    The `reloading` devices count with the unavailable ones, because together they may leave `device` as the last way.
+    """
+    down = {member.key for member in members if member.unavailable}
+    partners = cabling.list_partners(device, down | reloading) if down else []
     if not partners:
         return None
     names = tuple(partner.name for partner in partners)

@@ -122,3 +122,36 @@ async def test_the_approver_is_told_the_nights_the_untried_and_the_down_switches
     expected, *lines, untried, down = describe_outlook(rollout.harness.get_frozen_rollout())
     assert "5 waves in 3 nights" in expected
     assert (len(lines), "edge-2" in untried, "spare" in down) == (warnings, True, True)
+
+
+async def test_a_target_that_was_accepted_as_down_keeps_its_neighbors_waiting_while_it_reloads():
+    canaries = [{"name": "c9300", "devices": ["edge-1", "edge-2"]}]
+    rollout = build_rollout(2, at_once=3, cables=("edge-2 edge-1 x y z",), canaries=canaries)
+    rollout.approve(acceptedDown=["edge-1"])
+    await granted(rollout.harness)
+    rollout.harness.claim("edge-1")
+    turn_off(rollout, "edge-1")
+
+    await rollout.passes(2)
+    assert rollout.reserved == ["edge-1"]
+
+
+async def test_two_of_three_uplinks_do_not_reload_together_while_the_third_is_down():
+    canaries = [{"name": "c9300", "devices": ["edge-1", "edge-2"]}]
+    cables = ("x edge-1 edge-2 edge-3", "y edge-1 edge-2 edge-3")
+    rollout = build_rollout(2, at_once=3, cables=cables, canaries=canaries)
+    turn_off(rollout, "edge-3", accepted=True)
+
+    await rollout.passes(2)
+    assert rollout.reserved == ["edge-1"]
+
+
+async def test_the_last_of_three_uplinks_is_held_back_by_the_two_that_are_down():
+    rollout = build_rollout(1, at_once=3, cables=("x edge-1 edge-2 edge-3", "y edge-1 edge-2 edge-3"))
+    turn_off(rollout, "edge-2")
+    turn_off(rollout, "edge-3")
+    rollout.approve(acceptedDown=["edge-2", "edge-3"])
+
+    await rollout.passes(2)
+    assert rollout.reserved == []
+    assert [entry["holdsBack"] for entry in rollout.status["downDevices"]] == [["edge-1"], ["edge-1"]]
