@@ -12,12 +12,13 @@ from gitops_ctl.api.names import ANNOTATION_RECREATE, CISCO_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.sync.apply.outage import OutageDetector
 from gitops_ctl.sync.apply.ssa import ApplyTarget, apply_batch, dry_run_batch
 from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY
+from gitops_ctl.sync.desired.build import is_consented
 from gitops_ctl.sync.desired.expiry import get_final_health, has_ttl
 from gitops_ctl.sync.desired.holds import evaluate_holds
 from gitops_ctl.sync.desired.order import CRD, order_applies
@@ -275,9 +276,10 @@ async def _add_order(context: ApplyContext, desired: DesiredManifest, observed: 
 
 async def _check_and_apply(context: ApplyContext, actions: Sequence[ApplyAction], outage: OutageDetector) -> None:
     """Apply objects that do not depend on each other. Hold those that a dependency, a rule or a dry run stops."""
-    ready = [action for action in actions if not _hold_if_waiting(context, action)]
+    ready = [action for action in actions if not _hold_if_waiting(context, action, find_missing_dependency)]
     checked = await evaluate_holds(ready, target=context.target)
     ready = _drop_rejected(context, checked.ready, checked.held)
+    ready = [action for action in ready if not _hold_if_waiting(context, action, _find_replaced_device)]
     if context.dry_run:
         rejected = await dry_run_batch(ready, target=context.target)
         ready = _drop_rejected(context, ready, rejected)
@@ -304,8 +306,10 @@ def _drop_rejected(
     return [action for action in actions if action.id not in by_id]
 
 
-def _hold_if_waiting(context: ApplyContext, action: ApplyAction) -> bool:
-    reason = find_missing_dependency(context, action.desired)
+def _hold_if_waiting(
+    context: ApplyContext, action: ApplyAction, find_reason: Callable[[ApplyContext, DesiredManifest], str]
+) -> bool:
+    reason = find_reason(context, action.desired)
     if reason:
         desired = action.desired
         held = HeldObject(action.id, ErrorCode.DEPENDENCY_NOT_READY, reason, desired.file, desired.line)
@@ -336,6 +340,23 @@ def find_missing_dependency(context: ApplyContext, desired: DesiredManifest) -> 
         if reason := _find_unhealthy(context, other):
             return reason
     return ""
+
+
+def _find_replaced_device(context: ApplyContext, desired: DesiredManifest) -> str:
+    """Return a "waiting for" message if an object's CiscoDevice is to be recreated, and is still held; else empty.
+
+    The object describes the new chassis, which a worker refuses as long as the old one is declared.
+    """
+    name = get_str(desired.manifest, "spec", "deviceRef", "name")
+    item = ObjectId(CISCO_GROUP, "CiscoDevice", desired.id.namespace, name)
+    held = context.held.get(item)
+    device = context.state.objects.get(item)
+    if held is None or device is None or held.code is not ErrorCode.DEPENDENCY_NOT_READY:
+        return ""
+
+    live = context.observe(item, device.gvk)
+    is_old = isinstance(live, LiveView) and not live.terminating and is_consented(device, ANNOTATION_RECREATE, live.uid)
+    return f"waiting for {item} to be replaced" if is_old else ""
 
 
 def _find_unhealthy(context: ApplyContext, desired: DesiredManifest) -> str:

@@ -9,10 +9,12 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.api.names import CISCO_GROUP, OPS_GROUP
+from gitops_ctl.api.names import ANNOTATION_RECREATE, CISCO_GROUP, CONFIG_GROUP, OPS_GROUP
+from gitops_ctl.core.ids import ObjectId
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.devices import a_lock
 from tests.support.api.rollouts import OTHER_DIGEST, a_control, a_device, a_frozen_plan, an_approval
+from tests.support.devices.config.configs import a_config
 from tests.support.devices.upgrades.git import APPROVER, AUTHOR, introduced, live, path_of, rollout
 from tests.support.sync.harness import SyncHarness, document, fake_harness
 from tests.support.waiting import until
@@ -114,3 +116,28 @@ async def test_a_change_of_a_locked_device_waits_for_the_rollout_without_another
     await site.until_ready()
     result = await site.get("ciscodevices", "switch-1", group="cisco.vk/v1alpha1")
     assert result["spec"]["port"] == 443
+
+
+@pytest.mark.ci
+async def test_the_configuration_of_a_spare_waits_until_its_locked_device_is_replaced(tmp_path):
+    domains = (CISCO_GROUP, CONFIG_GROUP, OPS_GROUP)
+    async with FakeApiServer() as server, fake_harness(server, tmp_path, domains=domains) as site:
+        await site.sync()
+        site.push({"switch.yaml": document(a_device(namespace=site.namespace, physicalIdentity="FOC0001"))})
+        await site.until_ready()
+        path = site.path("ciscodevices", "switch-1", group="cisco.vk/v1alpha1")
+        old = await site.admin.patch_merge(f"{path}/status", {"status": {"topologyLock": a_lock()}}, manager="rollout")
+
+        spare = a_device(namespace=site.namespace, physicalIdentity="FOC0002")
+        spare["metadata"]["annotations"] = {ANNOTATION_RECREATE: old["metadata"]["uid"]}
+        site.consent(ObjectId(CISCO_GROUP, "CiscoDevice", site.namespace, "switch-1"), ANNOTATION_RECREATE)
+        config = a_config("switch-1", metadata={"namespace": site.namespace})
+        site.push({"switch.yaml": document(spare), "config.yaml": document(config)})
+        await site.until_held("DependencyNotReady", count=2)
+        assert await site.get("iosxeconfigs", "switch-1", group="config.cisco.vk/v1alpha1") is None
+
+        for lock in (a_lock("Releasing"), None):
+            await site.admin.patch_merge(f"{path}/status", {"status": {"topologyLock": lock}}, manager="rollout")
+        await site.request()
+        assert await site.get("iosxeconfigs", "switch-1", group="config.cisco.vk/v1alpha1")
+        assert "deletionTimestamp" in (await site.admin.get(path))["metadata"]
