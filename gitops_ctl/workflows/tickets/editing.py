@@ -137,8 +137,10 @@ class TicketPlanner:
         alone = ResolvedProject(self._project.root, (device,))
         errors = [(item.pointer, item.message, item.hint) for item in validate_project(alone) if item.is_error]
         earlier = self._devices[device.name]
-        edits = (*IOS_XE.check_edit(earlier.configuration, device.configuration), *_list_ineffective(earlier, device))
-        for pointer, message, hint in (*errors, *((item.pointer, item.message, item.hint) for item in edits)):
+        unsafe = IOS_XE.check_edit(earlier.configuration, device.configuration)
+        errors += [(item.pointer, item.message, item.hint) for item in unsafe]
+        errors += [(item.pointer, item.message, item.hint) for item in _list_ineffective(earlier, device)]
+        for pointer, message, hint in errors:
             line = result.find_line(tree.find_by_pointer(pointer).key)
             problem = message.removesuffix(f" (device {device.name})")
             raise build_refusal(line, problem, subject=device.name, hint=f"nothing was changed; {hint}".rstrip("; "))
