@@ -20,6 +20,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import TALOS_CLUSTER
 
 CRDS_PATH: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CORE_CRDS: Final = tuple(f"{plural}.{GROUP}" for plural in ("gitsources", "syncs", "inventories", "proposals"))
@@ -85,14 +86,33 @@ def build_foreign_error(crd: JsonObject, *, hint: str = "") -> Refused:
 async def require_crds(client: KubeClient, *, has_devices: bool = False) -> None:
     """Require the CRDs that the manager cannot start without, and that those of its other features are current.
 
+    An earlier installation may have left outdated CRDs of features that are not in use. Those stop nothing.
+
     Raises:
         BlockedError: a required CRD is missing.
         Refused: a CRD lacks a field, or a required one is another program's.
     """
     required = (*CORE_CRDS, *(_FLEET_CRDS if has_devices else ()))
     for name in CHECKED_CRDS:
-        if name in required or await _is_installed(client, name):
+        if name not in required and not await _is_installed(client, name):
+            continue
+        try:
             await _require_served(client, name)
+        except Refused as error:
+            if name in required or await _is_in_use(client, name):
+                raise
+            log.warning("an unused CRD is outdated", crd=name, error=error.message)
+
+
+async def _is_in_use(client: KubeClient, name: str) -> bool:
+    """Return True if a controller would write the kind of a CRD that is not required. Kueue alone starts scheduling."""
+    if name not in TALOS_CRDS:
+        return name == SOURCE_CRD
+    try:
+        clusters = await client.collect(TALOS_CLUSTER.path(), keep=lambda _obj: None, metadata_only=True)
+    except NotFound:
+        return False
+    return bool(clusters.items)
 
 
 async def require_crd(client: KubeClient, kind: type[Model]) -> None:
@@ -107,14 +127,24 @@ async def require_crd(client: KubeClient, kind: type[Model]) -> None:
 
 
 async def wait_for_own_crd(client: KubeClient, name: str) -> None:
-    """Return once the cluster has gitops-ctl's CRD of this name. Until then, its objects are another program's."""
+    """Return once the cluster has gitops-ctl's CRD of this name. Until then, its objects are another program's.
+
+    The CRDs of Talos must be current too, since the manager starts with outdated ones while there is no TalosCluster.
+    """
     while True:
         try:
             if await _is_installed(client, name):
+                await _require_current(client, TALOS_CRDS if name in TALOS_CRDS else ())
                 return
         except GitopsError as error:
-            log.warning("cannot read a CRD", crd=name, error=error.message)
+            log.warning("cannot use a CRD", crd=error.subject or name, error=error.message)
         await client.clock.sleep(_OWNER_POLL_S)
+
+
+async def _require_current(client: KubeClient, names: Collection[str]) -> None:
+    for name in names:
+        if await _is_installed(client, name):
+            await _require_served(client, name)
 
 
 async def _is_installed(client: KubeClient, name: str) -> bool:

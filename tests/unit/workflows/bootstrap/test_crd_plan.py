@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+from types import SimpleNamespace
 
 import helm_python
 import pytest
@@ -30,6 +31,7 @@ class Cluster:
 
     def __init__(self, *crds):
         self.crds = {crd["metadata"]["name"]: crd for crd in crds}
+        self.objects = []
         self.clock = self
         self.is_asleep = asyncio.Event()
         self.is_woken = asyncio.Event()
@@ -42,9 +44,16 @@ class Cluster:
             raise NotFound(path)
         return crd
 
+    async def collect(self, _path, **_options):
+        return SimpleNamespace(items=self.objects)
+
     async def sleep(self, _seconds):
         self.is_asleep.set()
         await self.is_woken.wait()
+
+
+def build_outdated_crd(name):
+    return {**load_shipped_crd(name), "spec": {"versions": []}}
 
 
 def test_each_kind_belongs_to_a_feature():
@@ -83,6 +92,29 @@ async def test_the_manager_needs_only_the_crds_of_its_features():
     with pytest.raises(Refused) as caught:
         await require_crds(cluster, has_devices=True)
     assert caught.value.code is ErrorCode.CRD_FOREIGN
+
+
+async def test_an_outdated_crd_stops_the_manager_only_if_its_feature_is_in_use():
+    # Up to 0.3.0, install.yaml had every CRD. Applying today's leaves those of other features as they were.
+    cluster = Cluster(*map(load_shipped_crd, CORE_CRDS), *map(build_outdated_crd, (DEVICE_CRD, TALOS_CRDS[0])))
+    await require_crds(cluster)
+
+    cluster.objects.append("a TalosCluster")
+    with pytest.raises(Refused) as caught:
+        await require_crds(cluster)
+    assert caught.value.code is ErrorCode.CRD_OUTDATED
+
+
+async def test_a_later_talos_cluster_waits_until_its_crds_are_current():
+    operations = TALOS_CRDS[-1]
+    cluster = Cluster(load_shipped_crd(TALOS_CRDS[0]), build_outdated_crd(operations))
+    waiting = asyncio.create_task(wait_for_own_crd(cluster, TALOS_CRDS[0]))
+    await asyncio.wait_for(cluster.is_asleep.wait(), 60)
+    assert not waiting.done()
+
+    cluster.crds[operations] = load_shipped_crd(operations)
+    cluster.is_woken.set()
+    await asyncio.wait_for(waiting, 60)
 
 
 async def test_a_controller_waits_while_its_crd_is_that_of_another_program():
