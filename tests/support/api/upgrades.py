@@ -281,7 +281,7 @@ def a_full_upgrade() -> dict[str, Any]:
         managerControl=a_manager_control(1, pause=False, cancel=True),
         managerDrain=a_drain("Settled", pods=[pod]),
         managerInvalidation=a_manager_invalidation(),
-        managerRecovery=a_manager_recovery(removedFromGit=False),
+        managerRecovery=a_manager_recovery(removedFromGit=True),
     )
 
 

@@ -30,7 +30,8 @@ def missing(value, path=""):
 
 def test_a_device_with_every_member_is_read_with_every_member():
     zeros = {".conditions.message", ".session.control_revision"}
-    assert set(missing(decode_device(a_full_device()))) - OF_THE_SERVER == zeros
+    from_annotations = {".is_node_optional"}
+    assert set(missing(decode_device(a_full_device()))) - OF_THE_SERVER == zeros | from_annotations
 
 
 def test_an_upgrade_with_every_member_is_read_with_every_member():

@@ -11,7 +11,12 @@ from unittest.mock import AsyncMock
 import pytest
 import yaml
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_OWNER_ID, ANNOTATION_PAUSES
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_OWNER_ID,
+    ANNOTATION_PAUSES,
+    SYSTEM_NAMESPACE,
+)
 from gitops_ctl.app.checks import live_state, pull_request
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.app.checks.live_state import LiveStateReader
@@ -76,6 +81,9 @@ class Campus:
 
     async def find(self, path):
         return self.sync if path.endswith("/demo/syncs/site") else None
+
+    async def fetch_system_namespace(self):
+        return SYSTEM_NAMESPACE
 
     async def check(self, request):
         self.given = request.live_state

@@ -5,10 +5,11 @@ import json
 import re
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, SYSTEM_NAMESPACE
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.duration import format_estimate
 from gitops_ctl.core.errors import Forbidden, Unavailable
@@ -94,7 +95,8 @@ def test_what_the_forecast_cannot_read_is_named(path, error, has_fleet):
 
     config = {"metadata": {"namespace": "net", "annotations": {ANNOTATION_OWNER_ID: "x/net/x/main:y"}}}
     warnings = []
-    fleet = asyncio.run(fetch_paced_fleet(SimpleNamespace(find=read, collect=read), [config], warn=warnings.append))
+    client = SimpleNamespace(find=read, collect=read, fetch_system_namespace=AsyncMock(return_value=SYSTEM_NAMESPACE))
+    fleet = asyncio.run(fetch_paced_fleet(client, [config], warn=warnings.append))
     assert (fleet is not None, "".join(warnings).count("the cause")) == (has_fleet, 1)
 
 

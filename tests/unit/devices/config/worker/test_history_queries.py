@@ -150,5 +150,5 @@ async def test_each_of_several_workers_is_asked_once(monkeypatch):
     async def answer(_self, namespace, name, _query):
         return HistoryAnswer(searched=(NamespacedName(namespace, str(choose_worker(name, total=3))),), workers=3)
 
-    monkeypatch.setattr(readers.HistoryReader, "_ask_worker", answer)
+    monkeypatch.setattr(readers.HistoryReader, "ask_worker", answer)
     assert [device.name for device in (await HistoryReader(None, "net").search("vlan")).searched] == ["1", "2", "3"]
