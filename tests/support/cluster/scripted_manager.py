@@ -100,5 +100,6 @@ class ScriptedManager:
             "phase": "Executing" if "approval" in rollout["spec"] else "AwaitingApproval",
             "frozenPlan": frozen,
             "effectivePolicy": {"epoch": 1, "policy": frozen["policy"]},
+            "expectedWaves": len({target["wave"] for target in targets}),
         }
         self._report(ROLLOUT, rollout, **planned | self.rollout_status)
