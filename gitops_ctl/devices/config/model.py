@@ -219,6 +219,7 @@ class DeviceState:
 
     Attributes:
         is_upgrading: a software rollout holds the device.
+        has_died: that upgrade has failed, and the device does not answer. It stays held until a person acts.
         allows_unconfirmed_writes: the device opts in to writes without a confirmed commit.
         access: the digest of its identity, address and credential references.
         neighbors: what it sees by CDP or LLDP, without phones; None unless that was read whole.
@@ -230,6 +231,7 @@ class DeviceState:
 
     labels: Mapping[str, str] = field(default_factory=dict)
     is_upgrading: bool = False
+    has_died: bool = False
     allows_unconfirmed_writes: bool = False
     access: str = ""
     neighbors: frozenset[Announcement] | None = None

@@ -152,12 +152,14 @@ class CachedDeviceNode(NamedTuple):
     """Informer entry for a Node.
 
     `trigger_key` is a hash of what needs a reconcile when it changes, which excludes heartbeats. `heartbeat` is the
-    older heartbeat of the Node's Ready and managed-writer conditions, or empty unless both are set.
+    older heartbeat of the Node's Ready and managed-writer conditions, or empty unless both are set. `is_down` means that
+    the device does not answer.
     """
 
     packed: PackedObject
     trigger_key: int
     heartbeat: str
+    is_down: bool
 
     def unpack(self) -> JsonObject:
         """Return the Node."""
@@ -177,7 +179,8 @@ def trim_node(obj: JsonObject) -> CachedDeviceNode:
     ]
     beats = {get_str(item, "type"): get_str(item, "lastHeartbeatTime") for item in conditions}
     heartbeat = _earliest(beats.get("Ready", ""), beats.get(names.MANAGED_WRITER, ""))
-    return CachedDeviceNode(_pack_node(obj), _fingerprint(parts), heartbeat)
+    is_down = any((item.get("type"), item.get("status")) == ("Ready", "False") for item in conditions)
+    return CachedDeviceNode(_pack_node(obj), _fingerprint(parts), heartbeat, is_down)
 
 
 def _latest(*times: str) -> str:
@@ -242,6 +245,7 @@ class CachedUpgrade(NamedTuple):
     step: tuple[str, ...]
     is_claimed: bool
     ended_at: datetime | None
+    is_failed: bool
 
 
 def trim_upgrade(obj: JsonObject) -> CachedUpgrade:
@@ -256,7 +260,7 @@ def trim_upgrade(obj: JsonObject) -> CachedUpgrade:
         upgrade.completion_time,
     )
     ended_at = None if upgrade.is_released else upgrade.completion_time
-    return CachedUpgrade(device, tuple(map(str, progress)), upgrade.has_unresolved_claim, ended_at)
+    return CachedUpgrade(device, tuple(map(str, progress)), upgrade.has_unresolved_claim, ended_at, upgrade.is_failed)
 
 
 class SecretVersions(Mapping[str, str]):

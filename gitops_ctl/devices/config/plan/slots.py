@@ -6,10 +6,12 @@ replaces that limit, but never one that an administrator wrote.
 """
 
 from collections.abc import Mapping, Sequence
+from functools import cached_property
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.model import ConfigState, Pace
 from gitops_ctl.devices.config.plan.pace import Pacer, rank_by_cabling
+from gitops_ctl.devices.config.plan.reloads import ReloadRules, build_reload_rules
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.model.budgets import FLEET, BudgetScope, Occupant, list_scopes
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
@@ -21,7 +23,8 @@ Labels = Mapping[str, str]
 class SlotTable:
     """Gives out write slots, the permissions to change a device now, within the limits on concurrent writes.
 
-    It serves one planning pass. A managed device that is being upgraded holds a slot from the start.
+    It serves one planning pass. A managed device that is being upgraded holds a slot from the start. One that died in
+    its upgrade may stay held for days, so it counts only in an administrator's policy, and for its redundant partners.
     """
 
     def __init__(self, fleet: FleetState) -> None:
@@ -30,11 +33,17 @@ class SlotTable:
         self._pacer = Pacer(fleet.build_cabling)
         self._taken: dict[NamespacedName, bool] = {}
         """The objects that got a slot in this plan, and whether that was without regard to their neighbors."""
+        self._dead: set[NamespacedName] = set()
 
         for key, device in fleet.devices.items():
-            if device.is_upgrading and (fleet.policy is None or matches_fleet(fleet.policy, device.labels)):
-                self._budgets.occupy(key, device.labels)
+            if not device.is_upgrading or (fleet.policy is not None and not matches_fleet(fleet.policy, device.labels)):
+                continue
+            if device.has_died:
+                self._dead.add(key)
+            else:
                 self._pacer.occupy(key, None, is_harmless=False)
+            if not (device.has_died and fleet.has_default_policy):
+                self._budgets.occupy(key, device.labels)
 
     def is_taken(self, config: ConfigState) -> bool:
         """Return True if the configuration got a new write slot from this table, and False for a kept one."""
@@ -54,6 +63,8 @@ class SlotTable:
 
         An undo counts as disruptive, so with `devicesAtOnce` it also waits for the device's neighbors.
         """
+        if self._list_dead_obstacles(config.device, is_harmless=False):
+            return False
         pace = self._fleet.paces.get(config.key)
         if pace is not None and not self._pacer.has_room({config.device: False}, pace):
             return False
@@ -84,7 +95,12 @@ class SlotTable:
             if not self._pacer.has_room(harmless, current):
                 return self._describe_pace(members[0], pace)
 
-        # So must the fleet policy, unless the Sync's limit replaces it.
+        # A device that died in its upgrade leaves its partner as the last way.
+        for device, is_harmless in harmless.items():
+            if dead := self._list_dead_obstacles(device, is_harmless=is_harmless):
+                return _describe_dead(dead[0])
+
+        # The fleet policy must have room, unless the Sync's limit replaces it.
         has_limits = pace is None or not self._fleet.has_default_policy
         devices = [(member.device, self._fleet.get_device(member).labels) for member in members]
         if not self._budgets.admit(devices, has_limits=has_limits):
@@ -110,6 +126,16 @@ class SlotTable:
 
         *place, name = rank_by_cabling(self._pacer.cabling, config.device)
         return is_protected, risk_groups, (tuple(place), -missed_specs, name)
+
+    @cached_property
+    def _reload_rules(self) -> ReloadRules:
+        return build_reload_rules(self._fleet.build_cabling(remembers=True))
+
+    def _list_dead_obstacles(self, device: NamespacedName, *, is_harmless: bool) -> list[NamespacedName]:
+        """Return the dead devices that hold a write back: the device itself, or for a disruptive one its partners."""
+        if device in self._dead:
+            return [device]
+        return self._reload_rules.list_partners(device, self._dead) if self._dead and not is_harmless else []
 
     def _may_be_harmless(self, config: ConfigState) -> bool:
         """Return True if a configuration has no plan, and the plans of its commit do not suggest a disruptive one."""
@@ -139,6 +165,11 @@ class SlotTable:
             return f"waiting for its turn: {limits}; `maxUnavailable` in the fleet policy raises that"
         advice = "if a limit is lower, raise `maxUnavailable` in the fleet policy"
         return f"waiting for {len(members)} slots at once for the group: {limits}; {advice}"
+
+
+def _describe_dead(device: NamespacedName) -> str:
+    commands = f"`gitops-ctl device replace {device.name}` or `gitops-ctl device retire {device.name}`"
+    return f"waiting for {device.name}, which has not come back from its upgrade; if it is dead, run {commands}"
 
 
 class _WriteBudgets:

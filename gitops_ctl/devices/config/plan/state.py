@@ -50,9 +50,10 @@ class FleetState:
     has_default_policy: bool = False
     disruptive_commits: Collection[str] = ()
 
-    def build_cabling(self) -> Cabling:
-        """Return the links between the devices."""
-        return build_cabling(self.devices, {item.device: item.hostname for item in self.configs if item.hostname})
+    def build_cabling(self, *, remembers: bool = False) -> Cabling:
+        """Return the links between the devices. If it `remembers`, a device that is down keeps those that it had."""
+        hostnames = {item.device: item.hostname for item in self.configs if item.hostname}
+        return build_cabling(self.devices, hostnames, remembers=remembers)
 
     def get_device(self, config: ConfigState) -> DeviceState:
         """Return the device of a configuration, or an empty state if the inventory lacks it."""
@@ -104,7 +105,7 @@ def is_held_by_writes(device: NamespacedName, fleet: FleetState, grants: Mapping
         for config in fleet.configs
         if config.key in fleet.paces and (holds_disruptive_slot(config) or _is_disruptive_slot(grants.get(config.key)))
     }
-    upgraded = {key for key, other in fleet.devices.items() if other.is_upgrading}
+    upgraded = {key for key, other in fleet.devices.items() if other.is_upgrading and not other.has_died}
     return bool(written) and not fleet.build_cabling().may_join({device}, (written | upgraded) - {device})
 
 

@@ -180,6 +180,25 @@ def test_an_upgrade_holds_its_neighbors_and_its_partner():
     assert written == ["access-001", "access-003", "dist-1a", "dist-1b"]
 
 
+@pytest.mark.parametrize("has_pace", [True, False])
+@pytest.mark.parametrize(("dead", "held"), [("access-000", []), ("dist-0a", ["dist-0b"])])
+def test_a_switch_that_died_in_its_upgrade_holds_back_only_its_partner(dead, held, has_pace):
+    fleet = build_fleet(build_campus(2, 4), 8)
+    fleet.pace = fleet.pace if has_pace else None
+    fleet.set_device(dead, is_upgrading=True, has_died=True, is_remembered=True)
+    while granted := list_granted(fleet):
+        fleet.finish(granted[0], "Applied")
+    assert [name for name, config in fleet.configs.items() if not config.is_settled] == [dead, *held]
+    assert all(f"device replace {dead}" in fleet.configs[name].grant.message for name in held)
+
+
+def test_a_switch_that_died_in_its_upgrade_keeps_its_place_in_the_policy_of_an_administrator():
+    fleet = build_fleet(build_campus(2, 4), 8)
+    fleet.has_default_policy = False
+    fleet.set_device("access-000", is_upgrading=True, has_died=True)
+    assert list_granted(fleet) == []
+
+
 def list_held_upgrades(fleet):
     return [device.name for device in fleet.devices if is_held_by_writes(device, *fleet.last_plan)]
 
