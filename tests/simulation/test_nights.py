@@ -75,9 +75,9 @@ def test_a_campus_is_upgraded_in_three_nights_and_then_downgraded(tmp_path):
             print("\n".join(line for line in system.transcript if "    info: " not in line))
             raise
 
-    # The canary is activated again only by the second approved plan.
+    # The abort left the canary's new packages inactive, so the second approved plan adds and activates them anew.
     repeated = {request: count for request, count in team.campus.requests.items() if count > 1}
-    assert repeated == {(canary, "activate", OLD): 2}
+    assert repeated == {(canary, "install", OLD): 2, (canary, "activate", OLD): 2}
     assert team.campus.violations == []
     assert team.list_missing_vlans() == []
     assert system.errors == []
