@@ -1951,6 +1951,14 @@ spec:
                   type: object
                 maxItems: 500
                 type: array
+              returnedDevices:
+                description: Devices of `approval.acceptedDown` that were seen healthy since. They count if they go down again.
+                items:
+                  maxLength: 253
+                  minLength: 1
+                  type: string
+                maxItems: 500
+                type: array
               targets:
                 description: Progress of each target, in the order of the frozen plan.
                 items:

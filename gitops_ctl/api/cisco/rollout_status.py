@@ -376,6 +376,8 @@ class RolloutStatus(CiscoModel):
     """Number of waves in which the cabling lets the devices of a plan with `budgets.inWaves` reload."""
     down_devices: Annotated[tuple[DownDevice, ...], Field(max_length=MAX_TARGETS)] = ()
     """For such a plan, the devices that are down, except those that it is upgrading."""
+    returned_devices: Annotated[tuple[NameText, ...], Field(max_length=MAX_TARGETS)] = ()
+    """Devices of `approval.acceptedDown` that were seen healthy since. They count if they go down again."""
     targets: Annotated[
         tuple[TargetStatus, ...], Field(max_length=MAX_TARGETS), KeyedList("deviceUID", "device_uid")
     ] = ()

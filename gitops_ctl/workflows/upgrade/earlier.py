@@ -84,8 +84,7 @@ def _waits_for_down(live: JsonObject) -> bool:
     rollout = parse_frozen_rollout(live)
     if rollout is None or not rollout.plan.is_in_waves:
         return False
-    accepted = get_list(live, "spec", "approval", "acceptedDown")
-    return any(name not in accepted for name in rollout.down_devices)
+    return not rollout.accepted_down.issuperset(map(rollout.parse_device_name, rollout.down_devices))
 
 
 def _list_targets(spec: JsonObject, live: JsonObject) -> set[str]:

@@ -299,6 +299,7 @@ def a_full_rollout() -> dict[str, Any]:
             "cancelled": True,
         },
         expectedWaves=3,
+        returnedDevices=["switch-2"],
         downDevices=[{"name": "spare", "holdsBack": ["switch-1"]}],
         counts=dict.fromkeys(counts, 1),
         targets=[a_target_status(transferPercent=50, abortTimerEndsAt=LATER)],

@@ -7,7 +7,7 @@ from functools import cached_property
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_strings
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import reservation_id
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.upgrades.plan.epochs import Epoch, EpochDecision, ObservedFleetPolicy, decide_epoch
@@ -81,16 +81,28 @@ class FrozenRollout:
 
     @property
     def accepted_down(self) -> frozenset[NamespacedName]:
-        """The devices that the approval accepts as down."""
+        """The devices that the approval accepts as down, and that have not come back since."""
         names = get_strings(get_object(self.obj, "spec", "approval"), "acceptedDown")
-        parts = (name.rpartition("/") for name in names)
-        return frozenset(NamespacedName(namespace or self.namespace, name) for namespace, _, name in parts)
+        return frozenset(map(self.parse_device_name, names)) - self.returned_devices
+
+    @property
+    def returned_devices(self) -> frozenset[NamespacedName]:
+        """The devices that came back after the approval had accepted them as down."""
+        return frozenset(map(self.parse_device_name, get_strings(get_object(self.obj, "status"), "returnedDevices")))
 
     @property
     def down_devices(self) -> dict[str, tuple[str, ...]]:
         """The devices that the status lists as down, each with the targets that it holds back."""
         entries = get_objects(self.obj, "status", "downDevices")
         return {get_str(entry, "name"): get_strings(entry, "holdsBack") for entry in entries}
+
+    def parse_device_name(self, text: str) -> NamespacedName:
+        """Return the device that `name` or `namespace/name` means in this rollout."""
+        namespace, _, name = text.rpartition("/")
+        return NamespacedName(namespace or self.namespace, name)
+
+    def format_device_name(self, device: NamespacedName) -> str:
+        return device.name if device.namespace == self.namespace else str(device)
 
     def get_key(self, target: FrozenTarget) -> NamespacedName:
         return NamespacedName(self.namespace, target.device_name)
@@ -171,3 +183,8 @@ def parse_control(spec: JsonObject) -> RolloutControl:
 def _parse_epoch(obj: JsonObject) -> Epoch | None:
     number = get_int(obj, "epoch")
     return Epoch(number, parse_snapshot(get_object(obj, "policy"))) if number else None
+
+
+def is_from_command(rollout: JsonObject) -> bool:
+    """Return True if a rollout names its devices, as those of `gitops-ctl upgrade` do. Hints then name that command."""
+    return bool(get_list(rollout, "spec", "plan", "targets", "devices"))

@@ -16,25 +16,33 @@ _MAX_HELD_BACK: Final = 16
 async def build_outlook(
     deps: StepDependencies, rollout: FrozenRollout, before: Mapping[str, TargetProgress]
 ) -> dict[str, JsonValue]:
-    """Return `status.downDevices`, and until the approval `status.expectedWaves`. `before` is the stored progress."""
+    """Return `downDevices` and `returnedDevices` of the status, and until the approval `expectedWaves`.
+
+    `before` is the stored progress.
+    """
     fleet = await deps.read_fleet(rollout) if rollout.plan.is_in_waves else None
     if fleet is None:
         return {}
 
+    outlook: dict[str, JsonValue] = {}
+    healthy = {member.key for member in fleet.members if not member.unavailable}
+    if returned := rollout.returned_devices | (rollout.accepted_down & healthy):
+        outlook["returnedDevices"] = [rollout.format_device_name(device) for device in sorted(returned)]
+
     reloading = {uid for uid, progress in before.items() if progress.phase is TargetPhase.RUNNING}
     down = [member.key for member in fleet.down if member.device_uid not in reloading][:MAX_TARGETS]
     if rollout.approved and not down:
-        return {"downDevices": None}
+        return {**outlook, "downDevices": None}
 
     cabling = deps.read_cabling()
     partners = {key: cabling.list_partners(key, down) for key in map(rollout.get_key, rollout.targets)}
     entries: list[JsonValue] = []
     for device in down:
         held_back = [key.name for key in partners if device in partners[key]][:_MAX_HELD_BACK]
-        name = device.name if device.namespace == rollout.namespace else str(device)
+        name = rollout.format_device_name(device)
         entries.append({"name": name, **({"holdsBack": list(held_back)} if held_back else {})})
 
-    outlook: dict[str, JsonValue] = {"downDevices": entries or None}
+    outlook["downDevices"] = entries or None
     if not rollout.approved:
         waves = tuple((rollout.get_key(target), target.wave) for target in rollout.targets)
         outlook["expectedWaves"] = count_waves(waves, cabling, limit=rollout.at_once)

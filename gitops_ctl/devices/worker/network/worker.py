@@ -26,7 +26,7 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_infor
 
 DRAIN_S: Final = 25.0
 """How long a running upgrade step may continue after `stop`. The next worker settles what is cut off."""
-_PROGRESS: Final = ("targets", "counts", "message", "conditions", "downDevices", "expectedWaves")
+_PROGRESS: Final = ("targets", "counts", "message", "conditions", "downDevices", "returnedDevices", "expectedWaves")
 
 
 class UpgradeRunner(Protocol):

@@ -1,5 +1,7 @@
 """A plan that goes in waves: its pace, the switches that are down, and the untried core."""
 
+from copy import deepcopy
+
 import pytest
 
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_outlook
@@ -53,6 +55,24 @@ async def test_a_spare_that_is_off_counts_unless_the_approval_accepts_it_under_t
     assert rollout.reserved == reserved
     assert rollout.status["downDevices"] == [{"name": "spare"}]
     assert reserved or rollout.status["targets"][0]["message"].endswith(": spare")
+
+
+async def test_an_accepted_spare_that_comes_back_counts_when_it_goes_down_again():
+    rollout = build_rollout()
+    rollout.harness.add_device("spare")
+    healthy = deepcopy(rollout.harness.get_object(NODES, "spare", ""))
+    turn_off(rollout, "spare", accepted=True)
+    await rollout.passes(2)
+    assert "returnedDevices" not in rollout.status
+
+    rollout.harness.put(NODES, healthy)
+    await rollout.upgrade("edge-1")
+    turn_off(rollout, "spare")
+    await rollout.settle("edge-1", 60)
+    await rollout.passes(4)
+
+    assert (rollout.reserved, rollout.status["returnedDevices"]) == ([], ["spare"])
+    assert rollout.status["targets"][1]["message"].endswith(": spare")
 
 
 async def test_a_copy_waits_for_no_switch_that_is_down():

@@ -91,3 +91,6 @@ def test_a_request_replaces_an_upgrade_that_waits_for_a_switch_that_went_down_af
     blocked = {"phase": "Paused", "effectivePolicy": {"epoch": 1}, "downDevices": [{"name": "spare"}]}
     assert evaluate_nightly(blocked, build_nightly_plan(10)) == EarlierRollouts(halted=["old"])
     assert evaluate_nightly(blocked, build_nightly_plan(10), acceptedDown=["spare"]) == EarlierRollouts(running="old")
+
+    blocked["returnedDevices"] = ["spare"]
+    assert evaluate_nightly(blocked, build_nightly_plan(10), acceptedDown=["spare"]) == EarlierRollouts(halted=["old"])
