@@ -10,10 +10,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, group_by_cause
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.devices.model.device import Preflight
+from gitops_ctl.devices.upgrades.evaluate.approval_block import build_approval
 from gitops_ctl.devices.upgrades.evaluate.readiness import describe_outdated, list_unchecked_targets
-from gitops_ctl.devices.upgrades.evaluate.removals import build_accepted_removals
 from gitops_ctl.devices.upgrades.evaluate.status import get_recorded_fence
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
@@ -79,14 +79,10 @@ def approve_plan(
         echo("", f"Nothing is sent until the plan is approved. Next, for {others or 'you'}: {next_step}.")
         return
 
-    approval: dict[str, JsonValue] = {"planHash": rollout.plan_hash}
-    if restarts := [{"device": name, "application": app} for name in results for app in results[name].hosted_apps]:
+    approval = build_approval(rollout, results)
+    restarts = "acceptedRestarts" in approval
+    if restarts:
         require_accepted_restarts(session, is_accepted=accepts_restarts)
-        approval["acceptedRestarts"] = restarts
-    if rollout.down_devices:
-        approval["acceptedDown"] = list(rollout.down_devices)
-    if removals := build_accepted_removals(results):
-        approval["acceptedRemovals"] = removals
 
     echo("")
     if not session.request.yes:

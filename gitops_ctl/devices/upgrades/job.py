@@ -17,9 +17,9 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     RolloutStanding,
     decide_standing,
     describe_next_step,
-    is_from_command,
     summarize_upgrade,
 )
+from gitops_ctl.devices.upgrades.plan.frozen import is_from_command
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     KindDescription,

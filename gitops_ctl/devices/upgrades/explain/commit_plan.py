@@ -14,8 +14,8 @@ from gitops_ctl.devices.upgrades.evaluate.removals import describe_removals
 from gitops_ctl.devices.upgrades.explain.preview import apply_defaults, format_forecast, preview_rollout
 from gitops_ctl.devices.upgrades.explain.preview_inputs import load_from_documents, set_default_namespace
 from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
-from gitops_ctl.devices.upgrades.explain.standing import is_from_command
 from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanMembership
+from gitops_ctl.devices.upgrades.plan.frozen import is_from_command
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_untried
 from gitops_ctl.devices.upgrades.plan.spec import parse_plan
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan

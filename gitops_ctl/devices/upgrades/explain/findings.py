@@ -9,14 +9,15 @@ from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
+from gitops_ctl.devices.upgrades.evaluate.approval_block import build_approval
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
 from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.devices.upgrades.explain.standing import (
     RolloutStanding,
     decide_standing,
-    is_from_command,
     summarize_upgrade,
 )
+from gitops_ctl.devices.upgrades.plan.frozen import is_from_command, parse_frozen_rollout
 from gitops_ctl.jobs.description import SIGN, build_finding
 from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
 from gitops_ctl.kube import resources
@@ -32,13 +33,14 @@ def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -
     Nothing is yielded if the rollout has ended, and has no unmet condition.
     """
     namespace, name = get_key(row)
-    first = _find_first_unmet(obj, row, live)
+    inputs = _build_inputs(obj, row, live)
+    first = explain_rollout(inputs).first
     since = get_str(row, "since")
     if first is None:
         if get_str(row, "ready") != "True":
             yield build_finding(row)
         return
-    if steps := tuple(_list_decision_steps(first, obj, row)):
+    if steps := tuple(_list_decision_steps(first, inputs, row)):
         yield Finding(first.reason, first.message, steps, since=since)
         return
     reason = get_str(row, "reason")
@@ -72,8 +74,8 @@ def _build_upgrade_finding(row: JsonObject) -> Finding:
     return Finding(standing.value, message, steps, is_failure=needs_person, since=get_str(row, "since"))
 
 
-def _find_first_unmet(obj: JsonObject, row: JsonObject, live: LiveObjects) -> UnmetCondition | None:
-    """Return the first condition that a rollout waits for, or None.
+def _build_inputs(obj: JsonObject, row: JsonObject, live: LiveObjects) -> ExplainInputs:
+    """Collect what explains a rollout.
 
     Only `live` is read. That is enough for its approval and its controls, but not for the admission of devices.
     """
@@ -82,7 +84,7 @@ def _find_first_unmet(obj: JsonObject, row: JsonObject, live: LiveObjects) -> Un
     keys = ((namespace, get_str(target, "device")) for target in get_objects(row, "devices"))
     targets = [decode_device(devices[key]) for key in keys if key in devices]
     uid = get_str(obj, "metadata", "uid")
-    inputs = ExplainInputs(
+    return ExplainInputs(
         obj,
         live.now,
         devices={device.uid: device for device in targets},
@@ -92,14 +94,21 @@ def _find_first_unmet(obj: JsonObject, row: JsonObject, live: LiveObjects) -> Un
             if get_str(upgrade, "metadata", "labels", ROLLOUT_UID_KEY) == uid
         ),
     )
-    return explain_rollout(inputs).first
 
 
-def _list_decision_steps(first: UnmetCondition, obj: JsonObject, row: JsonObject) -> Iterator[NextStep]:
+def _approves_only_hash(inputs: ExplainInputs) -> bool:
+    rollout = parse_frozen_rollout(inputs.rollout)
+    return rollout is None or build_approval(rollout, inputs.list_preflights(rollout)).keys() == {"planHash"}
+
+
+def _list_decision_steps(first: UnmetCondition, inputs: ExplainInputs, row: JsonObject) -> Iterator[NextStep]:
+    obj = inputs.rollout
     namespace, name = get_key(row)
     if is_from_command(obj):
         if flag := _FLAGS.get(first.reason):
             yield build_checkout_step("To see what comes next, and decide:", "upgrade", flag, "--name", name)
+    elif first.reason == "ApprovalRequired" and not _approves_only_hash(inputs):
+        yield build_cluster_step("To see the approval to write:", "explain", "rollout", name, namespace=namespace)
     elif first.reason == "ApprovalRequired":
         words = ("rollout", "approve", FILE, f"planHash={get_str(row, 'planHash')}", "--name", name)
         yield build_checkout_step(f"To approve by hand, as someone other than the author, run this, {SIGN}:", *words)

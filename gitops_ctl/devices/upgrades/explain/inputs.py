@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.device import Device, Preflight
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.ledger.codec import Ledger
 from gitops_ctl.devices.model.node import DeviceNode
@@ -85,6 +85,11 @@ class ExplainInputs:
         name = activation_child_name(target.child_name) if is_activation_accepted(rollout) else target.child_name
         candidates = (upgrade for upgrade in self.upgrades if upgrade.name == name)
         return next((upgrade for upgrade in candidates if upgrade.binding.campaign_uid == rollout.uid), None)
+
+    def list_preflights(self, rollout: FrozenRollout) -> dict[str, Preflight]:
+        """Return the results of the checks of a rollout's plan, by device name."""
+        results = ((device.name, device.get_preflight(rollout.uid)) for device in self.devices.values())
+        return {name: result for name, result in results if result and result.plan_hash == rollout.plan_hash}
 
     def list_upgrades(self, rollout: FrozenRollout) -> list[Upgrade]:
         """Return the current upgrade of each target that has one."""

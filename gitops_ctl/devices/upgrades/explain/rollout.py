@@ -12,6 +12,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import find_unused
 from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED
+from gitops_ctl.devices.upgrades.evaluate.approval_block import describe_manual_approval
 from gitops_ctl.devices.upgrades.evaluate.authorization import NOT_FROM_GIT
 from gitops_ctl.devices.upgrades.evaluate.control import get_effective_control, has_acknowledged
 from gitops_ctl.devices.upgrades.evaluate.readiness import PLAN_OUTDATED
@@ -23,10 +24,9 @@ from gitops_ctl.devices.upgrades.evaluate.status import (
     parse_target_progress,
 )
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
-from gitops_ctl.devices.upgrades.explain.standing import is_from_command
 from gitops_ctl.devices.upgrades.explain.target import NEXT_RECONCILE, explain_target, is_attested
 from gitops_ctl.devices.upgrades.plan.epochs import BeginEpoch, FenceRollout, PublishEpoch
-from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, is_from_command, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.waves import LAST_WAVE
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED
@@ -252,9 +252,7 @@ def _describe_pending_approval(inputs: ExplainInputs, rollout: FrozenRollout) ->
 
 def _how_to_approve(inputs: ExplainInputs, rollout: FrozenRollout) -> str:
     url = inputs.requests.get(f"rollout-approval/{rollout.namespace}/{rollout.name}")
-    by_hand = f"`gitops-ctl rollout approve FILE planHash={rollout.plan_hash}`, signed by someone other than the author"
-    if is_from_command(inputs.rollout):
-        by_hand = f"run `gitops-ctl upgrade --approve --name {rollout.name}`"
+    by_hand = describe_manual_approval(rollout, inputs.list_preflights(rollout))
     return f"merge {url}, or {by_hand}" if url else by_hand
 
 

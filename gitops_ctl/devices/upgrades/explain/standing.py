@@ -5,7 +5,7 @@ from typing import Final
 
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_objects, get_str
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.explain.progress import HEALTH_WAIT
 
@@ -90,11 +90,6 @@ def describe_next_step(summary: JsonObject) -> str:
         step += f"; if {name} is dead, `gitops-ctl device replace {name}` or `gitops-ctl device retire {name}` frees it"
     url = get_str(summary, "pullRequest")
     return f"have {url} reviewed and merged; or {step}" if url else step
-
-
-def is_from_command(rollout: JsonObject) -> bool:
-    """Return True if a rollout names its devices, as those of `gitops-ctl upgrade` do. Hints then name that command."""
-    return bool(get_list(rollout, "spec", "plan", "targets", "devices"))
 
 
 def summarize_upgrade(item: JsonObject) -> str:

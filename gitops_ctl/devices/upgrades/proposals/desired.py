@@ -20,9 +20,9 @@ from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
 from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
+from gitops_ctl.devices.upgrades.evaluate.approval_block import build_approval
 from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME
 from gitops_ctl.devices.upgrades.evaluate.readiness import list_unchecked_targets, needs_all_preflights
-from gitops_ctl.devices.upgrades.evaluate.removals import build_accepted_removals
 from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase, get_recorded_fence
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_control
@@ -141,7 +141,7 @@ def _desired_blocks(inputs: RolloutProposalInputs, location: GitLocation) -> Ite
         return
     if _needs_approval(inputs, location):
         text = approval_text(rollout, inputs.preflights, inputs.allowed)
-        yield APPROVAL, "approval", _build_approval(inputs), text
+        yield APPROVAL, "approval", build_approval(rollout, inputs.preflights), text
     yield from _prepared_blocks(inputs, location)
     live = parse_control(get_object(rollout.obj, "spec"))
     declared = parse_control(location.spec)
@@ -153,23 +153,6 @@ def _desired_blocks(inputs: RolloutProposalInputs, location: GitLocation) -> Ite
         control: dict[str, JsonValue] = {"revision": live.revision}
         control |= {name: True for name, is_set in (("pause", live.pause), ("cancel", live.cancel)) if is_set}
         yield CONTROL, "control", {**control, "reason": reason} if reason else control, control_text(rollout, live)
-
-
-def _build_approval(inputs: RolloutProposalInputs) -> JsonObject:
-    """Build `spec.approval`, which also accepts the restart of each application that a preflight has found."""
-    approval: dict[str, JsonValue] = {"planHash": inputs.rollout.plan_hash}
-    restarts: list[JsonValue] = [
-        {"device": device, "application": application}
-        for device in sorted(inputs.preflights)
-        for application in inputs.preflights[device].hosted_apps
-    ]
-    if restarts:
-        approval["acceptedRestarts"] = restarts
-    if down := inputs.rollout.down_devices:
-        approval["acceptedDown"] = list(down)
-    if removals := build_accepted_removals(inputs.preflights):
-        approval["acceptedRemovals"] = removals
-    return approval
 
 
 def _needs_approval(inputs: RolloutProposalInputs, location: GitLocation) -> bool:

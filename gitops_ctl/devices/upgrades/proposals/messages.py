@@ -17,6 +17,7 @@ from gitops_ctl.devices.drivers.rules import RELEASES
 from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.model.network_gate import NetworkRules
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, is_stored_image
+from gitops_ctl.devices.upgrades.evaluate.approval_block import describe_manual_approval
 from gitops_ctl.devices.upgrades.evaluate.removals import COPY_IS_REMOVED, build_accepted_removals, describe_removals
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_outlook
@@ -45,7 +46,6 @@ def approval_text(
     """
     name = f"{rollout.namespace}/{rollout.name}"
     family = rollout.plan.image_family or "not declared"
-    down = f", acceptedDown: [{', '.join(rollout.down_devices)}]" if rollout.down_devices else ""
     lines = [
         f"Approve rollout {name}: {rollout.plan.target_version} on {len(rollout.targets)} devices",
         "Nothing starts until this is merged. Devices then start within the budgets, canaries first.",
@@ -63,10 +63,7 @@ def approval_text(
         COPY_IS_REMOVED,
         "Targets in start order: wave, device, running version -> target, source, preflight",
         *_list_targets(rollout, preflights),
-        (
-            f"By hand: add `approval: {{planHash: {rollout.plan_hash}{down}}}` to the rollout's spec, in a commit signed "
-            "by someone with the verb approve; `gitops-ctl rollout approve` prepares it."
-        ),
+        f"By hand: {describe_manual_approval(rollout, preflights)}.",
     ]
     return "\n".join(lines)
 

@@ -378,3 +378,17 @@ def test_the_proposal_after_the_canaries_shows_the_reload_its_findings_and_the_h
 )
 def test_no_proposal_continues_a_rollout_that_git_steers_otherwise(live: Any, declared: Any) -> None:
     assert desired(seen(build_paused_rollout(**live)), place(declared)) == {}
+
+
+def test_the_hint_for_an_approval_by_hand_accepts_all_that_the_pull_request_does() -> None:
+    of = build_rollout()
+    of = replace(of, obj={**of.obj, "status": {**of.obj["status"], "downDevices": [{"name": "spare"}]}})
+    results = {**every(of), "edge-3": msgspec.structs.replace(preflight(of), removals=("17.09.04.0.1.1",))}
+
+    hint = desired(seen(of, results))["rollout-approval"].reason.splitlines()[-1]
+
+    assert yaml.safe_load(hint.split("`")[1])["approval"] == {
+        "planHash": of.plan_hash,
+        "acceptedDown": ["spare"],
+        "acceptedRemovals": [{"name": "17.09.04.0.1.1", "devices": ["edge-3"]}],
+    }
