@@ -124,7 +124,7 @@ async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["Kub
 
     config = await load_cluster_config(target) if isinstance(target, ClusterTarget) else target
     async with KubeClient(config, component="cli", clock=SystemClock()) as client:
-        name = f"cluster: {config.host}" + (f" (context {config.context})" if config.context else "")
+        name = f"controller: {config.host}" + (f" (context {config.context})" if config.context else "")
         echo_before_questions(name)
         client.observe_writes(functools.partial(echo_once, name))
         try:

@@ -33,7 +33,7 @@ async def test_only_the_first_real_write_names_the_cluster(server, capsys):
             await client.patch_merge(PATH, {}, manager="tests")
             await client.patch_merge(PATH, {}, manager="tests")
 
-    assert capsys.readouterr() == ("", f"cluster: {server.url} (context campus)\n")
+    assert capsys.readouterr() == ("", f"controller: {server.url} (context campus)\n")
 
 
 async def test_the_cluster_is_named_before_a_question(server, capsys, monkeypatch):
@@ -45,4 +45,4 @@ async def test_the_cluster_is_named_before_a_question(server, capsys, monkeypatc
             await client.get(PATH)
         confirm("Resume?", hint="")
 
-    assert shown == [f"cluster: {server.url}\n"]
+    assert shown == [f"controller: {server.url}\n"]
