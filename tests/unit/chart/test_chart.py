@@ -16,6 +16,7 @@ from gitops_ctl.api.names import ENV_RENDER_PLUGINS
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.cli.scheduling.options import topology_options
+from gitops_ctl.workflows.crds import list_needed_crds
 from tools.render_install import CHART, chart_objects, install_objects, install_text
 
 pytestmark = pytest.mark.ci
@@ -445,7 +446,8 @@ def test_wrong_values_are_refused(values):
 
 def test_the_manifests_come_in_an_order_that_can_be_applied_and_belong_to_no_helm_release():
     kinds = [obj["kind"] for obj in install_objects()]
-    assert kinds[: 1 + len(ALL_KINDS)] == ["Namespace", *["CustomResourceDefinition"] * len(ALL_KINDS)]
+    crds = list_needed_crds(["topology"])
+    assert kinds[: 1 + len(crds)] == ["Namespace", *["CustomResourceDefinition"] * len(crds)]
     assert kinds[-1] == "Deployment"
     assert "managed-by" not in install_text()
 

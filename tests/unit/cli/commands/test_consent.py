@@ -246,7 +246,7 @@ def test_every_block_that_approves_can_be_written(options, name, block, capsys):
         ({"receipts": [RECEIPT, RECEIPT]}, "receipts lists the same deviceUID twice"),
         ({"receipts": [{"deviceUID": "d"}]}, "receipts must be written as deviceUID/upgradeUID/receiptHash"),
         ({"receipts": [{**RECEIPT, "receiptHash": "x"}]}, "receipts: receiptHash must be sha256: and 64 hex digits"),
-        ({"receipts": [{**RECEIPT, "deviceUID": f"d{n}"} for n in range(101)]}, "receipts takes 1 to 100 entries"),
+        ({"receipts": [{**RECEIPT, "deviceUID": f"d{n}"} for n in range(501)]}, "receipts takes 1 to 500 entries"),
         ({"planHash": [DIGEST, DIGEST]}, "planHash must be given exactly once"),
         ({"reason": "x"}, "the block /spec/activationApproval takes"),
     ],

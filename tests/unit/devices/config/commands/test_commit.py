@@ -10,7 +10,7 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, SYSTEM_NAMESPACE
 from gitops_ctl.cli.commit import flow, publishing
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden
@@ -322,6 +322,7 @@ def test_a_commit_for_several_devices_reads_each_once_and_needs_no_word_of_kuber
         return SimpleNamespace(items=[keep(device) for device in devices])
 
     client = AsyncMock(clock=SystemClock(), **{"find.side_effect": objects.get, "collect.side_effect": collect})
+    client.fetch_system_namespace.return_value = SYSTEM_NAMESPACE
     monkeypatch.setattr(flow, "connect", lambda _target: nullcontext(client))
     monkeypatch.setattr(cluster_view, "list_checkout_sources", AsyncMock(return_value=[{}]))
     shown = repo.commit("--enforce").out
