@@ -128,8 +128,21 @@ class _Session:
 
     async def call(self, operation: Any, *, timeout_s: float) -> Any:
         send = partial(self._session.call, operation, timeout_s=timeout_s)
-        method, stages = _INSTALL_REQUESTS[operation.tag.partition("}")[2]]
+        request = operation.tag.partition("}")[2]
+        if request in ("delete", "remove"):
+            return await self._remove(send)
+        method, stages = _INSTALL_REQUESTS[request]
         return await self._mutate(method, stages, send)
+
+    async def _remove(self, send: Effect[Any]) -> Any:
+        """Remove something from flash, which needs no claim."""
+
+        async def evaluate() -> Any:
+            timer = self._harness.switches[self.name].read()["autoAbort"]
+            self._harness.invariants.require(timer is None, "something is removed while the auto-abort timer runs")
+            return await send()
+
+        return await self._process.ask(self.name, "Remove", evaluate)
 
     async def put_file(self, path: str, size: int, chunks: AsyncIterator[bytes]) -> None:
         halves = self._chunks(SimpleNamespace(chunks=lambda _: chunks), size)
