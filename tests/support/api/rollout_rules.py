@@ -121,9 +121,9 @@ _PLAN_CASES = (
     ),
     _plan(
         "most targets",
-        {"targets": {"selector": _LABELS, "maxTargets": 100}},
+        {"targets": {"selector": _LABELS, "maxTargets": 500}},
         {"targets": {"selector": _LABELS, "maxTargets": 501}},
-        "less than or equal to 100",
+        "less than or equal to 500",
     ),
     _plan(
         "one source for all",

@@ -5,6 +5,7 @@ import random
 import pytest
 
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.partial_trunks import is_partial_list, list_unknown_edits
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES, Profile
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
 from gitops_ctl.devices.selftest.rows.cases import generate_cases
@@ -89,6 +90,9 @@ def check_restores(by_hand, *ours):
     owned = read_nodes(device)
     device.edit_by_hand(by_hand)
     first = {path: node.value for path, node in read_nodes(device).items() if not node.children and path not in owned}
+    has_partial_list = any(
+        is_trunk_vlans(node.schema) and is_partial_list(node) for node in read_nodes(device).values()
+    )
     imported = set()
     for configuration in ours:
         present = read_nodes(device)
@@ -99,6 +103,10 @@ def check_restores(by_hand, *ours):
             imported |= (
                 {path} if is_same and (node.schema.kind != "container" or is_trunk_vlans(node.schema)) else set()
             )
+    if list(list_unknown_edits(device.plan({}).edit)):
+        # The driver refuses this write, since only a part of the earlier VLAN list is known.
+        assert has_partial_list
+        return
     device.apply({})
     last = read_nodes(device)
     for path, value in first.items():
