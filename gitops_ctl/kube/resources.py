@@ -15,7 +15,9 @@ from gitops_ctl.api.names import (
     WORKER_GROUP,
 )
 from gitops_ctl.core.ids import GroupVersionKind
+from gitops_ctl.core.json_value import JsonObject, get_str
 
+CRDS_PATH: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 KUEUE_GROUP: Final = "kueue.x-k8s.io"
 KUEUE_VERSION: Final = "v1beta2"
 
@@ -106,3 +108,9 @@ LOCAL_QUEUE: Final = _namespaced(KUEUE_GROUP, KUEUE_VERSION, "LocalQueue", "loca
 CSI_NODE: Final = _cluster_scoped("storage.k8s.io", "v1", "CSINode", "csinodes")
 NODE_MODEL_STORE: Final = _cluster_scoped(WORKER_GROUP, "v1alpha1", "NodeModelStore", "nodemodelstores")
 GPUSTACK_DEVICES: Final = _cluster_scoped(WORKER_GROUP, "v1alpha1", "Devices", "devices")
+
+
+def is_own_crd(crd: JsonObject) -> bool:
+    """Return True if an installed CRD is that of gitops-ctl. Every release has labeled its CRDs."""
+    is_labeled = get_str(crd, "metadata", "labels", "app.kubernetes.io/part-of") == "gitops-ctl"
+    return is_labeled or get_str(crd, "metadata", "name").endswith(f".{GROUP}")

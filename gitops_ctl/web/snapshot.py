@@ -22,6 +22,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.summaries import mark_drift, summarize_pull_request, summarize_source, summarize_sync
+from gitops_ctl.workflows.status.objects import are_foreign
 
 LISTED: Final = tuple(dict.fromkeys(item for kind in KINDS for item in (kind.resource, *kind.related)))
 """The kinds that the pages read."""
@@ -135,7 +136,8 @@ async def fetch_snapshot(client: KubeClient, *, namespace: str) -> Snapshot:
         if isinstance(result, Forbidden):
             forbidden.append(resource)
         elif not isinstance(result, BaseException):
-            objects[resource.gvk.kind] = {get_key(obj): obj for obj in result.items}
+            if not await are_foreign(client, resource, result.items):
+                objects[resource.gvk.kind] = {get_key(obj): obj for obj in result.items}
         elif not isinstance(result, NotFound):
             raise result
 

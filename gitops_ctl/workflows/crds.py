@@ -20,9 +20,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import TALOS_CLUSTER
+from gitops_ctl.kube.resources import CRDS_PATH, TALOS_CLUSTER, is_own_crd
 
-CRDS_PATH: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CORE_CRDS: Final = tuple(f"{plural}.{GROUP}" for plural in ("gitsources", "syncs", "inventories", "proposals"))
 SOURCE_CRD: Final = f"topologysources.{WORKER_GROUP}"
 TALOS_CRDS: Final = tuple(
@@ -62,12 +61,6 @@ def list_used_features(crds: Collection[str]) -> set[str]:
     """Return the features that these kinds belong to. A kind of several features counts for the first."""
     owners = {name: feature for feature, names in reversed(CRDS_BY_FEATURE.items()) for name in names}
     return {owners[name] for name in crds if name in owners}
-
-
-def is_own_crd(crd: JsonObject) -> bool:
-    """Return True if an installed CRD is that of gitops-ctl. Every release has labeled its CRDs."""
-    is_labeled = get_str(crd, "metadata", "labels", "app.kubernetes.io/part-of") == "gitops-ctl"
-    return is_labeled or get_str(crd, "metadata", "name").endswith(f".{GROUP}")
 
 
 def build_foreign_error(crd: JsonObject, *, hint: str = "") -> Refused:

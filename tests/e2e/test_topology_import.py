@@ -8,10 +8,11 @@ import re
 
 import pytest
 
+from gitops_ctl.kube.resources import CRDS_PATH
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
-from gitops_ctl.workflows.crds import CRDS_PATH, TALOS_CRDS
+from gitops_ctl.workflows.crds import TALOS_CRDS
 from tests.support.cli.installed import ROOT
 from tests.support.cli.terminal import YES, open_terminal
 from tests.support.clusters.scheduling.control_planes import started_plane, stopped_plane

@@ -53,10 +53,11 @@ from gitops_ctl.kube.kubeconfig import (
     load_context_from_files,
     read_current_context,
 )
+from gitops_ctl.kube.resources import CRDS_PATH, is_own_crd
 from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, require_no_rehearsal
 from gitops_ctl.workflows.checkout.repository import find_user_repository
-from gitops_ctl.workflows.crds import CRDS_PATH, SOURCE_CRD, build_foreign_error, is_own_crd
+from gitops_ctl.workflows.crds import SOURCE_CRD, build_foreign_error
 
 _SYNC: Final = "topology"
 _KINDS: Final = ("TopologySource", "ConfigMap", "ClusterQueue", "LocalQueue")

@@ -9,9 +9,8 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.kube.resources import CONFIG_MAP, LEASE, Resource
+from gitops_ctl.kube.resources import CONFIG_MAP, CRDS_PATH, LEASE, Resource, is_own_crd
 from gitops_ctl.workflows.backup.model import OWN_RESOURCES
-from gitops_ctl.workflows.crds import CRDS_PATH, is_own_crd
 
 WORKER_ROLES: Final = {"CiscoDevice": "gitops-ctl-device-workers", "NetworkController": "gitops-ctl-controller-workers"}
 """By kind, the Role that the chart puts into each namespace whose objects get workers."""

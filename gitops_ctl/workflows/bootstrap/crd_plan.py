@@ -5,7 +5,8 @@ from dataclasses import dataclass
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, CRDS_PATH, build_foreign_error, is_own_crd, list_needed_crds
+from gitops_ctl.kube.resources import CRDS_PATH, is_own_crd
+from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, build_foreign_error, list_needed_crds
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,8 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, CRDS_PATH, list_needed_crds, load_shipped_crd
+from gitops_ctl.kube.resources import CRDS_PATH
+from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, list_needed_crds, load_shipped_crd
 
 _ESTABLISH_S: Final = 30.0
 _POLL_S: Final = 0.1

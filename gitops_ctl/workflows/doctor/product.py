@@ -13,16 +13,9 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.nodes.admission_check import load_shipped_policies
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.merge_patch import covers
+from gitops_ctl.kube.resources import CRDS_PATH, is_own_crd
 from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
-from gitops_ctl.workflows.crds import (
-    CORE_CRDS,
-    CRDS_BY_FEATURE,
-    CRDS_PATH,
-    DEVICE_CRD,
-    is_own_crd,
-    list_needed_crds,
-    list_used_features,
-)
+from gitops_ctl.workflows.crds import CORE_CRDS, CRDS_BY_FEATURE, DEVICE_CRD, list_needed_crds, list_used_features
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
 from gitops_ctl.workflows.status.manager import describe_manager_absence
 

@@ -38,14 +38,22 @@ async def server(tmp_path, monkeypatch):
         yield started
 
 
-def create(server, path, name):
-    body = json.dumps({"metadata": {"name": name}}).encode()
+def create(server, path, name, **fields):
+    body = json.dumps({**fields, "metadata": {"name": name}}).encode()
     assert server.api.handle(Request("POST", path, {}, {"content-type": "application/json"}, body)).code == 201
 
 
 @pytest.mark.parametrize("line", ["status", "events", "credentials"])
 async def test_a_command_needs_no_crd_of_another_feature(server, capsys, line):
     assert await asyncio.to_thread(run, line.split()) == 0, capsys.readouterr()
+
+
+async def test_status_leaves_out_the_objects_of_another_program(server, capsys):
+    install(server.api, [build_foreign_crd("TopologySource", SOURCE_CRD)])
+    source = {"apiVersion": "worker.gpustack.ai/v1alpha1", "kind": "TopologySource"}
+    create(server, "/apis/worker.gpustack.ai/v1alpha1/topologysources", "annex", **source)
+    assert await asyncio.to_thread(run, ["status"]) == 0
+    assert "annex" not in capsys.readouterr().out
 
 
 async def test_crds_adds_a_feature_unless_another_program_has_one_of_its_names(server, capsys):

@@ -3,9 +3,9 @@
 import pytest
 
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CRDS_PATH
 from gitops_ctl.workflows.backup.installation import list_objects
 from gitops_ctl.workflows.backup.model import OWN_RESOURCES
-from gitops_ctl.workflows.crds import CRDS_PATH
 from tests.support.kube.server import KubeServer, reply
 
 NAME = "topologysources.worker.gpustack.ai"
