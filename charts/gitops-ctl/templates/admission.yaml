@@ -23,6 +23,16 @@
 {{- /* Policies on built-in kinds are installed only with managed topology; those that reserve ServiceAccounts also need its namespaces. */}}
 {{- $ofNodes := has $name (list "gitops-ctl-device-nodes" "gitops-ctl-device-leases" "gitops-ctl-device-foreign-leases" "gitops-ctl-device-foreign-nodes" "gitops-ctl-device-foreign-pods") }}
 {{- $ofAccounts := has $name (list "gitops-ctl-device-accounts" "gitops-ctl-device-workloads") }}
+{{- /* Only a policy on such a kind is narrowed: the manager trusts no device policy with a narrowed binding. */}}
+{{- $excluded := list }}
+{{- range $rule := $foreign }}
+{{- range $policy.spec.matchConstraints.resourceRules }}
+{{- $hasGroup := or (has "*" .apiGroups) (has (first $rule.apiGroups) .apiGroups) }}
+{{- if and $hasGroup (regexMatch (printf "\"(\\*|%s)[/\"]" (first $rule.resources)) (toJson .resources)) }}
+{{- $excluded = append $excluded $rule | uniq }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $ofInstallation := eq $name "gitops-ctl-installation" }}
 {{- $ofControllers := hasPrefix "gitops-ctl-controller-" $name }}
 {{- $isOff := or (and $ofInstallation $.Values.admission.selfManaged) (and $ofControllers (not $controllers)) }}
@@ -45,10 +55,10 @@ spec:
     parameterNotFoundAction: {{ if or $ofInstallation (hasPrefix "gitops-ctl-device-foreign-" $name) }}Allow{{ else }}Deny{{ end }}
   {{- end }}
   {{- $ofNamespaces := or $ofAccounts $ofInstallation (eq $name "gitops-ctl-controller-leases") }}
-  {{- if or $foreign $ofNamespaces }}
+  {{- if or $excluded $ofNamespaces }}
   matchResources:
   {{- end }}
-  {{- with $foreign }}
+  {{- with $excluded }}
     excludeResourceRules: {{ toJson . }}
   {{- end }}
   {{- if $ofNamespaces }}

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CRDS_PATH, is_own_crd
 from gitops_ctl.workflows.crds import CRDS_BY_FEATURE, build_foreign_error, list_needed_crds
@@ -25,18 +25,32 @@ class CrdPlan:
 
     def select_objects(self, objects: Iterable[JsonObject]) -> list[JsonObject]:
         """Return the manifests without the other CRDs, and with admission policies that ignore the foreign kinds."""
+        objects = list(objects)
+        policies = {
+            get_str(obj, "metadata", "name"): obj for obj in objects if obj["kind"] == "ValidatingAdmissionPolicy"
+        }
         return [
-            self._exclude_foreign(obj)
+            self._exclude_foreign(obj, policies.get(get_str(obj, "spec", "policyName"), {}))
             for obj in objects
             if obj["kind"] != "CustomResourceDefinition" or get_str(obj, "metadata", "name") in self.applied
         ]
 
-    def _exclude_foreign(self, obj: JsonObject) -> JsonObject:
-        if obj["kind"] != "ValidatingAdmissionPolicyBinding" or not self.foreign:
+    def _exclude_foreign(self, obj: JsonObject, policy: JsonObject) -> JsonObject:
+        """Narrow a binding only if its `policy` covers a foreign kind: the manager refuses narrowed device policies."""
+        rules: list[JsonValue] = [_build_rule(name) for name in sorted(self.foreign) if _covers_crd(policy, name)]
+        if not rules:
             return obj
-        rules: list[JsonValue] = [_build_rule(name) for name in sorted(self.foreign)]
         matched = {**get_object(obj, "spec", "matchResources"), "excludeResourceRules": rules}
         return {**obj, "spec": {**get_object(obj, "spec"), "matchResources": matched}}
+
+
+def _covers_crd(policy: JsonObject, name: str) -> bool:
+    plural, _, group = name.partition(".")
+    return any(
+        {"*", group} & set(map(str, get_list(rule, "apiGroups")))
+        and {"*", plural} & {str(resource).partition("/")[0] for resource in get_list(rule, "resources")}
+        for rule in get_objects(policy, "spec", "matchConstraints", "resourceRules")
+    )
 
 
 async def plan_crds(client: KubeClient, features: Collection[str], *, hint: str = "") -> CrdPlan:

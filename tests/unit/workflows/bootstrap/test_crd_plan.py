@@ -10,7 +10,9 @@ import pytest
 from gitops_ctl.api.kinds import ALL_KINDS, get_crd_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
-from gitops_ctl.workflows.bootstrap.crd_plan import plan_crds
+from gitops_ctl.devices.nodes.admission_check import load_shipped_policies
+from gitops_ctl.workflows.bootstrap.crd_plan import CrdPlan, plan_crds
+from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
 from gitops_ctl.workflows.crds import (
     CORE_CRDS,
     CRDS_BY_FEATURE,
@@ -75,8 +77,11 @@ async def test_an_unneeded_crd_is_updated_if_it_is_ours_and_else_left_out_of_the
     assert plan.missing == list_needed_crds(["topology"])
     assert plan.applied - plan.missing == {TALOS_CRDS[0]}
 
-    binding = {"kind": "ValidatingAdmissionPolicyBinding", "spec": {"matchResources": {"namespaceSelector": {}}}}
-    (selected,) = plan.select_objects([load_shipped_crd(DEVICE_CRD), binding])
+    constraints = {"resourceRules": [{"apiGroups": ["cisco.vk"], "resources": ["ciscodevices/status"]}]}
+    policy = {"kind": "ValidatingAdmissionPolicy", "metadata": {"name": "a"}, "spec": {"matchConstraints": constraints}}
+    spec = {"policyName": "a", "matchResources": {"namespaceSelector": {}}}
+    binding = {"kind": "ValidatingAdmissionPolicyBinding", "spec": spec}
+    _, selected = plan.select_objects([load_shipped_crd(DEVICE_CRD), policy, binding])
     matched = selected["spec"]["matchResources"]
     assert [rule["resources"] for rule in matched["excludeResourceRules"]] == [["ciscodevices", "ciscodevices/*"]]
     assert "namespaceSelector" in matched
@@ -143,3 +148,15 @@ def test_the_chart_has_the_same_crds_for_a_feature(feature, values):
         files = chart.render(values={"crds": {"topology": False}, **values}, name="gitops-ctl", namespace="system")
     text = files["gitops-ctl/templates/crds.yaml"]
     assert set(re.findall(r"resource-policy: keep\n  name: (\S+)", text)) == list_needed_crds([feature])
+
+
+def test_a_foreign_crd_narrows_only_the_policies_on_its_kind():
+    plan = CrdPlan(frozenset(), frozenset(), frozenset({"talosclusters.ichor.maesh.dev"}))
+    objects = plan.select_objects(load_product_objects())
+    narrowed = {
+        obj["metadata"]["name"]
+        for obj in objects
+        if "excludeResourceRules" in obj.get("spec", {}).get("matchResources", {})
+    }
+    assert "gitops-ctl-kube-proxy-consent" in narrowed
+    assert narrowed.isdisjoint(load_shipped_policies())
