@@ -56,6 +56,9 @@ def upgrade_in_three_nights(team):
 
 
 def downgrade(team):
+    # A switch behind the last one to reload can count as down until it is read again, or its Node is removed.
+    team.system.wait(1500)
+
     team.request(OLD, "--soak", "1m")
     assert team.wait_until_still() == "CanariesPassed"
     team.follow_advice()
