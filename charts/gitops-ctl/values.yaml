@@ -14,7 +14,8 @@ shards: 1
 
 # The namespace of your switches, or a list of several. It turns devices on as on a server: it sets `managedTopology` to
 # run their workers, keep their history, and run a node worker only during an upgrade. It creates a missing namespace
-# and a missing fleet policy. `managedTopology.options` override these defaults.
+# and a missing fleet policy. `managedTopology.options` override these defaults. Pods on switches also need
+# `managedTopology.appHosting`.
 devices: ""
 
 # For the Pods of all workers: those of devices, network controllers and Talos clusters. Use it if only some machines
