@@ -11,7 +11,7 @@ from gitops_ctl.devices.model.device import Device
 TAINT_KEY: Final = "virtual-kubelet.io/provider"
 """Key of the NoSchedule taint on the Node of a device that hosts applications."""
 APP_HOSTING: Final = "CiscoVirtualKubeletAppHosting"
-"""Node condition: the Node offers Pods. Only the Node of a device that opts in has it."""
+"""Node condition: the Node offers Pods. A Node has it from its device's opt-in until its applications are gone."""
 DEVICE_CLEAN: Final = "cisco.vk/DeviceClean"
 """Pod condition: a complete inventory, read after the Pod's end was decided, has no trace of its application."""
 APP_STEP: Final = "cisco.vk/AppStep"
@@ -66,6 +66,11 @@ def describe_hosting_risks(name: str, old: JsonObject, new: JsonObject) -> Itera
 def hosts_apps(spec: JsonObject) -> bool:
     """Return True if the spec of a CiscoDevice opts in to app hosting."""
     return bool(get_object(spec, "appHosting"))
+
+
+def may_have_apps(node: JsonObject) -> bool:
+    """Return True if a Node hosts applications, or did and its worker has not yet confirmed that they are gone."""
+    return get_condition(get_object(node, "status"), APP_HOSTING) is not None
 
 
 def get_app_name(pod_uid: str) -> str:

@@ -16,7 +16,7 @@ from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.apps import hosts_apps
+from gitops_ctl.devices.model.apps import hosts_apps, may_have_apps
 from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.jump_host import list_secret_names
@@ -160,6 +160,7 @@ class CachedDeviceNode(NamedTuple):
     trigger_key: int
     heartbeat: str
     is_down: bool
+    may_have_apps: bool
 
     def unpack(self) -> JsonObject:
         """Return the Node."""
@@ -180,7 +181,7 @@ def trim_node(obj: JsonObject) -> CachedDeviceNode:
     beats = {get_str(item, "type"): get_str(item, "lastHeartbeatTime") for item in conditions}
     heartbeat = _earliest(beats.get("Ready", ""), beats.get(names.MANAGED_WRITER, ""))
     is_down = any((item.get("type"), item.get("status")) == ("Ready", "False") for item in conditions)
-    return CachedDeviceNode(_pack_node(obj), _fingerprint(parts), heartbeat, is_down)
+    return CachedDeviceNode(_pack_node(obj), _fingerprint(parts), heartbeat, is_down, may_have_apps(obj))
 
 
 def _latest(*times: str) -> str:

@@ -131,6 +131,11 @@ class TopologyCaches:
         result = self.nodes.cache.get(NamespacedName("", name))
         return result.unpack() if result is not None else None
 
+    def may_have_apps(self, node_name: str) -> bool:
+        """Return True if a virtual Node hosts applications, or its worker is still removing them."""
+        node = self.nodes.cache.get(NamespacedName("", node_name))
+        return node is not None and node.may_have_apps
+
     @property
     def usable(self) -> bool:
         """True if the policy, device and fleet informers have synced. Until then, decide nothing.

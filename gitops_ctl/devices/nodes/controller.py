@@ -257,7 +257,10 @@ class ManagedTopologyController(ManagedController):
     def _on_node(self, change: CacheChange[CachedDeviceNode]) -> None:
         old, new = change.values
         is_heartbeat = old is not None and new is not None and old.trigger_key == new.trigger_key
+        are_apps_gone = old is not None and old.may_have_apps and not (new is not None and new.may_have_apps)
         for key in self.caches.find_devices_by_node(change.key.name):
+            if are_apps_gone:
+                self.enqueue_workers(key.namespace)
             if not is_heartbeat or self._needs_heartbeat(key):
                 self.queues["ciscodevice"].add(key)
 

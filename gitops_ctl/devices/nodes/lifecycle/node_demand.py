@@ -15,6 +15,7 @@ from gitops_ctl.devices.nodes.lifecycle.plan.handoff import find_rollout_blocker
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_owned
 from gitops_ctl.devices.nodes.workers.demand import RolloutDemand
+from gitops_ctl.devices.nodes.workers.plan import has_lasting_node_worker
 from gitops_ctl.kube.resources import NODE, UPGRADE
 
 
@@ -40,7 +41,9 @@ class NodeDemand:
         return is_bound and await self._is_in_use(device)
 
     async def _is_in_use(self, device: JsonObject) -> bool:
-        """Return True if a handoff, a lock, an unsettled upgrade or a prepared image names the UID of the Node."""
+        """Return True if applications, a handoff, a lock, an unsettled upgrade or a prepared image need the Node."""
+        if has_lasting_node_worker(self._deps.options) and self._deps.caches.may_have_apps(get_node_name(device)):
+            return True
         if get_request(device):
             return True
         keys = self._deps.caches.find_upgrades(NamespacedName.from_object(device))

@@ -79,7 +79,7 @@ class WorkerNamespace:
         secrets: the Secrets used by its devices, image sources and IOSXEConfigs.
         lease_namespace: holds the Leases of its devices.
         freshness_s: maximum evidence age under the fleet policy.
-        app_nodes: the Nodes of its devices that host applications.
+        app_nodes: the Nodes of its devices that host applications, or whose applications are being removed.
         epoch: identifies the admission policies that protect the accounts.
         network_workers: the number of network workers that run now, which may not be the configured one yet.
         needs_node_worker: False while a node worker that runs on demand has nothing to do.
@@ -94,6 +94,11 @@ class WorkerNamespace:
     epoch: str = ""
     network_workers: int = 1
     needs_node_worker: bool = True
+
+    @property
+    def app_nodes_role(self) -> str:
+        """The name of the Role that lists the Nodes on which the node worker may run Pods."""
+        return f"{self.accounts[Plane.NODE]}-nodes"
 
     def list_shares(self, plane: Plane) -> list[WorkerShare]:
         """Return the number and total of each worker of one type. Only network workers can be more than one."""
@@ -213,7 +218,7 @@ def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOption
     namespace = tenant.namespace
     exists = bool(tenant.app_nodes) and has_lasting_node_worker(options)
     everywhere = f"{namespace}-{account}"
-    nodes = f"{account}-nodes"
+    nodes = tenant.app_nodes_role
     rule = {"apiGroups": [names.GROUP], "resources": ["nodes"], "verbs": ["host"]}
     pods = f"{ROLE_PREFIX}{PODS_ROLE}"
     leases = f"{ROLE_PREFIX}network-management-lease-read-write"

@@ -1,5 +1,6 @@
 """Reconciles the ServiceAccounts, RBAC objects and Deployments of a namespace's workers."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -7,7 +8,8 @@ from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.nodes.cached import CachedDevice
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.settlement import awaits_outcome
 from gitops_ctl.devices.nodes.workers.accounts import AccountRotator, AccountState
@@ -25,7 +27,7 @@ from gitops_ctl.devices.nodes.workers.plan import (
 )
 from gitops_ctl.devices.nodes.workers.rbac import PODS_ROLE
 from gitops_ctl.kube.merge_patch import covers
-from gitops_ctl.kube.resources import DEPLOYMENT, PERSISTENT_VOLUME_CLAIM, SERVICE_ACCOUNT, UPGRADE
+from gitops_ctl.kube.resources import DEPLOYMENT, PERSISTENT_VOLUME_CLAIM, ROLE, SERVICE_ACCOUNT, UPGRADE
 
 AUDIT_S: Final = 300.0
 """Time between audits for quarantine. Bindings are watched, but Roles, token Secrets and foreign Pods are not."""
@@ -59,7 +61,7 @@ class WorkersReconciler:
         secrets = deps.caches.source_secrets(key.namespace)
         named = {name for device in devices for name in device.secrets}
         tenant = build_worker_namespace(deps.caches, policy, key.namespace, secrets={*secrets, *named, *config_secrets})
-        app_nodes = {device.app_node for device in devices if device.app_node}
+        app_nodes = await self._find_app_nodes(tenant, devices)
         tenant = replace(
             tenant, app_nodes=app_nodes, epoch=deps.epoch(), needs_node_worker=self._needs_node_worker(tenant)
         )
@@ -84,6 +86,19 @@ class WorkersReconciler:
         cause = await self._accounts.find_quarantine(build_worker_namespace(deps.caches, policy, key.namespace))
         deps.workers.set_quarantine(key.namespace, cause)
         return deps.options.resync_s if cause else AUDIT_S
+
+    async def _find_app_nodes(self, tenant: WorkerNamespace, devices: Sequence[CachedDevice]) -> set[str]:
+        """Return the Nodes that host applications, and those that did and from which they are not yet removed."""
+        hosting = {device.app_node for device in devices if device.app_node}
+        others = {device.claim.node_name for device in devices} - hosting
+        leaving = set(filter(self._deps.caches.may_have_apps, others))
+        if not leaving:
+            return hosting
+
+        # The worker writes that report itself, so it can only keep a right, and never gain one.
+        role = await self._deps.client.find(ROLE.path(tenant.namespace, tenant.app_nodes_role)) or {}
+        granted = [name for rule in get_objects(role, "rules") for name in get_list(rule, "resourceNames")]
+        return hosting | leaving.intersection(granted)
 
     def _needs_node_worker(self, tenant: WorkerNamespace) -> bool:
         if not self._deps.options.node_worker_on_demand:

@@ -55,6 +55,8 @@ class PodRunner:
         self._on_change = on_change
         self._records: dict[str, StepRecord] = {}
         """The latest step of each application without a Pod. The Lease records it only while it is held."""
+        self._is_idle = False
+        """True if the last complete iteration left no application, and no Pod has needed the device since."""
         self._selector = f"spec.nodeName={node_name}"
         self._pods = Informer(deps.client, POD, trim=_compute_trigger_key, field_selector=self._selector)
         self._pods.add_handler(self._on_pod_change)
@@ -66,6 +68,13 @@ class PodRunner:
     def is_watching(self) -> bool:
         """True if a Pod that is scheduled to the Node would be noticed."""
         return self._pods.synced.is_set()
+
+    def is_finished(self, inventory: AppInventory | None) -> bool:
+        """Return True if the device is known to have no application of this Node. `inventory` is None if unknown."""
+        if self.is_watching:
+            return self._is_idle
+        # Without the right to read Pods, no iteration ever runs.
+        return inventory is not None and all(app.node != self._node_name for app in inventory.apps.values())
 
     async def run(self) -> None:
         """Watch the Node's Pods, and keep the device's applications in line with them, until cancelled."""
@@ -88,9 +97,14 @@ class PodRunner:
                 POD.path(), keep=lambda pod: _read_workload(pod, device), field_selector=self._selector
             )
             workloads = [item for item in listed.items if not await self._settle_without_device(item)]
-            return await self._drive_all(device, {item.name: item for item in workloads})
+            if workloads:
+                self._is_idle = False
+            delay_s = await self._drive_all(device, {item.name: item for item in workloads})
         except Conflict:
             return 0.0
+
+        self._is_idle = delay_s is None
+        return delay_s
 
     async def _settle_without_device(self, workload: AppWorkload) -> bool:
         """Update the status of a Pod that needs no contact with the device. Return False for any other, else True.

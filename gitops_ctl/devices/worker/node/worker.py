@@ -19,6 +19,7 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState
+from gitops_ctl.devices.apps.model import AppInventory
 from gitops_ctl.devices.drivers.operations import (
     APPS,
     INSTALL,
@@ -26,7 +27,7 @@ from gitops_ctl.devices.drivers.operations import (
     require_capability,
 )
 from gitops_ctl.devices.drivers.registry import supports
-from gitops_ctl.devices.model.apps import hosts_apps
+from gitops_ctl.devices.model.apps import hosts_apps, may_have_apps
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, DeviceWorkerDependencies, require_endpoint
@@ -138,7 +139,7 @@ class NodeTasks:
         node = await self._deps.client.get(path)
         if find_writer_problem(node, device_uid=device.uid, pod_uid=self._deps.identity.pod_uid):
             return intervals.worker_poll_s
-        runner = await self._sync_pods(device)
+        runner = await self._sync_pods(device, node, observed.inventory)
         if runner and observed.inventory and observed.inventory.list_late_installs():
             runner.task.trigger()  # no Pod is left whose change would do so
         offer = plan_offer(device, node, observed.inventory, is_watching=runner.is_watching) if runner else None
@@ -153,9 +154,13 @@ class NodeTasks:
         is_preparing = offer is not None and offer.verdict.reason == PREPARING
         return min(intervals.worker_poll_s, intervals.heartbeat_s) if is_preparing else intervals.heartbeat_s
 
-    async def _sync_pods(self, device: Device) -> PodRunner | None:
-        """Return the runner of the Node's Pods, starting it if needed. Without app hosting, stop it and return None."""
-        if not hosts_apps(device.spec):
+    async def _sync_pods(self, device: Device, node: JsonObject, inventory: AppInventory | None) -> PodRunner | None:
+        """Return the runner of the Node's Pods, starting it if needed.
+
+        Without app hosting, it runs until the applications are gone. Then stop it and return None.
+        """
+        has_apps = not self._pods[0].is_finished(inventory) if self._pods else may_have_apps(node)
+        if not hosts_apps(device.spec) and not has_apps:
             await self._stop_pods()
             return None
         if self._pods is None:
@@ -197,7 +202,7 @@ class NodeTasks:
         device = self.context.device
         declared = device.physical_identity if device is not None else ""
         state = require_capability(credentials.driver, STATE)
-        is_hosting = device is not None and hosts_apps(device.spec)
+        is_hosting = self._pods is not None or (device is not None and hosts_apps(device.spec))
         async with self.context.lock, self._netconf.session(endpoint) as session:
             platform = await state.read_platform_info(session, declared)
             if not supports(credentials.driver, INSTALL.name):

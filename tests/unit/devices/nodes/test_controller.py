@@ -5,7 +5,10 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import BlockedError, Forbidden
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.apps import APP_HOSTING
+from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING
 from tests.support.api.devices import a_lock
 from tests.support.devices.access.apps import a_hosting
 from tests.support.devices.nodes.harness import (
@@ -398,6 +401,25 @@ def test_app_hosting_that_the_chart_does_not_allow_is_reported_and_stops_no_work
         await harness.start()
         await harness.ready()
         assert ("Warning", "AppHostingNotAllowed", NAMESPACE) in [event[:3] for event in harness.told]
+
+    with_device_harness(scenario)
+
+
+def test_a_node_worker_gains_no_rights_on_pods_by_reporting_applications() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await harness.policy()
+        await harness.device()
+        controller = await harness.start()
+        await harness.ready()
+
+        conditions = (await harness.get(f"{NODES}/access-1"))["status"]["conditions"]
+        status: Any = {"conditions": [*conditions, {"type": APP_HOSTING, "status": "False"}]}
+        await harness.admin.patch_merge(f"{NODES}/access-1", {"status": status}, subresource="status")
+        await harness.clock.sleep(0.1)
+        assert controller.caches.may_have_apps("access-1")
+
+        await controller.workers.reconcile(NamespacedName(NAMESPACE, ""))
+        assert not await harness.get(CLUSTER_ROLE_BINDING.path("", f"{NAMESPACE}-{APP_ACCOUNT}-pods"))
 
     with_device_harness(scenario)
 

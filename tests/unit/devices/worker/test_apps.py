@@ -7,12 +7,13 @@ from datetime import timedelta
 
 import pytest
 
-from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
+from gitops_ctl.api.names import ANNOTATION_NODE, ANNOTATION_RENAMED_FROM, NODE_WHEN_NEEDED
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.apps.model import NODE_LABEL
 from gitops_ctl.devices.model.apps import APP_HOSTING, TAINT_KEY, get_app_name, is_device_clean
 from gitops_ctl.devices.worker.network import maintenance
+from gitops_ctl.devices.worker.node.pods import PodRunner
 from gitops_ctl.kube.runtime.leader_election import format_micro_time
 from gitops_ctl.lab.simulators.iosxe.app_hosting import CONFIG
 from gitops_ctl.workflows.changes.hosted_apps import describe_restarts
@@ -20,7 +21,7 @@ from tests.support.api.devices import a_session
 from tests.support.api.write_holds import MemorySync, build_owner_patch
 from tests.support.devices.access.app_host import PODS
 from tests.support.devices.access.apps import REMOVED, STARTED, list_steps
-from tests.support.devices.nodes.harness import DEVICES, LEASES
+from tests.support.devices.nodes.harness import DEVICES, LEASES, NODES
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NAMESPACE
 
 pytestmark = pytest.mark.slow
@@ -319,6 +320,45 @@ def test_opting_out_removes_the_applications_and_then_the_permissions(hosting):
         assert (await host.planes.node_of())["status"]["allocatable"] == {"pods": "0"}
         assert not await host.harness.get(PODS_BINDING)
 
+    hosting(scenario)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_the_node_and_the_permissions_stay_until_the_applications_are_gone(hosting, is_restarted):
+    async def scenario(host):
+        await host.start()
+        await host.hand_lease_to("someone")
+        optional = {"metadata": {"annotations": {ANNOTATION_NODE: NODE_WHEN_NEEDED}}}
+        for patch in (optional, {"spec": {"appHosting": {"namespaces": []}}}, {"spec": {"appHosting": None}}):
+            await host.admin.patch_merge(f"{DEVICES}/access-1", patch)
+        if is_restarted:
+            await host.planes.stop_plane("node")
+            await host.planes.node()
+        await host.sleep(120)
+        assert list_steps(host.switch) == STARTED
+        assert await host.harness.get(f"{NODES}/access-1")
+        assert await host.harness.get(PODS_BINDING)
+
+        await host.hand_lease_to("")
+        await host.reach("Failed")
+        await host.sleep(120)
+        assert list_steps(host.switch) == STARTED + REMOVED
+        assert not await host.harness.get(f"{NODES}/access-1")
+        assert not await host.harness.get(PODS_BINDING)
+
+    hosting(scenario)
+
+
+def test_a_worker_that_could_never_read_pods_ends_app_hosting_too(hosting, monkeypatch):
+    async def scenario(host):
+        assert (await host.planes.condition(APP_HOSTING))["reason"] == "Preparing"
+        for change in ({"namespaces": []}, None):
+            await host.admin.patch_merge(f"{DEVICES}/access-1", {"spec": {"appHosting": change}})
+        await host.sleep(120)
+        assert not await host.harness.get(PODS_BINDING)
+
+    monkeypatch.setattr(PodRunner, "is_watching", False)
     hosting(scenario)
 
 
