@@ -125,6 +125,9 @@ async def model_namespace(
         yield made
         for obj in await made.list_objects(made.deployments):
             await lab.admin.delete(f"{made.deployments}/{obj['metadata']['name']}")
+        if not rack_cluster.has_kwok:  # nor does that plane have a garbage collector
+            for pod in await made.list_objects(made.pods):
+                await lab.admin.delete(f"{made.pods}/{pod['metadata']['name']}")
         await made.wait_for(made.pods, lambda pods: not pods, "the Pods of deleted ModelDeployments are gone")
         await made.wait_for(made.workloads, lambda workloads: not workloads, "their Workloads are gone")
 
