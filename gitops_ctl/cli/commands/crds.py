@@ -8,6 +8,7 @@ from gitops_ctl.cli.connection import ClusterTarget, kubeconfig_options, run_wit
 from gitops_ctl.cli.output import echo
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.workflows.bootstrap.crd_plan import plan_crds
+from gitops_ctl.workflows.bootstrap.install import is_installed_by_helm
 from gitops_ctl.workflows.bootstrap.manifests import apply_crds
 from gitops_ctl.workflows.crds import CRDS_BY_FEATURE
 
@@ -24,11 +25,15 @@ def crds(*, features: tuple[str, ...], dry_run: bool, kubeconfig: Path | None, c
 
     async def apply(client: KubeClient) -> None:
         plan = await plan_crds(client, features)
-        for name in sorted(plan.applied):
+        # Helm 4 refuses to upgrade or roll back a CRD that someone else has applied too.
+        released = plan.released if plan.released and await is_installed_by_helm(client) else frozenset()
+        for name in sorted(released):
+            echo(f"keep    {name}, which `helm upgrade` updates")
+        for name in sorted(plan.applied - released):
             echo(f"{'create' if name in plan.missing else 'update'}  {name}")
         for name in sorted(plan.foreign):
             echo(f"keep    {name}, which is another program's")
         if not dry_run:
-            await apply_crds(client, plan.applied)
+            await apply_crds(client, plan.applied - released)
 
     run_with_client(ClusterTarget(kubeconfig, context, ""), apply)

@@ -17,11 +17,13 @@ class CrdPlan:
         applied: the needed ones, and any other of gitops-ctl that the cluster has, since that must stay current.
         missing: those of `applied` that the cluster lacks.
         foreign: those that the cluster has from other programs.
+        released: those of `applied` that a Helm release has created.
     """
 
     applied: frozenset[str]
     missing: frozenset[str]
     foreign: frozenset[str]
+    released: frozenset[str] = frozenset()
 
     def select_objects(self, objects: Iterable[JsonObject]) -> list[JsonObject]:
         """Return the manifests without the other CRDs, and with admission policies that ignore the foreign kinds."""
@@ -62,16 +64,19 @@ async def plan_crds(client: KubeClient, features: Collection[str], *, hint: str 
     needed = list_needed_crds(features)
     own = set()
     foreign = set()
+    released = set()
     for name in sorted(list_needed_crds(CRDS_BY_FEATURE)):
         if (crd := await client.find(f"{CRDS_PATH}/{name}")) is None:
             continue
         if is_own_crd(crd):
             own.add(name)
+            if get_str(crd, "metadata", "annotations", "meta.helm.sh/release-name"):
+                released.add(name)
         elif name in needed:
             raise build_foreign_error(crd, hint=hint)
         else:
             foreign.add(name)
-    return CrdPlan(needed | own, needed - own, frozenset(foreign))
+    return CrdPlan(needed | own, needed - own, frozenset(foreign), frozenset(released))
 
 
 def _build_rule(crd: str) -> JsonObject:
