@@ -1,4 +1,4 @@
-# Hooks for repositories of configuration; docs/howto/review-device-changes.md shows how to use them.
+# Hooks for repositories of configuration; docs/reference/previews.md shows how to use them.
 - id: nac-resolve
   name: gitops-ctl nac resolve
   description: Resolve Network as Code data into one IOSXEConfig per device.

@@ -36,51 +36,53 @@ not_in_nav: |
   /reference/kinds/*.md
   /reference/cli/*.md
   /adr/*.md
+  /howto/one-switch-upgrade.md
+  /howto/waves.md
 nav:
   - index.md
   - Start:
       - tutorial-switches.md
+      - tutorial-everyday-jobs.md
       - tutorial.md
       - limits.md
       - explanation/guarantees.md
   - Switch configuration:
-      - howto/everyday-jobs.md
-      - Set up:
+      - howto/configure-devices.md
+      - howto/diagnose.md
+      - Related jobs:
+          - howto/rehearse.md
           - howto/device-access.md
-          - howto/selftest.md
-          - howto/onboard.md
-          - howto/adopt-settings.md
-          - howto/iosxr.md
-          - Device lists: reference/device-lists.md
-      - Change:
-          - howto/configure-devices.md
-          - howto/tickets.md
-          - howto/rehearse-backups.md
           - howto/find-keys.md
-          - howto/routes-and-filters.md
-          - howto/review-device-changes.md
-          - howto/merge-changes.md
-          - howto/waves.md
           - howto/network-checks.md
           - howto/pause.md
           - howto/replace-switches.md
-      - Observe:
-          - howto/web-view.md
           - howto/history.md
-          - howto/diagnose.md
+          - howto/web-view.md
           - howto/telemetry.md
-          - howto/read-status.md
       - How it works:
           - explanation/device-configuration.md
           - explanation/grants.md
           - explanation/device-transactions.md
-          - reference/iosxr.md
       - The data:
           - Network as Code: reference/network-as-code.md
           - reference/configuration-keys.md
           - reference/campus-ports.md
+          - reference/routes-and-filters.md
           - reference/iosxr-keys.md
           - reference/template-functions.md
+      - Details:
+          - Device lists: reference/device-lists.md
+          - reference/onboarding.md
+          - reference/logins.md
+          - reference/ios-commands.md
+          - reference/previews.md
+          - reference/waves.md
+          - reference/network-checks.md
+          - reference/history.md
+          - reference/web-view.md
+          - reference/diagnostics.md
+          - reference/rehearsals.md
+          - reference/iosxr.md
   - Software upgrades:
       - howto/upgrade-switches.md
       - howto/fleet-policy.md
@@ -99,13 +101,9 @@ nav:
       - reference/rack-lists.md
       - reference/scheduling.md
   - Review and trust:
-      - howto/first-repository.md
       - howto/review.md
-      - howto/forges.md
-      - howto/ci.md
-      - howto/give-consent.md
+      - howto/trust.md
       - howto/refused-commit.md
-      - howto/remove-access.md
       - explanation/trust.md
       - explanation/security-model.md
       - reference/forges.md
@@ -149,6 +147,7 @@ nav:
       - reference/compatibility.md
       - reference/annotations.md
       - reference/chart-values.md
+      - reference/status.md
       - reference/reasons.md
       - Errors: reference/errors.md
       - Metrics and events: reference/telemetry.md

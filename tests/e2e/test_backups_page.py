@@ -1,4 +1,4 @@
-"""The commands of docs/howto/rehearse-backups.md, from an installed wheel, and a replacement of a twin."""
+"""The commands of docs/howto/rehearse.md for backups, from an installed wheel, and a replacement of a twin."""
 
 import re
 
@@ -12,7 +12,7 @@ from tests.support.devices.config import backups
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
-PAGE = (ROOT / "docs/howto/rehearse-backups.md").read_text()
+SECTION = (ROOT / "docs/howto/rehearse.md").read_text().split("## Try it on your backups\n")[1].split("\n## ")[0]
 FILES = {
     "access-1": backups.save_as_oxidized(backups.build_text("access-1")),
     "configs/access-2": backups.save_as_rancid(backups.build_text("access-2", release="17.9", number=2)),
@@ -31,10 +31,10 @@ def test_five_commands_lead_from_backups_to_a_ticket_on_the_twins(wheel_programs
         (tmp_path / "backups" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "backups" / name).write_text(text)
     terminal = open_terminal(tmp_path, programs=wheel_programs, typed="y\n" * 4)
-    terminal.environment[PASSWORD_VARIABLE] = re.search(r"password is `(.*?)`", PAGE)[1]
+    terminal.environment[PASSWORD_VARIABLE] = re.search(r"password is `(.*?)`", SECTION)[1]
 
     with open_empty_site(terminal) as site:
-        printed = [site.terminal.execute("bash", "-c", line) for line in re.findall(r"^\$ (.*)", PAGE, re.MULTILINE)]
+        printed = [site.terminal.execute("bash", "-c", line) for line in re.findall(r"^\$ (.*)", SECTION, re.MULTILINE)]
 
         assert len(printed) == 5
         assert "n9k" in printed[0].err

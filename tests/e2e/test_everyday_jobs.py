@@ -1,4 +1,4 @@
-"""docs/howto/everyday-jobs.md from top to bottom: on a terminal, from an installed wheel, and without kubectl.
+"""docs/tutorial-everyday-jobs.md from top to bottom: on a terminal, from an installed wheel, and without kubectl.
 
 test_upgrade_netconf.py types its section on upgrades.
 """

@@ -15,7 +15,7 @@ VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 333, name: cameras}
 
 def read_commands(team):
     """Return the page's commands, with this team's addresses and logins."""
-    page = (ROOT / "docs/howto/forges.md").read_text()
+    page = (ROOT / "docs/howto/review.md").read_text().partition("## Who can approve\n")[0]
     for example, real in {
         "https://git.example.net/team/network ": f"{team.repo.clone_url} --ca-file {team.repo.server.ca_file} ",
         "my-login": team.lead.login,

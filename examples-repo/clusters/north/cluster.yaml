@@ -1,5 +1,5 @@
 # A Talos cluster that uses kube-proxy. To migrate to Cilium, change kubeProxy below in a signed commit
-# and give consent for that change. See docs/howto/give-consent.md.
+# and give consent for that change. See docs/howto/trust.md#give-consent.
 apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosCluster
 metadata:

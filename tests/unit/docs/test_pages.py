@@ -42,9 +42,11 @@ def without_fences(text: str) -> str:
 
 
 def anchors_of(page: Path) -> set[str]:
-    """Of the headings, as GitHub and MkDocs make them."""
-    headings = re.findall(r"^#+ (.*)$", without_fences(page.read_text()), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).strip().replace(" ", "-") for heading in headings}
+    """Those of the headings, as GitHub and MkDocs make them, and those that a moved section has left behind."""
+    text = without_fences(page.read_text())
+    headings = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
+    anchors = {re.sub(r"[^\w\- ]", "", heading.lower()).strip().replace(" ", "-") for heading in headings}
+    return anchors | set(re.findall(r'<a id="([\w-]+)"></a>', text))
 
 
 def test_every_relative_link_leads_somewhere():

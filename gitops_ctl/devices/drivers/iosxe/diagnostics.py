@@ -1,4 +1,4 @@
-"""The allow-list of read-only IOS-XE commands, and how to interpret their output. docs/howto/diagnose.md lists them."""
+"""The allow-list of read-only IOS-XE commands, and how to interpret their output. `diagnose --list` prints them."""
 
 import re
 from collections.abc import Mapping, Sequence

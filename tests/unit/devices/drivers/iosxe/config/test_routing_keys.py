@@ -21,7 +21,7 @@ from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
 
 XE = Profile("17.18")
-MANUAL = Path(__file__).parents[6] / "docs/howto/routes-and-filters.md"
+MANUAL = Path(__file__).parents[6] / "docs/reference/routes-and-filters.md"
 
 
 def parse(xml):
