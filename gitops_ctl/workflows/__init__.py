@@ -4,5 +4,6 @@
   the commands with those names.
 - `status` summarizes the objects of all domains, also for the web view.
 - `changes` builds the commits of `commit` and `device`, and `logins` changes the password of a device.
+- `crds` says which CRDs a feature needs, and `foreign_crds` whether another program has one of their names.
 - `checkout` reads and checks a user's checkout, and `projects` resolves Network as Code for all domains.
 """

@@ -87,10 +87,11 @@ async def require_crds(client: KubeClient, *, has_devices: bool = False) -> None
     """
     required = (*CORE_CRDS, *(_FLEET_CRDS if has_devices else ()))
     for name in CHECKED_CRDS:
-        if name not in required and not await _is_installed(client, name):
+        served = await _fetch_crd(client, name)
+        if name not in required and not _is_ours(served):
             continue
         try:
-            await _require_served(client, name)
+            _require_current(name, served)
         except Refused as error:
             if name in required or await _is_in_use(client, name):
                 raise
@@ -116,7 +117,8 @@ async def require_crd(client: KubeClient, kind: type[Model]) -> None:
         Refused: it lacks a field, or is another program's.
     """
     names = get_custom_kind(kind)
-    await _require_served(client, f"{names.plural}.{names.group}")
+    name = f"{names.plural}.{names.group}"
+    _require_current(name, await _fetch_crd(client, name))
 
 
 async def wait_for_own_crd(client: KubeClient, name: str) -> None:
@@ -126,34 +128,44 @@ async def wait_for_own_crd(client: KubeClient, name: str) -> None:
     """
     while True:
         try:
-            if await _is_installed(client, name):
-                await _require_current(client, TALOS_CRDS if name in TALOS_CRDS else ())
+            if await _is_usable(client, name):
                 return
         except GitopsError as error:
             log.warning("cannot use a CRD", crd=error.subject or name, error=error.message)
         await client.clock.sleep(_OWNER_POLL_S)
 
 
-async def _require_current(client: KubeClient, names: Collection[str]) -> None:
-    for name in names:
-        if await _is_installed(client, name):
-            await _require_served(client, name)
-
-
-async def _is_installed(client: KubeClient, name: str) -> bool:
-    try:
-        return is_own_crd(await client.get(f"{CRDS_PATH}/{name}"))
-    except NotFound:
+async def _is_usable(client: KubeClient, name: str) -> bool:
+    """Return True if the CRD is ours. For a CRD of Talos, raise Refused if one of those is outdated."""
+    served = await _fetch_crd(client, name)
+    if not _is_ours(served):
         return False
 
+    if name in TALOS_CRDS:
+        for sibling in TALOS_CRDS:
+            crd = served if sibling == name else await _fetch_crd(client, sibling)
+            if _is_ours(crd):
+                _require_current(sibling, crd)
+    return True
 
-async def _require_served(client: KubeClient, name: str) -> None:
+
+async def _fetch_crd(client: KubeClient, name: str) -> JsonObject | None:
     try:
-        served = await client.get(f"{CRDS_PATH}/{name}")
-    except NotFound as error:
+        return await client.get(f"{CRDS_PATH}/{name}")
+    except NotFound:
+        return None
+
+
+def _is_ours(served: JsonObject | None) -> bool:
+    return served is not None and is_own_crd(served)
+
+
+def _require_current(name: str, served: JsonObject | None) -> None:
+    """Raise unless `served` is our CRD of this name, with all fields of this release."""
+    if served is None:
         raise BlockedError(
             "the CRD is not installed", code=ErrorCode.CRD_OUTDATED, subject=f"CustomResourceDefinition/{name}"
-        ) from error
+        )
     if not is_own_crd(served):
         raise build_foreign_error(served)
     require_fields(served, needed=load_shipped_crd(name))

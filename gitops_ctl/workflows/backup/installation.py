@@ -5,12 +5,11 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.api.names import ADMISSION, MANAGER_LEASE
-from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.kube.resources import CONFIG_MAP, CRDS_PATH, LEASE, Resource, is_own_crd
-from gitops_ctl.workflows.backup.model import OWN_RESOURCES
+from gitops_ctl.kube.resources import CONFIG_MAP, LEASE, Resource
+from gitops_ctl.workflows.foreign_crds import has_foreign_crd
 
 WORKER_ROLES: Final = {"CiscoDevice": "gitops-ctl-device-workers", "NetworkController": "gitops-ctl-controller-workers"}
 """By kind, the Role that the chart puts into each namespace whose objects get workers."""
@@ -57,15 +56,4 @@ async def list_objects(client: KubeClient, resource: Resource, namespace: str = 
         objects = (await client.collect(resource.path(namespace), keep=lambda obj: obj, page_size=25)).items
     except KindNotServed:
         return None
-    return None if objects and await _is_foreign(client, resource) else objects
-
-
-async def _is_foreign(client: KubeClient, resource: Resource) -> bool:
-    """Return True if another program has a CRD under the name of one of ours, as GPUStack has."""
-    if resource not in OWN_RESOURCES.values():
-        return False
-    try:
-        crd = await client.find(f"{CRDS_PATH}/{resource.plural}.{resource.gvk.group}", metadata_only=True)
-    except Forbidden:
-        return False  # the role of a scheduled backup may not read CRDs, and too much is better than too little
-    return crd is not None and not is_own_crd(crd)
+    return None if objects and await has_foreign_crd(client, resource) else objects

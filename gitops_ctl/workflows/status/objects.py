@@ -3,14 +3,15 @@
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import GROUP, LABEL_OWNER, OUR_GROUPS
+from gitops_ctl.api.names import LABEL_OWNER
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.description import KindDescription
 from gitops_ctl.jobs.registry import RegisteredKind
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
-from gitops_ctl.kube.resources import CRDS_PATH, GIT_SOURCE, SYNC, Resource, is_own_crd
+from gitops_ctl.kube.resources import GIT_SOURCE, SYNC, Resource
+from gitops_ctl.workflows.foreign_crds import has_foreign_crd
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -28,16 +29,9 @@ async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObj
 
 async def are_foreign(client: "KubeClient", resource: Resource, objects: Sequence[JsonObject]) -> bool:
     """Return True if the objects of a kind are another program's, because the cluster has that program's CRD."""
-    group = resource.gvk.group
-    if not objects or group == GROUP or group not in OUR_GROUPS:
-        return False
     if any(get_str(obj, "metadata", "labels", LABEL_OWNER) for obj in objects):
         return False  # what a Sync has applied is shown in any case
-    try:
-        crd = await client.find(f"{CRDS_PATH}/{resource.plural}.{group}")
-    except (Forbidden, NotFound):
-        return False  # a tenant may not read CRDs, and too many rows are better than too few
-    return crd is not None and not is_own_crd(crd)
+    return bool(objects) and await has_foreign_crd(client, resource)
 
 
 async def fetch_live_objects(

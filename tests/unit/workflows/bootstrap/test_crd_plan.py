@@ -2,6 +2,8 @@
 
 import asyncio
 import re
+from collections import Counter
+from functools import partial
 from types import SimpleNamespace
 
 import helm_python
@@ -11,6 +13,7 @@ from gitops_ctl.api.kinds import ALL_KINDS, get_crd_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.devices.nodes.admission_check import load_shipped_policies
+from gitops_ctl.kube.resources import CRDS_PATH
 from gitops_ctl.workflows.bootstrap.crd_plan import CrdPlan, plan_crds
 from gitops_ctl.workflows.bootstrap.manifests import load_product_objects
 from gitops_ctl.workflows.crds import (
@@ -34,11 +37,13 @@ class Cluster:
     def __init__(self, *crds):
         self.crds = {crd["metadata"]["name"]: crd for crd in crds}
         self.objects = []
+        self.reads = []
         self.clock = self
         self.is_asleep = asyncio.Event()
         self.is_woken = asyncio.Event()
 
     async def find(self, path):
+        self.reads.append(path)
         return self.crds.get(path.rpartition("/")[2])
 
     async def get(self, path):
@@ -108,6 +113,13 @@ async def test_an_outdated_crd_stops_the_manager_only_if_its_feature_is_in_use()
     with pytest.raises(Refused) as caught:
         await require_crds(cluster)
     assert caught.value.code is ErrorCode.CRD_OUTDATED
+
+
+@pytest.mark.parametrize("check", [require_crds, partial(wait_for_own_crd, name=TALOS_CRDS[0])])
+async def test_an_optional_crd_is_read_once(check):
+    cluster = Cluster(*map(load_shipped_crd, (*CORE_CRDS, TALOS_CRDS[0])))
+    await check(cluster)
+    assert Counter(cluster.reads)[f"{CRDS_PATH}/{TALOS_CRDS[0]}"] == 1
 
 
 async def test_a_later_talos_cluster_waits_until_its_crds_are_current():
