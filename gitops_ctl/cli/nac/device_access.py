@@ -3,7 +3,7 @@
 import os
 import sys
 from collections.abc import Mapping
-from contextlib import suppress
+from contextlib import AsyncExitStack, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
@@ -24,6 +24,7 @@ from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint,
 from gitops_ctl.devices.drivers.importing import DeviceRead, read_whole_device
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.kube.client import KubeClient
 
 PASSWORD_VARIABLE: Final = "GITOPS_CTL_DEVICE_PASSWORD"  # noqa: S105
 JUMP_PASSWORD_VARIABLE: Final = "GITOPS_CTL_JUMP_PASSWORD"  # noqa: S105
@@ -111,20 +112,18 @@ def read_login(
     return {"password": os.fsencode(password or click.prompt(f"Password of {account}", hide_input=True, err=True))}
 
 
-async def fetch_endpoint(device: str, target: ClusterTarget) -> SshEndpoint:
-    """Build an endpoint from the CiscoDevice and its Secrets, read with the user's permissions."""
-    name = validate_name(build_object_name(device) or device)
-    subject = f"CiscoDevice/{target.namespace}/{name}"
-    with suggest_offline_option("--address"):
-        async with connect(target) as client:
-            obj = await client.find(f"/apis/{CISCO_API_VERSION}/namespaces/{target.namespace}/ciscodevices/{name}")
-            if obj is None:
-                hint = "`kubectl get ciscodevices -A` lists the devices; without one, give --address"
-                raise NotFound(f"there is no CiscoDevice {name} in {target.namespace}", subject=subject, hint=hint)
-            spec = get_object(obj, "spec")
-            reader = SecretReader(client, namespace=target.namespace)
-            data = await _fetch_secret(reader, get_str(spec, "credentialSecretRef", "name"), subject)
-            jump_data = await _fetch_secret(reader, get_jump_secret(spec), subject) if get_jump_secret(spec) else {}
+async def fetch_endpoint(client: KubeClient, name: str, *, namespace: str) -> SshEndpoint:
+    """Build an endpoint from the CiscoDevice `name` and its Secrets, read with the user's permissions."""
+    subject = f"CiscoDevice/{namespace}/{name}"
+    obj = await client.find(f"/apis/{CISCO_API_VERSION}/namespaces/{namespace}/ciscodevices/{name}")
+    if obj is None:
+        hint = "`kubectl get ciscodevices -A` lists the devices; without one, give --address"
+        raise NotFound(f"there is no CiscoDevice {name} in {namespace}", subject=subject, hint=hint)
+
+    spec = get_object(obj, "spec")
+    reader = SecretReader(client, namespace=namespace)
+    data = await _fetch_secret(reader, get_str(spec, "credentialSecretRef", "name"), subject)
+    jump_data = await _fetch_secret(reader, get_jump_secret(spec), subject) if get_jump_secret(spec) else {}
     return parse_device_endpoint(spec, data, jump_data, name=name)
 
 
@@ -138,8 +137,12 @@ async def _fetch_secret(reader: SecretReader, name: str, subject: str) -> Mappin
 
 async def read_stored_device(device: str, target: ClusterTarget) -> DeviceRead:
     """Read a device with its stored login, which shares the workers' count of failed logins."""
-    endpoint = await fetch_endpoint(device, target)
-    async with connect(target) as client:
+    name = validate_name(build_object_name(device) or device)
+    async with AsyncExitStack() as stack:
+        # The hint is for errors of the cluster, not for those of the device.
+        with suggest_offline_option("--address"):
+            client = await stack.enter_async_context(connect(target))
+            endpoint = await fetch_endpoint(client, name, namespace=target.namespace)
         return await read_device(AccountGuard(client, target.namespace).protect(endpoint))
 
 

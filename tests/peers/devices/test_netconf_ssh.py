@@ -14,7 +14,7 @@ from unittest.mock import Mock
 import pytest
 from click.testing import CliRunner
 
-from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE, fetch_endpoint
 from gitops_ctl.cli.nac.import_command import command
 from gitops_ctl.cli.onboard.access import prepare_access
@@ -223,7 +223,8 @@ class TestJumpHost:
             encoded = {key: base64.b64encode(value).decode() for key, value in data.items()}
             reads[f"/api/v1/namespaces/net/secrets/{name}"] = {"data": encoded}
         with listed_cluster(tmp_path, {}, reads=reads) as kubeconfig:
-            endpoint = await fetch_endpoint("core", ClusterTarget(kubeconfig, "", "net"))
+            async with connect(ClusterTarget(kubeconfig, "", "net")) as client:
+                endpoint = await fetch_endpoint(client, "core", namespace="net")
         assert endpoint == replace(device, jump_host=replace(jump.endpoint, name="core"))
 
 
