@@ -16,6 +16,7 @@ from resource import RLIMIT_NOFILE, RLIMIT_NPROC, getrlimit
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.cluster.kind import get_engine_name
 from gitops_ctl.server.programs.cache import get_programs_cache
+from tools.bench.releases import extract_release
 from tools.pods.commands import CONTAINED, ROOT, SetupError, run
 from tools.pods.components import SANDBOX_IMAGE
 
@@ -156,11 +157,9 @@ async def ensure_released_image(builder: type[Engine | Buildah]) -> Path:
 async def export_release(target: Path) -> None:
     """Write the files of the release into a new directory."""
     try:
-        await run("git", "-C", ROOT, "cat-file", "-e", RELEASE)
-    except SetupError:
-        raise SetupError(f"the upgrade test needs the commit {RELEASE}: run `git fetch --unshallow`") from None
-    target.mkdir()
-    await run("bash", "-o", "pipefail", "-c", 'git -C "$0" archive "$1" | tar -x -C "$2"', ROOT, RELEASE, target)
+        await asyncio.to_thread(extract_release, RELEASE, target, part=".")
+    except RuntimeError as error:
+        raise SetupError(f"the upgrade test needs the release: {error}") from None
 
 
 async def _list_apt_settings() -> list[str]:
