@@ -9,6 +9,8 @@ from collections.abc import AsyncIterator
 from contextlib import ExitStack, asynccontextmanager
 from typing import Final
 
+from gitops_ctl.core.clock import Clock
+
 MAX_TURNS: Final = 32
 TURN_S: Final = 10.0
 """A sample that takes longer goes on without its turn, so that unreachable devices do not hold up the others."""
@@ -21,11 +23,12 @@ class SampleTurns:
         self._free = asyncio.Semaphore(MAX_TURNS)
 
     @asynccontextmanager
-    async def take(self) -> AsyncIterator[None]:
+    async def take(self, clock: Clock) -> AsyncIterator[None]:
         """Wait for a turn, and hold it until the block ends or `TURN_S` has passed."""
         await self._free.acquire()
         with ExitStack() as turn:
             turn.callback(self._free.release)
-            timer = asyncio.get_running_loop().call_later(TURN_S, turn.close)
+            timer = asyncio.create_task(clock.sleep(TURN_S))
+            timer.add_done_callback(lambda _timer: turn.close())
             turn.callback(timer.cancel)
             yield

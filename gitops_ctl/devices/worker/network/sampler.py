@@ -83,7 +83,7 @@ class NetworkSampler:
         if not is_ready and (wait_s := self._compute_wait_s(requirements, overdue_s=-left_s)):
             return wait_s
         if not is_ready and not has_turn:
-            async with self._deps.sample_turns.take():
+            async with self._deps.sample_turns.take(self._deps.clock):
                 # The device or its login may have changed during the wait.
                 return await self._sample_if_due(has_turn=True)
 
