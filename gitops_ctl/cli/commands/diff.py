@@ -17,6 +17,7 @@ from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.model import (
     CheckoutComparison,
@@ -29,6 +30,10 @@ from gitops_ctl.workflows.checkout.diff import DiffOptions, compare_checkout
 from gitops_ctl.workflows.projects.stale import find_stale
 
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
+_DEVICES_NOTE: Final = (
+    "This compares the checkout with the objects in the cluster, not with the devices. `gitops-ctl plan` shows what "
+    "your edits would send, and `gitops-ctl status` shows which devices differ from Git."
+)
 
 
 @click.command(cls=DiffCommand)
@@ -148,6 +153,10 @@ def _format_reason(item: DiffItem) -> str:
     return ": ".join(part for part in (item.reason, item.message) if part)
 
 
+def _is_device_config(item: DiffItem) -> bool:
+    return any(item.object.group_kind == resource.gvk.group_kind for resource in DEVICE_CONFIGS.values())
+
+
 def format_details(comparison: CheckoutComparison) -> Iterator[str]:
     """Yield the lines below the table of `diff`: changed fields, prune set, window, findings and totals."""
     for item in comparison.items:
@@ -162,5 +171,7 @@ def format_details(comparison: CheckoutComparison) -> Iterator[str]:
     for finding in comparison.findings:
         location = f"{finding.file}:{finding.line}"
         yield from ("", f"{finding.object} ({location}) would be {finding.reason}: {finding.message}")
+    if any(_is_device_config(item) for item in comparison.items):
+        yield from ("", _DEVICES_NOTE)
     counts = ", ".join(f"{count} {action.value}" for action, count in comparison.counts.items())
     yield from ("", f"{comparison.sync}: {counts or 'nothing is declared'}")

@@ -225,7 +225,10 @@ class DataEditor:
         node = reduce(
             lambda node, step: node.find_child(step) or node, parse_pointer(declared.pointer), self._device.tree
         )
-        return f"it cannot be changed for this device alone; it is set by {node.layer} at {node.origin}"
+        return (
+            f"it cannot be changed for this device alone; it is set by {node.layer} at {node.origin}. Edit it there for "
+            "all devices that share it, or move it into the data of each device and run this command again"
+        )
 
     def _write_key(self, key: DataKey, files: dict[str, bytes]) -> None:
         wanted = self._target.data.find(key)

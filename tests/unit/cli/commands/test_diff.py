@@ -196,6 +196,14 @@ def test_the_text_for_people() -> None:
     )
 
 
+@pytest.mark.parametrize("kind", ["IOSXEConfig", "IOSXRConfig"])
+def test_a_comparison_with_device_configurations_names_the_commands_for_the_devices(kind) -> None:
+    config = DiffItem(ObjectId("config.cisco.vk", kind, "lab", "core-1"), DiffAction.SAME)
+    *notes, totals = format_details(CheckoutComparison(KEY, (config,)))
+    assert any("`gitops-ctl plan`" in note for note in notes)
+    assert totals == "team/site: 1 same"
+
+
 def test_names_are_those_of_what_changes() -> None:
     assert build_diff_result(SHOWN).names == ("ConfigMap/lab/a", "ConfigMap/lab/c")
 

@@ -146,6 +146,7 @@ def test_what_cannot_be_adopted_is_listed_and_the_rest_is(site):
         "vlan.vlans[id=20]",
     ]
     assert f"{GROUP}:13" in done.out
+    assert "Edit it there" in done.out
 
 
 def test_a_command_that_got_a_word_without_a_key_stays_in_the_data(site):
