@@ -63,6 +63,8 @@ nav:
           - explanation/device-configuration.md
           - explanation/grants.md
           - explanation/device-transactions.md
+          - explanation/checkout-commands.md
+          - explanation/history-and-diagnostics.md
       - The data:
           - Network as Code: reference/network-as-code.md
           - reference/configuration-keys.md
@@ -90,9 +92,11 @@ nav:
       - reference/upgrade-steps.md
       - reference/rollouts.md
       - reference/rollout-documents.md
+      - explanation/upgrades.md
   - From kube-proxy to Cilium:
       - howto/cilium.md
       - explanation/kube-proxy-switch.md
+      - explanation/talos-operations.md
       - howto/maintain-talos.md
   - Topology inventories:
       - howto/topology.md
@@ -120,6 +124,8 @@ nav:
       - performance.md
       - what-can-go-wrong.md
       - reference/worker-accounts.md
+      - explanation/local-system.md
+      - explanation/web-view-and-notifications.md
   - Other uses:
       - Network controllers:
           - howto/network-controllers.md
@@ -127,6 +133,7 @@ nav:
           - reference/controller-adapters.md
           - reference/catalyst-center.md
           - reference/sdwan.md
+          - explanation/network-controllers.md
       - Kubernetes manifests:
           - tutorial-first-sync.md
           - howto/render.md
@@ -138,6 +145,7 @@ nav:
       - Pods on switches:
           - howto/app-hosting.md
           - reference/app-hosting.md
+          - explanation/device-nodes.md
   - Reference:
       - Command line: reference/cli.md
       - Kinds: reference/kinds.md
@@ -155,6 +163,7 @@ nav:
       - glossary.md
   - Develop:
       - explanation/architecture.md
+      - explanation/manager.md
       - explanation/hand-written-code.md
       - explanation/drivers.md
       - Mapping tables: reference/mapping-tables.md

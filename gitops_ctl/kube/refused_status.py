@@ -1,4 +1,4 @@
-"""Make a refused status write visible on its object, for every kind and every writer (ADR 0050).
+"""Make a refused status write visible on its object, for every kind and every writer (docs/explanation/manager.md).
 
 The stored status is kept, except that Ready becomes False and a phase that says "healthy" is withdrawn. The writer still
 gets the error, so nothing that waits for the record goes ahead. Its next accepted status replaces the condition.

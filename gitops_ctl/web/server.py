@@ -1,6 +1,6 @@
 """The web server of `gitops-ctl ui`.
 
-A private view answers with the user's cluster credentials, so only that user's browser may reach it (ADR 0039):
+A private view answers with the user's cluster credentials, so only that user's browser may reach it:
 
 - It listens on loopback, which keeps other machines out.
 - Every path starts with a random token, which keeps other local users out.

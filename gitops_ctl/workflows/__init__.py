@@ -1,4 +1,4 @@
-"""The work of the commands that span several domains. Options, prompts and printing stay in `cli` (ADR 79).
+"""The work of the commands that span several domains. Options, prompts and printing stay in `cli`.
 
 - `backup`, `bootstrap`, `cni_import`, `doctor`, `follow`, `forge`, `onboarding`, `pause` and `upgrade` do the work of
   the commands with those names.

@@ -1,4 +1,4 @@
-"""`gitops-ctl device replace`: another chassis takes the place of a switch, in one commit (ADR 73).
+"""`gitops-ctl device replace`: another chassis takes the place of a switch, in one commit.
 
 The commit makes the controller forget the old chassis, and carries the consents that the first write needs. The login
 with the new host key is stored first, under a name that only the commit refers to. So an interruption at any step

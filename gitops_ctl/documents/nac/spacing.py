@@ -1,4 +1,4 @@
-"""Lays out a resolved file so that Git can merge changes to different settings (ADR 81).
+"""Lays out a resolved file so that Git can merge changes to different settings (docs/explanation/checkout-commands.md).
 
 Git merges two changes only if an unchanged line lies between them. So an empty line follows each value, and index lines
 separate the places where sections can be added. Neither is part of the object.

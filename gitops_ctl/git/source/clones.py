@@ -1,4 +1,4 @@
-"""Determine which shared clones and objects the GitSources need (ADR 0012).
+"""Determine which shared clones and objects the GitSources need (docs/explanation/manager.md).
 
 The functions are pure and take GitSources from the informer cache.
 """

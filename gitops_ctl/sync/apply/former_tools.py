@@ -1,4 +1,4 @@
-"""Take over fields from the field managers of Flux, Argo CD and Helm (docs/adr/0028-taking-over-fields.md). No I/O.
+"""Take over fields from the field managers of Flux, Argo CD and Helm (docs/explanation/sync.md). No I/O.
 
 A field that two managers own survives its removal from Git. So a manager in `spec.takeOverFrom` gives up what Git
 declares, which changes no value, and the rest of what it declared, which removes it, unless that would restart a Pod.

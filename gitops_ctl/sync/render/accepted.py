@@ -1,6 +1,6 @@
 """Render a Sync from an accepted revision, and gather the evidence for who may change its objects (ADR 27).
 
-A Sync that does not render needs such evidence too, for its encrypted Secrets (`SecretAudit`, ADR 31). The verifier
+A Sync that does not render needs such evidence too, for its encrypted Secrets (`SecretAudit`). The verifier
 reads an encrypted file as one without documents, so no rule for Secrets has been applied to its commits.
 """
 

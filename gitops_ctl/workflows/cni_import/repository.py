@@ -1,6 +1,6 @@
 """The user's repository, which another tool deploys, and the branch of it that gitops-ctl verifies.
 
-That branch shares no file and no commit with the deployed one (ADR 0084). It has a checkout of its own, so the user's
+That branch shares no file and no commit with the deployed one. It has a checkout of its own, so the user's
 checkout and its Git settings stay as they are.
 """
 

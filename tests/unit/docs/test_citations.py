@@ -12,6 +12,7 @@ ROOT = Path(__file__).parents[3]
 DIRECTORIES = ("gitops_ctl", "tests", "tools", "docs", "charts", "policies")
 MARKDOWN_NAME = re.compile(r"(?<![\w./-])((?:[\w-]+/)*[\w-]+\.md)\b")
 REPOSITORY_PATH = re.compile(r"(?<![\w./-])((?:gitops_ctl|tests|tools|docs)/[\w/.-]+\.(?:py|md|toml|sh))\b")
+RECORD_NUMBER = re.compile(r"\bADR\s+(\d+)")
 SECTION_NUMBER = re.compile(r"\b[Ss]ections? \d")
 # Docstrings and comments. Other strings may name the files of a repository under test.
 PYTHON_PROSE = re.compile(r'(?ms)^ *r?""".*?"""|(?:^| )# [^\n]*')
@@ -43,6 +44,17 @@ def test_cited_files_exist():
             for name in cited
             if not (ROOT / name).exists() and not (path.parent / name).exists()
         ]
+    assert missing == []
+
+
+def test_cited_decision_records_exist():
+    existing = {int(path.name[:4]) for path in (ROOT / "docs" / "adr").glob("0*.md")}
+    missing = [
+        f"{path.relative_to(ROOT)}: {number}"
+        for path, text in list_prose()
+        for number in RECORD_NUMBER.findall(text)
+        if int(number) not in existing
+    ]
     assert missing == []
 
 

@@ -233,11 +233,17 @@ def test_each_fault_and_guarantee_has_a_test_and_tests_name_no_other():
     assert named == known
 
 
-def test_decision_records_are_numbered_without_gaps_and_listed():
+def test_decision_records_have_unique_numbers_and_the_index_lists_exactly_them():
+    """A removed record leaves a gap, because code and old commits cite records by number."""
     records = sorted((DOCS / "adr").glob("0*.md"))
-    assert [int(path.name[:4]) for path in records] == list(range(1, len(records) + 1))
-    index = (DOCS / "adr" / "README.md").read_text()
-    for path in records:
-        title, _, status = path.read_text().split("\n", 3)[:3]
-        assert f"[{title.partition('. ')[2]}]({path.name})" in index
+    numbers = [int(path.name[:4]) for path in records]
+    assert len(numbers) == len(set(numbers))
+
+    rows = []
+    for number, path in zip(numbers, records, strict=True):
+        heading, _, status = path.read_text().split("\n", 3)[:3]
+        assert heading.startswith(f"# {number}. ")
         assert status.startswith("Status: ")
+        rows.append(f"| {number} | [{heading.partition('. ')[2]}]({path.name}) |")
+    index = (DOCS / "adr" / "README.md").read_text()
+    assert sorted(re.findall(r"^\| \d.*", index, re.MULTILINE)) == sorted(rows)

@@ -8,5 +8,5 @@ into an edit of the data files, and `rewrite` masks stored states again.
 
 Below `repository`, `branches` has the format of an entry, `git_files` and `pack_file` read the disk, and `packing` saves
 space. `survey` finds damage, and `repair` removes it.
-docs/adr/0056-configuration-history.md has the reasons.
+docs/explanation/history-and-diagnostics.md has the reasons.
 """

@@ -1,7 +1,7 @@
 """Recounts unavailable devices at the grant, and in every reconcile until the reload is claimed.
 
 A reservation may be days old by then. If there is not enough capacity for all reserved devices, they proceed in
-reservation ID order. If each counted all the others, none would ever proceed (ADR 0020).
+reservation ID order. If each counted all the others, none would ever proceed (docs/explanation/upgrades.md).
 
 An upgrade also waits for the disruptive configuration writes that the cabling keeps apart from its device. The device is
 locked by then, so no further one starts, and the wait ends.

@@ -78,7 +78,7 @@ def get_activation_deadline(upgrade: Upgrade) -> datetime | None:
     """Return the deadline for the activation and the reboot.
 
     It starts with the first activation claim. The active supervisor must be claimed within it, and that claim restarts
-    it, because an uncommitted reload is followed by another one (ADR 0020).
+    it, because an uncommitted reload is followed by another one (docs/explanation/upgrades.md).
     """
     seconds = get_reboot_timeout_s(upgrade)
     return _add_to_status_time(upgrade, "activationStartTime", seconds) or _add_to_status_time(

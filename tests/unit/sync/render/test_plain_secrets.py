@@ -1,4 +1,4 @@
-"""Encrypted Secrets of a Sync that does not render: what is read as one, and who may change it (ADR 31).
+"""Encrypted Secrets of a Sync that does not render: what is read as one, and who may change it.
 
 No test needs a key, so the ciphertexts are made up.
 """

@@ -169,7 +169,7 @@ async def _check_environment(ctx: StepContext, observed: UpgradeObservation, sta
 
 def _check_window(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | None:
     # A rollback belongs to its activation and may outlast the window, but only until the activation's deadline.
-    # After that, no operator expects a reload any more (ADR 0020).
+    # After that, no operator expects a reload any more (docs/explanation/upgrades.md).
     is_late_rollback = stage == "RollbackActivation" and has_passed(get_activation_deadline(upgrade), now)
     if not (_is_first_claim(upgrade, stage) or is_late_rollback or stage in _WINDOWED_STAGES):
         return None
