@@ -33,7 +33,7 @@ from gitops_ctl.cli.commit.checks import (
 from gitops_ctl.cli.commit.policy_preview import show_policy_effects
 from gitops_ctl.cli.commit.preview import list_job_plans, print_left_out, print_review
 from gitops_ctl.cli.commit.proposing import check_proposal, hand_over, store_proposal
-from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, push_head
+from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, push_head, request_fetch
 from gitops_ctl.cli.commit.removals import choose_removal, report_left
 from gitops_ctl.cli.commit.work_branch import choose_trust_check
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
@@ -50,7 +50,7 @@ from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import sign_tree
-from gitops_ctl.trust.review_branches import ReviewBranches
+from gitops_ctl.trust.review_branches import ReviewBranches, get_branch
 from gitops_ctl.workflows.changes.cluster_view import (
     ClusterView,
     fetch_cluster_view,
@@ -309,6 +309,8 @@ def _commit_draft(checkout: Checkout, previewed: _PreviewedDraft, request: Commi
     echo("", f"Committed {signed[:12]}: {request.message.splitlines()[0]}")
     if push:
         push_head(checkout, push, policy_path=request.policy_path, sources=view.sources)
+    if request.push:
+        request_fetch(request.target, view.sources, get_branch(checkout))
     echo(describe_next_step(checkout, view.sources, is_pushed=bool(push)))
     return signed
 

@@ -1,16 +1,24 @@
-"""Push a signed commit, and tell the user what is left to get it to the controller."""
+"""Push a signed commit, ask the controller to fetch it, and tell the user what is left to get it there."""
 
+import asyncio
 from collections.abc import Sequence
+from typing import Final
 
+from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
+from gitops_ctl.cli.connection import ClusterTarget, connect, find_cluster, run_async
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git_push
+from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ReviewBranches, find_remote, get_branch
 from gitops_ctl.workflows.changes.cluster_view import get_followed_branch
 from gitops_ctl.workflows.checkout.sources import describe_ref, reads_checkout
+
+_REQUEST_TIMEOUT_S: Final = 3.0
 
 
 def push_head(
@@ -34,6 +42,29 @@ def push_head(
         raise
     if link and get_branch(checkout) not in map(get_followed_branch, sources):
         echo(f"Pull request: {link}")
+
+
+def request_fetch(target: ClusterTarget, sources: Sequence[JsonObject], branch: str) -> None:
+    """Ask those of `sources` that follow `branch` to fetch now. A failure is only a note, because they poll too.
+
+    `sources` are those that the preview has read, so a controller that could not be reached is not tried again.
+    """
+    keys = [NamespacedName.from_object(source) for source in sources if get_followed_branch(source) == branch]
+    if not keys or find_cluster(target).is_foreign:
+        return
+
+    from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons  # noqa: PLC0415 - only after a push
+
+    async def request() -> None:
+        async with connect(target) as client:
+            token = REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
+            await request_comparisons(client, [GIT_SOURCE.path(*key) for key in keys], token)
+
+    try:
+        run_async(asyncio.wait_for(request(), _REQUEST_TIMEOUT_S))
+    except (GitopsError, TimeoutError) as error:
+        cause = error.message if isinstance(error, GitopsError) else "it did not answer in time"
+        echo(f"note: the controller finds the commit at its next poll, and cannot be asked now: {cause}", err=True)
 
 
 def fetch_or_warn(branches: ReviewBranches) -> None:

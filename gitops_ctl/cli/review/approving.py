@@ -42,6 +42,7 @@ from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.approval import format_approval_message
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.draft import CommitDraft, DraftIndex
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
@@ -137,8 +138,11 @@ def _require_resolved(checkout: Checkout, commit: str, *, hint: str) -> list[Dir
     return updates
 
 
-def show_proposal(branches: ReviewBranches, planned: PlannedApproval, target: ClusterTarget) -> None:
-    """Print a proposal: its commits with their verified signers, the changed lines, and each device's diff."""
+def show_proposal(branches: ReviewBranches, planned: PlannedApproval, target: ClusterTarget) -> ClusterView:
+    """Print a proposal: its commits with their verified signers, the changed lines, and each device's diff.
+
+    Returns the state that was read from the cluster.
+    """
     checkout = branches.checkout
     store = checkout.store
     request = planned.request
@@ -158,6 +162,7 @@ def show_proposal(branches: ReviewBranches, planned: PlannedApproval, target: Cl
     _print_changed_lines(checkout, planned)
     _, cluster = show_change(checkout, draft, planned.changed, planned.updates, target)
     show_policy_effects(branches, draft, cluster.sources, policy_path=request.policy_path)
+    return cluster
 
 
 def _print_changed_lines(checkout: Checkout, planned: PlannedApproval) -> None:

@@ -13,6 +13,7 @@ import click
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change, read_cluster
 from gitops_ctl.cli.commit.proposing import hand_over
+from gitops_ctl.cli.commit.publishing import request_fetch
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.cli.prepare_change import print_change
@@ -310,9 +311,10 @@ def approve(context: _ReviewContext, *, name: str, key: Path | None, yes: bool) 
         plan_approval(branches, proposal, policy_path=context.policy_path, accepted=context.accepted) as planned,
     ):
         require_approver(checkout, planned)
-        show_proposal(branches, planned, context.target)
+        view = show_proposal(branches, planned, context.target)
         _show_upgrade(context, planned, yes=yes)
         merge = sign_approval(branches, planned, is_confirmed=yes)
+    request_fetch(context.target, view.sources, branches.main)
     pushed = " It is pushed." if branches.remote else ""
     echo("", f"Approved {proposal.name}: {branches.main} is now at {merge[:12]}.{pushed} Next: `gitops-ctl follow`.")
 

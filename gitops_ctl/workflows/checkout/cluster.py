@@ -89,12 +89,14 @@ class ClusterChoice:
         context: None for the current one.
         recorded: the checkout's record, if this is its cluster.
         warning: set if KUBECONFIG and the checkout disagree in a way that the user may not expect.
+        is_foreign: KUBECONFIG leads to another cluster than the checkout's, and no option asked for that.
     """
 
     kubeconfig: Path | None = None
     context: str | None = None
     recorded: CheckoutCluster | None = None
     warning: str = ""
+    is_foreign: bool = False
 
     def require_kubeconfig(self) -> Path | None:
         """Return `kubeconfig`. If it is the recorded file and that is gone, raise BlockedError."""
@@ -164,7 +166,7 @@ def _choose_from_variable(variable: str, recorded: CheckoutCluster) -> ClusterCh
         f"KUBECONFIG has no context for the cluster of this checkout ({cluster}), so its current context is used; "
         "unset it to reach the checkout's cluster"
     )
-    return ClusterChoice(warning=warning)
+    return ClusterChoice(warning=warning, is_foreign=True)
 
 
 def _find_context(offered: Mapping[str, "ClusterAddress"], name: str, wanted: "ClusterAddress") -> str | None:

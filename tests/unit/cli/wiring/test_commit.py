@@ -2,9 +2,10 @@
 
 import pytest
 
+from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.devices.config.removals import identify_removal
 from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership
-from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.resources import GIT_SOURCE, IOSXE_CONFIG
 from tests.support.trust.scenario import usual_team
 
 pytestmark = pytest.mark.quick
@@ -12,6 +13,11 @@ pytestmark = pytest.mark.quick
 
 def list_enforced(site):
     return [name for name in ("sw1", "sw2", "sw3") if site.read_spec(f"configs/{name}")["driftPolicy"] == "revert"]
+
+
+def read_request(site):
+    (source,) = site.cluster.list_objects(GIT_SOURCE)
+    return get_reconcile_request(source)
 
 
 def test_a_plain_commit_needs_yes_and_neither_enforces_nor_pushes(site):
@@ -22,7 +28,7 @@ def test_a_plain_commit_needs_yes_and_neither_enforces_nor_pushes(site):
     site.run("commit", "--yes")
     assert site.read_spec("configs/sw1")["source"]["inline"]["vlan"]["vlans"] == [{"id": 10, "name": "staff"}]
     assert list_enforced(site) == []
-    assert site.read_pushed_commit() == pushed
+    assert (site.read_pushed_commit(), read_request(site)) == (pushed, "")
 
 
 def test_enforce_and_allow_unconfirmed_apply_to_the_named_switches_and_push_sends_the_commit(site):
@@ -31,15 +37,17 @@ def test_enforce_and_allow_unconfirmed_apply_to_the_named_switches_and_push_send
     assert "allowUnconfirmedWrites" not in site.read_spec("inventory/sw1")
     assert site.read_spec("inventory/sw2")["allowUnconfirmedWrites"] is True
     assert site.read_pushed_commit() == site.git("rev-parse", "HEAD")
+    assert read_request(site).startswith("follow-")
 
 
 def test_a_proposal_is_made_withdrawn_and_landed_only_with_yes(site):
     site.run("review", "on", "--yes")
     reviewed = site.read_pushed_commit()
+    asked = read_request(site)
 
     assert "--yes" in site.refuse("commit", "--enforce").err
     site.run("commit", "--enforce", "--yes")
-    assert site.read_pushed_commit() == reviewed
+    assert (site.read_pushed_commit(), read_request(site)) == (reviewed, asked)
 
     as_bob = ("--key", usual_team()["bob"].path)
     assert "--yes" in site.refuse("review", "withdraw").err
@@ -47,6 +55,7 @@ def test_a_proposal_is_made_withdrawn_and_landed_only_with_yes(site):
     site.run("review", "approve", *as_bob, "--yes")
     assert list_enforced(site) == ["sw1", "sw2", "sw3"]
     assert site.read_pushed_commit() == site.git("rev-parse", "HEAD")
+    assert read_request(site) != asked
 
 
 def test_a_removal_that_is_done_leaves_git_with_the_next_change_of_its_switch(site):
