@@ -23,7 +23,7 @@ ROOT_NOTE := $(if $(IS_ROOT),true,echo 'left out: the tests with FRR routers in 
 # A test run starts Python thousands of times, so keep bytecode even if the environment disables it.
 export PYTHONDONTWRITEBYTECODE :=
 
-# YANG models and sample projects are not ours to distribute, so the caller names them; see docs/howto/conformance.md.
+# YANG models and sample projects are not ours to distribute, so the caller names them; see docs/develop/conformance.md.
 ifneq ($(CONFORMANCE_DATA),)
 YANG ?= $(CONFORMANCE_DATA)/yang
 NAC ?= $(CONFORMANCE_DATA)/nac/iosxe
@@ -99,7 +99,7 @@ test-ci: .venv/.synced
 # Missing programs are named before anything runs. A failure does not stop the other tests.
 test-all: test-tools .venv/.synced
 	@$(if $(IS_CONTINUED),,rm -f $(PASSED_FILES))
-	@$(if $(HAS_CONFORMANCE_DATA),,echo 'left out: conformance: CONFORMANCE_DATA does not name its input; see docs/howto/conformance.md')
+	@$(if $(HAS_CONFORMANCE_DATA),,echo 'left out: conformance: CONFORMANCE_DATA does not name its input; see docs/develop/conformance.md')
 	@$(BIN)/python -m tools.peers --beside \
 		$(MAKE) -j1 --keep-going test-files $(if $(HAS_CONFORMANCE_DATA),conformance) OPTIONS="--passed=$(PASSED_FILES) $(OPTIONS)" \
 		|| { echo 'to run only the files that have not passed, add CONTINUE=1 to this command' >&2; exit 1; }

@@ -58,7 +58,6 @@ nav:
           - howto/replace-switches.md
           - howto/history.md
           - howto/web-view.md
-          - howto/telemetry.md
       - How it works:
           - explanation/device-configuration.md
           - explanation/grants.md
@@ -92,16 +91,26 @@ nav:
       - reference/upgrade-steps.md
       - reference/rollouts.md
       - reference/rollout-documents.md
+      - reference/cabling.md
       - explanation/upgrades.md
+  - Network controllers:
+      - howto/network-controllers.md
+      - howto/network-controller-stops.md
+      - reference/network-controllers.md
+      - reference/controller-adapters.md
+      - reference/catalyst-center.md
+      - reference/sdwan.md
+      - explanation/network-controllers.md
   - From kube-proxy to Cilium:
       - howto/cilium.md
+      - howto/cilium-stops.md
+      - howto/maintain-talos.md
       - explanation/kube-proxy-switch.md
       - explanation/talos-operations.md
-      - howto/maintain-talos.md
+      - reference/talos.md
   - Topology inventories:
       - howto/topology.md
-      - howto/topograph.md
-      - howto/model-deployments.md
+      - howto/topology-stops.md
       - reference/rack-lists.md
       - reference/scheduling.md
   - Review and trust:
@@ -117,27 +126,22 @@ nav:
       - howto/install.md
       - howto/managed-topology.md
       - howto/upgrade-notes.md
-      - howto/operate.md
       - howto/monitoring.md
       - howto/backup.md
       - troubleshooting.md
       - performance.md
       - what-can-go-wrong.md
+      - reference/manager.md
+      - reference/device-nodes.md
       - reference/worker-accounts.md
+      - reference/notifications.md
+      - reference/switch-telemetry.md
       - explanation/local-system.md
       - explanation/web-view-and-notifications.md
   - Other uses:
-      - Network controllers:
-          - howto/network-controllers.md
-          - reference/network-controllers.md
-          - reference/controller-adapters.md
-          - reference/catalyst-center.md
-          - reference/sdwan.md
-          - explanation/network-controllers.md
       - Kubernetes manifests:
           - tutorial-first-sync.md
           - howto/render.md
-          - howto/rights.md
           - howto/migrate.md
           - explanation/sync.md
           - reference/rendering.md
@@ -167,6 +171,6 @@ nav:
       - explanation/hand-written-code.md
       - explanation/drivers.md
       - Mapping tables: reference/mapping-tables.md
-      - howto/conformance.md
-      - howto/image.md
+      - develop/conformance.md
+      - develop/release.md
       - Decisions: adr/README.md

@@ -1,4 +1,4 @@
-# A version tag builds the files of a release and attaches them to a draft. See docs/howto/image.md.
+# A version tag builds the files of a release and attaches them to a draft. See docs/develop/release.md.
 name: release
 on:
   push:

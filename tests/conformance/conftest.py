@@ -1,4 +1,4 @@
-"""The two judges on Cisco's YANG modules; see docs/howto/conformance.md."""
+"""The two judges on Cisco's YANG modules; see docs/develop/conformance.md."""
 
 import os
 from pathlib import Path

@@ -57,7 +57,9 @@ def find_modules(root: Path) -> YangModules:
     native = next(iter([*root.glob(f"{_PREFIX}native.yang"), *sorted(root.glob(f"*/{_PREFIX}native.yang"))]), None)
     order = root / "load-order.txt"
     if native is None or not order.is_file():
-        raise FileNotFoundError(f"{root} needs load-order.txt and {_PREFIX}native.yang; see docs/howto/conformance.md")
+        raise FileNotFoundError(
+            f"{root} needs load-order.txt and {_PREFIX}native.yang; see docs/develop/conformance.md"
+        )
     return YangModules(native.parent, tuple(order.read_text().split()))
 
 

@@ -68,7 +68,7 @@ def find_release_directories(directory: Path) -> dict[str, Path]:
     """Return the folder of each release, such as `17.9.1` for 17.9, the newest first."""
     found = {release: max(directory.glob(f"{release}.*"), default=None) for release in reversed(READ_RELEASES)}
     if missing := [release for release, path in found.items() if path is None]:
-        raise SystemExit(f"{directory} has no folder for {', '.join(missing)}; see docs/howto/conformance.md")
+        raise SystemExit(f"{directory} has no folder for {', '.join(missing)}; see docs/develop/conformance.md")
     return {release: path for release, path in found.items() if path}
 
 

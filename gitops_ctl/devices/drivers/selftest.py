@@ -20,7 +20,7 @@ class SelftestGuide:
         left_out: prefixes of the keys below those that it must not create.
         routed: the top-level keys whose addresses the device routes.
         samples: further rows, each with one top-level key, for values that the generator does not make.
-        prerequisites: a file with what generated rows need beside them; see docs/howto/conformance.md.
+        prerequisites: a file with what generated rows need beside them; see docs/develop/conformance.md.
     """
 
     build_loopback: Callable[[int, str], JsonObject]

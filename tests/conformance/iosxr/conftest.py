@@ -1,4 +1,4 @@
-"""The two judges on the unified models of IOS-XR; see docs/howto/conformance.md."""
+"""The two judges on the unified models of IOS-XR; see docs/develop/conformance.md."""
 
 import os
 from pathlib import Path

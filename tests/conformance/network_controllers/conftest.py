@@ -1,4 +1,4 @@
-"""The upstream example projects for network controllers; see docs/howto/conformance.md."""
+"""The upstream example projects for network controllers; see docs/develop/conformance.md."""
 
 import os
 from pathlib import Path

@@ -11,7 +11,7 @@ from gitops_ctl.cli.main import run
 
 pytestmark = pytest.mark.ci
 
-HOWTO = Path(__file__).parents[3] / "docs/howto/model-deployments.md"
+PAGE = Path(__file__).parents[3] / "docs/reference/scheduling.md"
 DOCUMENT = """\
 apiVersion: gitops-ctl.dev/v1alpha1
 kind: ModelDeployment
@@ -50,7 +50,7 @@ def check(tmp_path, monkeypatch, capsys):
 
 
 def test_valid_documents_pass(check):
-    (example,) = re.findall(r"```yaml title=\S+\n(apiVersion: gitops-ctl.dev.*?)```", HOWTO.read_text(), re.DOTALL)
+    (example,) = re.findall(r"```yaml title=\S+\n(apiVersion: gitops-ctl.dev.*?)```", PAGE.read_text(), re.DOTALL)
     assert check(DOCUMENT) == check(example) == (0, [])
 
 

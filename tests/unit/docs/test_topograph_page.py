@@ -1,4 +1,4 @@
-"""The documents of the Topograph page are valid, and pin one release. Rendering them needs NVIDIA's chart."""
+"""The manual's documents for Topograph are valid, and pin one release. Rendering them needs NVIDIA's chart."""
 
 import re
 from pathlib import Path
@@ -9,7 +9,7 @@ import yaml
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from tests.support.documents.builders import load_text
 
-PAGE = Path(__file__).parents[3] / "docs/howto/topograph.md"
+PAGE = Path(__file__).parents[3] / "docs/reference/rack-lists.md"
 INSTALL, VALUES, SOURCE = re.findall(r"```yaml\n(.*?)```", PAGE.read_text(), re.DOTALL)
 
 

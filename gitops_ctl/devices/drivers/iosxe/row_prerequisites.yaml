@@ -1,4 +1,4 @@
-# What Cisco's `must`, `when`, `mandatory` and references need beside a row; see docs/howto/conformance.md.
+# What Cisco's `must`, `when`, `mandatory` and references need beside a row; see docs/develop/conformance.md.
 #
 #   REGEX FOR THE UPSTREAM KEY[ REGEX FOR THE YANG PATH]: {KEY: VALUE, ...}
 #
