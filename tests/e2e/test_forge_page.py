@@ -10,7 +10,7 @@ from tests.support.git.forge.pull_team import start_team, wait_for
 pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(900)]
 
 SWITCHES = ("access-1", "dist-1")
-VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 333, name: cameras}]}}}}"
+VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 30, name: printers}]}}}}"
 
 
 def read_commands(team):
@@ -27,6 +27,11 @@ def read_commands(team):
     return re.findall(r"(?m)^\$ (.*)", page)
 
 
+def read_quoted_lines():
+    """Return the lines that the README quotes from the comments of a pull request."""
+    return re.findall(r"(?m)^> (.+)", (ROOT / "README.md").read_text())
+
+
 def test_six_commands_and_one_edit_lead_from_existing_switches_to_a_reviewed_change(gitea, wheel_programs, tmp_path):
     with start_team(gitea, tmp_path, switches=SWITCHES, programs=wheel_programs) as team:
         lead = team.lead
@@ -39,11 +44,19 @@ def test_six_commands_and_one_edit_lead_from_existing_switches_to_a_reviewed_cha
         number = team.open_pull(lead, lead.enter(commit))
         team.approve(team.peer, number)
         wait_for(lambda: team.get_state(team.get_head(number), "check"), "success")
-        wait_for(lambda: "cameras" in str(team.call(lead, "GET", f"/issues/{number}/comments")), True)
-        assert "cameras" not in team.show_switch(SWITCHES[0])
+        wait_for(lambda: "printers" in str(team.call(lead, "GET", f"/issues/{number}/comments")), True)
+        assert "printers" not in team.show_switch(SWITCHES[0])
 
         merge = team.merge(lead, number)
         lead.enter(pull)
         lead.enter(follow)
-        assert ["cameras" in team.show_switch(name) for name in SWITCHES] == [True, True]
+        assert ["printers" in team.show_switch(name) for name in SWITCHES] == [True, True]
         wait_for(lambda: team.get_state(merge, "verdict"), "success")
+
+        def find_missing_quotes():
+            comments = team.call(lead, "GET", f"/issues/{number}/comments")
+            lines = [line for comment in comments for line in comment["body"].splitlines()]
+            return [line for line in read_quoted_lines() if line not in lines]
+
+        assert read_quoted_lines()
+        wait_for(find_missing_quotes, [])
