@@ -37,6 +37,7 @@ from gitops_ctl.lab.simulators.netconf.framing import Wire
 ADDRESS: Final = "127.0.0.1"
 _LOGIN_TIMEOUT_S: Final = 60.0
 _CLOSE_TIMEOUT_S: Final = 5.0
+_IDLE_WAKE_S: Final = 60.0
 _BUFFER_BYTES: Final = 4096
 """`Wire` reads a hello byte by byte, which without a buffer costs more than the SSH handshake."""
 
@@ -174,6 +175,8 @@ class SwitchServer:
                 channel.close()
                 transport.join(_CLOSE_TIMEOUT_S)  # closing first could reset the connection before all is read
             else:
+                # With paramiko's own timeout, each idle session wakes ten times a second. `_disconnect` ends the wait.
+                connection.settimeout(_IDLE_WAKE_S)
                 # A session is a reference cycle, and paramiko's file prints an error if it is collected in one.
                 files = channel.makefile("rb", _BUFFER_BYTES), channel.makefile("wb")
                 incoming, outgoing = (cast("BinaryIO", weakref.proxy(file)) for file in files)

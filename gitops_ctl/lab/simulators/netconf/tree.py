@@ -24,6 +24,16 @@ ATTACHMENT: Final = "@attachment"
 _LISTS: Final = ("list", "leaf-list")
 
 
+class _ListEntry(dict[str, Any]):
+    """The tree of a list entry. It never changes, so it keeps its XML for later reads, with the schema that gave it."""
+
+    __slots__ = ("rendered",)
+
+    def __init__(self, children: Tree) -> None:
+        super().__init__(children)
+        self.rendered: tuple[YangNode, str] | None = None
+
+
 def get_node(tree: Any, *path: object) -> Any:
     """Return the node of a configuration tree at a path of child names and list keys, or None if it is missing."""
     for step in path:
@@ -132,7 +142,9 @@ def _edit_entry(node: YangNode, entries: dict[Keys, Any], element: etree._Elemen
     if entry is None:
         entries.pop(keys, None)
         return False
-    entries[keys] = {**dict(zip(node.keys, keys, strict=True)), **entry} if node.kind == "list" else entry
+    if node.kind == "list":
+        entry = _ListEntry(dict(zip(node.keys, keys, strict=True)) | entry)
+    entries[keys] = entry
     return True
 
 
@@ -170,7 +182,14 @@ def _wrap(parent: YangNode, node: YangNode, content: str) -> str:
 
 
 def _render(node: YangNode, value: Any) -> str:
-    return escape(value, {"\r": "&#13;"}) if isinstance(value, str) else _render_children(node, value)
+    if isinstance(value, str):
+        return escape(value, {"\r": "&#13;"})
+    if not isinstance(value, _ListEntry):
+        return _render_children(node, value)
+
+    if value.rendered is None or value.rendered[0] is not node:
+        value.rendered = node, _render_children(node, value)
+    return value.rendered[1]
 
 
 def _render_children(schema: YangNode, tree: Tree) -> str:
