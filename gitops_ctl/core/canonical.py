@@ -10,6 +10,8 @@ import json
 import re
 from collections.abc import Iterable
 
+import msgspec
+
 from gitops_ctl.core.json_value import JsonValue
 
 MAX_SAFE_INTEGER = 2**53
@@ -38,6 +40,16 @@ def _normalize_floats(value: JsonValue) -> JsonValue:
     if isinstance(value, float) and value.is_integer() and abs(value) <= MAX_SAFE_INTEGER:
         return int(value)
     return value
+
+
+def is_same_json(first: JsonValue, second: JsonValue) -> bool:
+    """Return True if two values of dictionaries, lists and scalars have the same canonical encoding.
+
+    `==` alone takes `True` for 1. It settles most differences, and a faster encoder most cases of equality.
+    """
+    if first != second:
+        return False
+    return msgspec.json.encode(first) == msgspec.json.encode(second) or canonical_json(first) == canonical_json(second)
 
 
 def digest(value: JsonValue) -> str:

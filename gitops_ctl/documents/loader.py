@@ -37,6 +37,7 @@ _BLANK: Final = re.compile(rb"(?:\s|#[^\r\n]*(?![^\r\n])|---|\.\.\.)*\Z")
 _RARE_BREAK: Final = re.compile("\x85|\u2028|\u2029".encode())
 """The parser also ends a comment at these characters."""
 _DIRECTIVE: Final = re.compile(rb"^%", re.MULTILINE)
+_LEADING_COMMENTS: Final = re.compile(rb"(?:#.*\n)+")
 _BOM: Final = b"\xef\xbb\xbf"
 _LFS: Final = b"version https://git-lfs.github.com/spec/"
 _KUSTOMIZATION: Final = frozenset({"kustomization.yaml", "kustomization.yml"})
@@ -222,6 +223,18 @@ def load(
     else:
         for part in _split_documents(data.removeprefix(_BOM)):
             loader.read(part)
+    return Loaded(tuple(loader.documents), tuple(loader.problems))
+
+
+def load_generated(data: bytes, obj: JsonObject, *, file: str, blob: str) -> Loaded:
+    """Return what `load` gives for a YAML file that this process has just written from one object without nulls.
+
+    The text is not parsed. Only comment lines may come before the object.
+    """
+    loader = _FileLoader(file=file, blob=blob, limits=LoadLimits(), allow_encrypted=False)
+    comments = _LEADING_COMMENTS.match(data)
+    line = 1 + (comments[0].count(b"\n") if comments else 0)
+    loader.add(_Part(data, 0), ParsedDocument(obj, line, ()))
     return Loaded(tuple(loader.documents), tuple(loader.problems))
 
 

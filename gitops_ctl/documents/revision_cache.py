@@ -59,16 +59,28 @@ class DocumentCache:
 
     def load(self, *, file: str, blob: str, read: Callable[[], bytes], limits: LoadLimits) -> Loaded:
         """Return the parsed file, calling `read` only on a cache miss."""
-        key = (blob, file)
-        with self._lock:
-            if (cached := self._files.get(key)) is not None:
-                return cached
+        if (cached := self.get(file=file, blob=blob)) is not None:
+            return cached
         data = read()
         loaded = load(data, file=file, blob=blob, limits=limits)
         with self._lock:
             self.parsed += 1
-            self._put(key, loaded, size=len(data))
+            self._put((blob, file), loaded, size=len(data))
         return loaded
+
+    def get(self, *, file: str, blob: str) -> Loaded | None:
+        """Return the parsed file if the cache has it."""
+        with self._lock:
+            return self._files.get((blob, file))
+
+    def add(self, loaded: Loaded) -> None:
+        """Keep a file that was loaded elsewhere, with its blob ID. A file without documents is left out."""
+        if not loaded.documents:
+            return
+        first = loaded.documents[0]
+        size = sum(len(document.text) for document in loaded.documents)
+        with self._lock:
+            self._put((first.blob, first.file), loaded, size=size)
 
     def preload(self, files: Iterable[tuple[str, str, bytes]]) -> None:
         """Parse files into the cache, on several cores if there is much text. Each is (path, blob ID, content)."""

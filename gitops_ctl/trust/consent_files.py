@@ -15,11 +15,6 @@ DELETED_BLOB: Final = "0" * 40
 """The blob id that stands for a deleted file."""
 
 
-def compute_blob_id(data: bytes) -> str:
-    """Return the Git blob id of `data`."""
-    return hashlib.sha1(b"blob %d\0" % len(data) + data, usedforsecurity=False).hexdigest()
-
-
 def require_new_content(root: Path, path: str, *, blob: str) -> None:
     """Refuse a consent to give `path` the content `blob` if HEAD already has that, or already lacks a file to delete.
 

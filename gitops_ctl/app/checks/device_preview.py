@@ -43,7 +43,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         notes = ["The risks, consents and waves are shown once the merge has no error or conflict."] if diffs else []
         return PullDeviceComparison(fold_diffs(diffs), notes, problems)
 
-    wanted = list_wanted(change.store, changed, change.namespace)
+    wanted = list_wanted(changed, change.namespace)
     view = ClusterView(error="the manager could not read them, and its log says why")
     unknown = list(_describe_new_secrets(changed))
     if change.live_state:

@@ -42,6 +42,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.repository.tree_entries import compute_blob_id
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.edit.location import (
     DocumentLocation,
@@ -56,7 +57,6 @@ from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.trust.consent_files import (
     DELETED_BLOB,
     choose_consent_file,
-    compute_blob_id,
     parse_consent_file,
     require_new_content,
 )

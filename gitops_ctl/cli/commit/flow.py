@@ -413,7 +413,7 @@ def _build_previewed(
     target: ClusterTarget,
 ) -> _PreviewedDraft:
     namespace = target.namespace
-    wanted = list_wanted(checkout.store, changed, namespace)
+    wanted = list_wanted(changed, namespace)
     enforced = list_enforced(changed, namespace)
     secrets = {secret for key, spec in enforced.items() for secret, _ in list_secret_keys(key.namespace, spec)}
     view = read_cluster(target, checkout, wanted.items(), secrets)

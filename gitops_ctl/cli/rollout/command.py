@@ -20,6 +20,7 @@ from gitops_ctl.cli.rollout.approve import approve
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.repository.tree_entries import compute_blob_id
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.model.names import ROLLOUT_KIND, ROLLOUT_UID_KEY, UPGRADE_KIND
 from gitops_ctl.devices.model.upgrade import decode_upgrade
@@ -43,7 +44,6 @@ from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
-from gitops_ctl.trust.consent_files import compute_blob_id
 from gitops_ctl.workflows.checkout.files import require_checkout
 
 _MAX_REASON_LENGTH: Final = 256

@@ -13,6 +13,7 @@ r"""A strict parser for raw Git trees.
 Checks run on whole trees in C, because verifying a long history reads far more entries than it reports.
 """
 
+import hashlib
 import re
 from dataclasses import dataclass
 from typing import Final, TypeAlias
@@ -127,3 +128,8 @@ def _describe_defect(data: bytes) -> str:
 
 def _malformed_error(object_id: str, detail: str) -> Refused:
     return Refused(f"the tree {object_id} is malformed: {detail}", code=ErrorCode.MALFORMED_OBJECT, subject=object_id)
+
+
+def compute_blob_id(data: bytes) -> str:
+    """Return the ID that a tree entry has for a file with this content."""
+    return hashlib.sha1(b"blob %d\0" % len(data) + data, usedforsecurity=False).hexdigest()

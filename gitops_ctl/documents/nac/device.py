@@ -111,7 +111,7 @@ class DeviceResolver:
         `budget` limits the work. Raises `NacError` or `LimitError`.
         """
         self._renderer.budget = budget
-        self._merger = Merger(budget, self._problems)
+        self._merger.budget = budget
         levels = self._list_contributors(device)
         own = levels[-1][0]
         layers = [layer for level in levels for layer in self._build_layers(level)]

@@ -4,20 +4,21 @@ import posixpath
 import shlex
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import lru_cache, partial
+from functools import lru_cache
 from typing import Any, Final, TypeAlias
 
 from gitops_ctl.api.cisco.iosxe_config import MAX_CLI_BLOCK_LENGTH
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_REFS
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, CONFIG_API_VERSION
-from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
+from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes, is_same_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.repository.tree_entries import compute_blob_id
 from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
-from gitops_ctl.documents.loader import LoadLimits, load
+from gitops_ctl.documents.loader import Loaded, LoadLimits, load
 from gitops_ctl.documents.nac.conflicts import check_conflict, has_conflict, take_side
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import NacError, Origin, ResolvedDevice, ResolvedProject, build_problem
@@ -78,6 +79,7 @@ class ExportPlan:
 
     Attributes:
         documents: the path and the object of each device's file, by the device's name in the data.
+        parsed: the present content of each device's file, by path, so that a preview need not parse it again.
     """
 
     created: dict[str, bytes] = field(default_factory=dict)
@@ -86,6 +88,7 @@ class ExportPlan:
     unchanged: list[str] = field(default_factory=list)
     problems: list[Diagnostic] = field(default_factory=list)
     documents: dict[str, tuple[str, JsonObject]] = field(default_factory=dict)
+    parsed: dict[str, Loaded] = field(default_factory=dict, compare=False, repr=False)
 
 
 def find_source(file: str, obj: JsonObject, *, kinds: Collection[str] = _DEVICE_KINDS) -> str | None:
@@ -246,8 +249,8 @@ def _format_document(document: JsonObject, device: ResolvedDevice, *, has_spacin
 
 def read_resolved_files(
     files: ProjectFiles, directory: str, problems: list[Diagnostic], *, kinds: Collection[str] = _DEVICE_KINDS
-) -> Iterator[tuple[str, JsonObject]]:
-    """Yield the path and the object of each file in `directory` that `nac resolve` generated, of one of `kinds`.
+) -> Iterator[tuple[str, JsonObject, Loaded]]:
+    """Yield each file in `directory` that `nac resolve` generated, of one of `kinds`: its path, object and parsed form.
 
     A file with errors is skipped, and they are appended to `problems`. An unreadable file raises NacError. A file
     with a merge conflict is read with `take_side`.
@@ -262,29 +265,23 @@ def read_resolved_files(
     except NacError as error:
         unreadable = error
     processes = count_processes(sum(len(data) for _, data in contents) // _BYTES_PER_PROCESS)
-    for path, errors, objects in map_slices(partial(_parse_files, kinds=kinds), contents, processes=processes):
+    for (path, data), loaded in zip(contents, map_slices(_parse_files, contents, processes=processes), strict=True):
+        errors = check_conflict(data, file=path) or [problem for problem in loaded.problems if problem.is_error]
+        objects = [item.tree for item in loaded.documents if find_source(path, item.tree, kinds=kinds) is not None]
+        if objects and len(loaded.documents) > 1:
+            errors.append(build_problem("a resolved file holds one document", Origin(path), hint="move the others"))
+
         problems += errors
         if objects and not errors:
-            yield path, objects[0]
+            yield path, objects[0], loaded
     if unreadable:
         raise unreadable
 
 
 @pause_gc()
-def _parse_files(
-    contents: Sequence[tuple[str, bytes]], *, kinds: Collection[str]
-) -> list[tuple[str, list[Diagnostic], list[JsonObject]]]:
-    parsed = []
-    for path, data in contents:
-        loaded = load(take_side(data), file=path)
-        errors = check_conflict(data, file=path) or [problem for problem in loaded.problems if problem.is_error]
-        objects = [
-            document.tree for document in loaded.documents if find_source(path, document.tree, kinds=kinds) is not None
-        ]
-        if objects and len(loaded.documents) > 1:
-            errors.append(build_problem("a resolved file holds one document", Origin(path), hint="move the others"))
-        parsed.append((path, errors, objects))
-    return parsed
+def _parse_files(contents: Sequence[tuple[str, bytes]]) -> list[Loaded]:
+    texts = ((path, take_side(data)) for path, data in contents)
+    return [load(text, file=path, blob=compute_blob_id(text)) for path, text in texts]
 
 
 def _find_shared_value(values: Iterable[str]) -> str:
@@ -321,7 +318,8 @@ def plan_export(
     desired = {device.object_name for device in project.devices}
     own: dict[str, tuple[str, JsonObject]] = {}
     try:
-        for path, obj in read_resolved_files(files, directory, plan.problems):
+        for path, obj, loaded in read_resolved_files(files, directory, plan.problems):
+            plan.parsed[path] = loaded
             name = get_str(obj, "metadata", "name")
             other = get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
             is_own = is_same_source(other, source) or (name in desired and has_moved(other))
@@ -392,7 +390,7 @@ def _build_file(device: ResolvedDevice, target: _Target, options: ExportOptions,
             return path, document, _format_document(document, device, has_spacing=True)
 
         data = target.files.read_file(path)
-        is_same = not has_conflict(data) and canonical_json(existing) == canonical_json(document)
+        is_same = not has_conflict(data) and is_same_json(existing, document)
         if is_same and not options.reformat:
             return path, document, None
         # A file keeps its layout, since a new one would conflict with every open branch that changes the file.

@@ -8,6 +8,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final, TypeAlias
 
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.hcl.values import Budget, describe_type
 from gitops_ctl.documents.nac.model import KEPT_SECRET, NacError, Node, build_problem, is_secret_type_key
@@ -15,21 +16,24 @@ from gitops_ctl.documents.nac.model import KEPT_SECRET, NacError, Node, build_pr
 Scalars: TypeAlias = dict[str, Hashable]
 
 _SCAN_LIMIT: Final = 4
+_KEPT_LISTS: Final = 1024
 
 
 class Merger:
-    """Merges nodes without modifying them. Warnings are appended to `problems`."""
+    """Merges nodes without modifying them. Warnings are appended to `problems`. `budget` may be replaced."""
 
     def __init__(self, budget: Budget, problems: list[Diagnostic]) -> None:
-        self._budget = budget
+        self.budget = budget
         self._problems = problems
+        self._merged_lists = LruCache[tuple[Node, ...], tuple[Node, int]](_KEPT_LISTS)
+        """The result of merging lists, and the steps that it took. Devices share the lists of `global` and of groups."""
 
     def merge(self, nodes: Sequence[Node]) -> Node:
         """Merge one or more nodes, from the lowest precedence to the highest."""
         present = [node for node in nodes if node.value is not None]
         if len(present) <= 1:
             return present[0] if present else nodes[0]
-        self._budget.spend(len(present))
+        self.budget.spend(len(present))
         first = present[0]
         for node in present:
             if _classify(node) is not _classify(first):
@@ -40,7 +44,7 @@ class Merger:
         if type(first.value) is dict:
             return first.replace_value(self._merge_mappings(present))
         if type(first.value) is list:
-            return first.replace_value(self._merge_lists([node.value for node in present if node.value]))
+            return self._merge_lists_once(tuple(present))
         result = first
         for node in present[1:]:
             result = _override(node, result)
@@ -52,20 +56,31 @@ class Merger:
             for key, child in mapping.value.items():
                 if child.value is not None or child.spelling:
                     candidates.setdefault(key, []).append(child)
-        self._budget.spend(len(candidates))
+        self.budget.spend(len(candidates))
         return {key: self.merge(children) if len(children) > 1 else children[0] for key, children in candidates.items()}
+
+    def _merge_lists_once(self, nodes: tuple[Node, ...]) -> Node:
+        if known := self._merged_lists.get(nodes):
+            merged, steps = known
+            self.budget.spend(steps)  # whether a device is over the limit must not depend on the others
+            return merged
+
+        steps_left = self.budget.left
+        merged = nodes[0].replace_value(self._merge_lists([node.value for node in nodes if node.value]))
+        self._merged_lists.put(nodes, (merged, steps_left - self.budget.left))
+        return merged
 
     def _merge_lists(self, lists: list[list[Node]]) -> list[Node]:
         if len(lists) <= 1:
             return lists[0] if lists else []
-        self._budget.spend(sum(map(len, lists)))
+        self.budget.spend(sum(map(len, lists)))
         incoming = [[_Item([node], _extract_scalars(node)) for node in nodes] for nodes in lists]
         common = _find_common_keys(item.scalars for items in incoming for item in items)
-        index = _ItemIndex(common, self._budget)
+        index = _ItemIndex(common, self.budget)
         result: list[_Item] = []
         for items in incoming:
             may_merge = bool(result) and not index.has_duplicates
-            may_merge = may_merge and not _ItemIndex(common, self._budget, items).has_duplicates
+            may_merge = may_merge and not _ItemIndex(common, self.budget, items).has_duplicates
             for item in items:
                 item.position = len(result)
                 matches = list(index.find_matches(item)) if may_merge else []

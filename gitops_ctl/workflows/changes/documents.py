@@ -30,6 +30,10 @@ def load_manifests(store: ObjectStore, path: str, entry: TreeEntry | None, cache
     """Yield the Kubernetes documents in one version of a file. Data files and hidden directories have none."""
     if entry is None or not entry.is_file or not is_document_name(path) or "/." in f"/{path}":
         return
+    if known := cache.get(file=path, blob=entry.id):
+        yield from known.documents
+        return
+
     data = store.blob(entry.id)
     if b"apiVersion" in data:
         yield from cache.load(file=path, blob=entry.id, read=lambda: data, limits=LoadLimits()).documents

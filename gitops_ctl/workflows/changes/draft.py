@@ -19,8 +19,11 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
 from gitops_ctl.core.repository.tree import find_entry
-from gitops_ctl.documents.nac.export import ExportOptions, format_resolve_command
+from gitops_ctl.core.repository.tree_entries import compute_blob_id
+from gitops_ctl.documents.loader import load_generated
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, format_resolve_command
 from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.committing import advance_head, write_files
 from gitops_ctl.workflows.projects.hand_edits import is_edited_by_hand, load_written
@@ -105,7 +108,21 @@ def plan_resolved_files(
 
     with open_resolve_cache(checkout.path) as cache:
         targets = [target for target in sorted(resolved.devices) if is_in_repository(target.root)]
-        return [plan_update(tree.files, target, cache, ExportOptions(enforces=enforces)) for target in targets]
+        updates = [plan_update(tree.files, target, cache, ExportOptions(enforces=enforces)) for target in targets]
+
+    for update in updates:
+        _cache_documents(checkout.documents, update.plan)
+    return updates
+
+
+def _cache_documents(cache: DocumentCache, plan: ExportPlan) -> None:
+    """Give the cache both versions of each file that `plan` writes, so that no later step parses them."""
+    written = plan.created | plan.changed
+    for path, obj in plan.documents.values():
+        if data := written.get(path):
+            cache.add(load_generated(data, obj, file=path, blob=compute_blob_id(data)))
+        if path in plan.changed:
+            cache.add(plan.parsed[path])
 
 
 @contextmanager

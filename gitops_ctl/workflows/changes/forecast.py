@@ -4,7 +4,7 @@ The forecast combines the unsigned commit (the draft) with a `ClusterView`. If t
 only what Git shows.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, fields, replace
 from typing import Final
 
@@ -20,7 +20,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.access.operational.compare import LINK_SETTLE_S
 from gitops_ctl.devices.config.driver import load_driver
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
@@ -33,6 +33,7 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import read_hostname
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consents import apply_consents, list_consent_commands
 from gitops_ctl.workflows.changes.groups import list_group_members, list_group_obstacles
@@ -126,7 +127,7 @@ def build_diffs(
     validated = {path for update in updates for path in update.plan.changed}
     enforced = list_enforced(changed, namespace)
     before = {spec.id: spec for spec in changed.before}
-    devices = _load_changed_devices(store, changed, namespace)
+    devices = _index_devices(changed.devices_after, namespace)
     replaced = list_replaced(changed, namespace)
     histories = load_histories(store, changed, enforced.values())
     diffs = []
@@ -212,19 +213,14 @@ def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
         yield SAVE_NOTE
 
 
-def _load_changed_devices(
-    store: ObjectStore, changed: ChangedSpecs, namespace: str, *, old: bool = False
-) -> dict[NamespacedName, JsonObject]:
-    return {
-        NamespacedName(document.id.namespace or namespace, document.id.name): document.tree
-        for file in changed.files
-        for document in load_devices(store, file.path, file.old if old else file.new)
-    }
+def _index_devices(documents: Iterable[Document], namespace: str) -> dict[NamespacedName, JsonObject]:
+    return {NamespacedName(item.id.namespace or namespace, item.id.name): item.tree for item in documents}
 
 
-def list_opt_ins(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> list[NamespacedName]:
+def list_opt_ins(changed: ChangedSpecs, namespace: str) -> list[NamespacedName]:
     """Return the existing CiscoDevices in which the commit turns on `allowUnconfirmedWrites`."""
-    before, after = (_load_changed_devices(store, changed, namespace, old=old) for old in (True, False))
+    before = _index_devices(changed.devices_before, namespace)
+    after = _index_devices(changed.devices_after, namespace)
     return [key for key in sorted(before) if _is_opted_in(after.get(key)) and not _is_opted_in(before[key])]
 
 
@@ -275,7 +271,7 @@ def forecast_waves(
     """
     if view.error:
         return None
-    devices = _load_changed_devices(store, changed, "")
+    devices = _index_devices(changed.devices_after, "")
     syncs = load_changed_syncs(store, changed)
     windows = find_closed_windows(view, syncs, SystemClock().wall())
 

@@ -41,10 +41,10 @@ class ChangePreview:
     schedule: list[str]
 
 
-def list_wanted(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, str]:
+def list_wanted(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, str]:
     """Return the configurations whose live state the preview needs, each with the name of its CiscoDevice."""
     # A resolved IOSXEConfig has the name of its CiscoDevice.
-    opt_ins = {key: key.name for key in list_opt_ins(store, changed, namespace)}
+    opt_ins = {key: key.name for key in list_opt_ins(changed, namespace)}
     return opt_ins | {key: spec.device for key, spec in list_enforced(changed, namespace).items()}
 
 
@@ -60,7 +60,7 @@ def build_preview(
     view = replace(view, configs={key: config for key, config in view.configs.items() if key not in replaced})
 
     diffs = build_diffs(store, changed, view, namespace, updates)
-    diffs = add_released_writes(diffs, changed, list_opt_ins(store, changed, namespace), view)
+    diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view)
 
     waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view)
     schedule = list(describe_waves(waves)) if waves else []

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes, digest_lines
+from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes, digest_lines, is_same_json
 
 SCALARS = st.one_of(
     st.none(), st.booleans(), st.integers(), st.floats(allow_nan=False, allow_infinity=False), st.text(max_size=8)
@@ -95,3 +95,18 @@ def test_a_digest_names_its_algorithm():
 def test_a_digest_of_lines_is_one_over_sorted_and_ended_lines():
     assert digest_lines(["b", "a"]) == digest_lines(iter(("a", "b"))) == digest_bytes(b"a\nb\n")
     assert digest_lines(["ab"]) != digest_lines(["a", "b"])
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "expected"),
+    [
+        ({"a": 1, "b": [2]}, {"b": [2], "a": 1}, True),
+        ({"a": 1.0}, {"a": 1}, True),
+        ({"a": [1]}, {"a": [True]}, False),
+        ([1, 2], [2, 1], False),
+        (2**70, 2**70, True),
+        (None, {}, False),
+    ],
+)
+def test_values_are_the_same_if_their_encodings_are(first, second, expected):
+    assert is_same_json(first, second) is expected

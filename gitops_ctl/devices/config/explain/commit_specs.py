@@ -1,6 +1,6 @@
 """Load the device configurations that differ between two commits. Only the files that differ are parsed."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from gitops_ctl.core.ids import ObjectId
@@ -24,6 +24,7 @@ class ChangedSpecs:
         kept: those of which only the metadata differs, such as a consent.
         tree: that of the newer commit.
         parent: the older commit; empty if there is none.
+        devices_before, devices_after: all CiscoDevices in those files.
     """
 
     files: tuple[PathChange, ...]
@@ -32,6 +33,8 @@ class ChangedSpecs:
     kept: frozenset[ObjectId]
     tree: str = ""
     parent: str = ""
+    devices_before: tuple[Document, ...] = ()
+    devices_after: tuple[Document, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,19 +57,13 @@ def load_changed_specs(
         NotFound, Refused: an object is missing or malformed.
     """
     files = diff_trees(store, store.links(old).tree if old else None, store.links(new).tree)
-    sides = [[(file.path, file.old) for file in files], [(file.path, file.new) for file in files]]
-    resources = DEVICE_CONFIGS.values()
+    old_files = [(file.path, file.old) for file in files if file.old]
+    new_files = [(file.path, file.new) for file in files if file.new]
     if cache is not None and preloads:
-        cache.preload(
-            (path, entry.id, data)
-            for side in sides
-            for path, entry in side
-            if entry and (data := read_if_named(store, path, entry, resources))
-        )
-    before, after = (
-        [document for path, entry in side for document in load_documents(store, path, entry, resources, cache)]
-        for side in sides
-    )
+        _preload(store, cache, [*old_files, *new_files])
+
+    before, devices_before = _load_side(store, old_files, cache)
+    after, devices_after = _load_side(store, new_files, cache)
     trees = {document.id: document.tree for document in before}
     same = {document.id for document in after if trees.get(document.id) == document.tree}
     kept = {item.id for item in after if item.id in trees and trees[item.id].get("spec") == item.tree.get("spec")}
@@ -74,7 +71,34 @@ def load_changed_specs(
     def read(documents: list[Document]) -> tuple[DeclaredSpec, ...]:
         return tuple(read_device_spec(item.tree, file=item.file) for item in documents if item.id not in same)
 
-    return ChangedSpecs(files, read(before), read(after), frozenset(kept - same), store.links(new).tree, old)
+    return ChangedSpecs(
+        files,
+        read(before),
+        read(after),
+        frozenset(kept - same),
+        tree=store.links(new).tree,
+        parent=old,
+        devices_before=tuple(devices_before),
+        devices_after=tuple(devices_after),
+    )
+
+
+def _preload(store: ObjectStore, cache: DocumentCache, files: Sequence[tuple[str, TreeEntry]]) -> None:
+    """Parse the files with device configurations that the cache lacks."""
+    missing = [(path, entry) for path, entry in files if cache.get(file=path, blob=entry.id) is None]
+    contents = ((path, entry.id, read_if_named(store, path, entry, DEVICE_CONFIGS.values())) for path, entry in missing)
+    cache.preload((path, blob, data) for path, blob, data in contents if data)
+
+
+def _load_side(
+    store: ObjectStore, files: Sequence[tuple[str, TreeEntry]], cache: DocumentCache | None
+) -> tuple[list[Document], list[Document]]:
+    """Return the device configurations and the CiscoDevices in one version of the changed files."""
+    resources = (*DEVICE_CONFIGS.values(), DEVICE)
+    documents = [document for path, entry in files for document in load_documents(store, path, entry, resources, cache)]
+    configs = [document for document in documents if document.id.group_kind != DEVICE.gvk.group_kind]
+    devices = [document for document in documents if document.id.group_kind == DEVICE.gvk.group_kind]
+    return configs, devices
 
 
 def load_configs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:

@@ -161,7 +161,7 @@ def _find_own_file(
 ) -> tuple[str, JsonObject]:
     candidates = [
         (path, obj, get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION))
-        for path, obj in read_resolved_files(files, target.directory, plan.problems, kinds=(KIND,))
+        for path, obj, _ in read_resolved_files(files, target.directory, plan.problems, kinds=(KIND,))
         if get_str(obj, "spec", "modelSource", "format") == model.format
     ]
     own = [(path, obj) for path, obj, source in candidates if is_same_source(source, target.source)]

@@ -14,9 +14,10 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.config.validation.products import load_product_model
-from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.loader import load, load_generated
 from gitops_ctl.documents.nac import export
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.spacing import format_spaced
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.workflows.projects.resolve import resolve_files
@@ -275,3 +276,16 @@ def test_written_yaml_is_read_back_unchanged(value):
     read = parse_yaml(text.encode(), limits=ParseLimits())
     assert read.diagnostics == ()
     assert canonical_json(read.value) == canonical_json(yaml.safe_load(text)) == canonical_json({"a": value})
+
+
+@pytest.mark.property
+@given(value=TREES)
+def test_a_generated_file_loads_as_if_it_were_parsed(value):
+    inline = {"banner": {"motd": value}}
+    obj = {"apiVersion": "v1", "kind": "Example", "metadata": {"name": "a"}, "spec": {"source": {"inline": inline}}}
+    data = f"# A comment.\n{format_spaced(obj)}".encode()
+
+    generated, parsed = load_generated(data, obj, file="a.yaml", blob="1"), load(data, file="a.yaml", blob="1")
+
+    assert generated.problems == parsed.problems
+    assert [vars(document) for document in generated.documents] == [vars(document) for document in parsed.documents]

@@ -94,3 +94,16 @@ def test_steps_grow_linearly(build):
         return budget.limit - budget.left
 
     assert count_steps(800) < 2.2 * count_steps(400)
+
+
+def test_lists_that_devices_share_are_merged_once_and_cost_each_device_the_same_steps():
+    shared = [build_node({"vlans": [{"id": number}]}, Node(None, Origin("a.yaml"))) for number in (10, 20)]
+    merger = Merger(first_budget := Budget(100), [])
+
+    first = merger.merge(shared)
+    merger.budget = Budget(100)
+    second = merger.merge(shared)
+
+    assert second.to_plain() == {"vlans": [{"id": 10}, {"id": 20}]}
+    assert second.value["vlans"] is first.value["vlans"]
+    assert merger.budget.left == first_budget.left

@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE
+from gitops_ctl.documents import loader
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.changes import cluster_view
@@ -94,6 +95,22 @@ def test_edited_and_new_data_is_resolved_shown_and_signed_and_other_files_stay_o
     before = repo.read_state()
     repo.commit()
     assert repo.read_state() == before
+
+
+def test_each_changed_resolved_file_is_parsed_once(repo, monkeypatch):
+    parsed = []
+    parse = loader.parse_yaml
+
+    def record(text, **options):
+        parsed.append(text)
+        return parse(text, **options)
+
+    monkeypatch.setattr(loader, "parse_yaml", record)
+    earlier = repo.checkout.read_files("site")["site/sw2.yaml"].encode()
+
+    repo.commit()
+
+    assert [text for text in parsed if b"kind: IOSXEConfig" in text and b"name: sw2" in text] == [earlier]
 
 
 @pytest.mark.slow

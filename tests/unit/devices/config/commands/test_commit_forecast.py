@@ -78,7 +78,7 @@ def forecast(checkout):
             store = opened.store
             changed = load_changed_specs(store, opened.commit("HEAD~1"), opened.commit("HEAD"))
             diffs = build_diffs(store, changed, view, "", ())
-            diffs = add_released_writes(diffs, changed, list_opt_ins(store, changed, ""), view)
+            diffs = add_released_writes(diffs, changed, list_opt_ins(changed, ""), view)
             return forecast_waves(store, changed, list_enforced(changed, ""), diffs, view)
 
     return run
