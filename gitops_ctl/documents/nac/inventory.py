@@ -37,6 +37,8 @@ _TEMPLATE_KEYS: Final = {**CLI_KEYS, "type": str, "file": str, "configuration": 
 _BODY_BY_TEMPLATE_TYPE: Final = {"model": "configuration", "file": "file", "cli": "content"}
 _DEFAULT_KEYS: Final = {"devices": dict, "templates": dict, "configuration": dict}
 _TYPE_NAMES: Final = {dict: "a mapping", list: "a list", bool: "true or false", str: "a string", int: "a whole number"}
+_MAX_SUGGESTIONS: Final = 20
+"""Each suggestion compares a name with those of all devices, which is slow for a long list of unknown ones."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -242,7 +244,8 @@ def _assign_groups(
                 members[group.name].add(name)
             else:
                 message = f"group {group.name} names the device {name!r}, which is not in {product}.devices"
-                hint = "correct or remove the name"
+                suggestion = _suggest(name, devices) if len(problems) < _MAX_SUGGESTIONS else ""
+                hint = suggestion or "correct or remove the name"
                 problems.append(build_problem(message, reference.origin, hint=hint, severity="warning"))
         for name in members[group.name]:
             assigned[name].append(group)

@@ -38,6 +38,14 @@ def test_the_nine_layers_override_in_order():
     ]
 
 
+@pytest.mark.parametrize(("name", "is_suggested"), [("sw-1", True), ("firewall", False)])
+def test_a_group_that_names_an_unknown_device_gets_the_closest_name(name, is_suggested):
+    data = build_data({}, device_groups=[{"name": "G", "devices": [name]}])
+    (problem,) = resolve({"data/a.yaml": data}).problems
+    assert (problem.code, problem.is_error) == (ErrorCode.NAC_DATA_INVALID, False)
+    assert ("sw1" in problem.hint) is is_suggested
+
+
 def test_a_group_template_sees_the_variables_of_its_group_last():
     groups = [
         {"name": "A", "devices": ["sw1"], "templates": ["t"], "variables": {"id": 10, "site": "a"}},
