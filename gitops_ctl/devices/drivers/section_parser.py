@@ -1,15 +1,19 @@
 """Parses the reads of one device, and shares the sections that are the same in them. See `yang.sections`."""
 
 from collections.abc import Collection
-from typing import Protocol, runtime_checkable
+from functools import partial
+from typing import Final, Protocol, runtime_checkable
 
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.sections import SectionDigests
-from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.sections import SectionCache, SectionDigests
+from gitops_ctl.devices.yang.tree import ConfigNode, defer_section, has_secret
+
+_WITHOUT_SECRETS: Final = SectionCache[bool](6 * 2**20)
+"""The sections that were parsed before and hold no secret. They are parsed again only if something looks into them."""
 
 
 @runtime_checkable
@@ -40,14 +44,33 @@ class SectionParser:
             return driver.parse(running, self._mask, profile)
 
         digests = driver.digest_sections(running, profile.schema)
-        known = {name: node for name, digest in digests.items() if (node := self._parsed.get((profile, digest)))}
+        known = {}
+        for node_id, digest in digests.items():
+            if (profile, digest) in self._parsed:
+                known[node_id] = self._parsed[profile, digest]
+            elif _WITHOUT_SECRETS.find((profile, digest)):
+                head = ConfigNode(profile.schema.children[node_id[0]], node_id)
+                load = partial(_parse_section, driver, running, profile, node_id, digests.keys())
+                known[node_id] = defer_section(head, load)
+
         tree = driver.parse_without(running, self._mask, profile, known)
         tree.children |= known
 
-        for name in digests.keys() & tree.children.keys():
-            self._parsed[profile, digests[name]] = tree.children[name]
-            self._digests.add(tree.children[name], digests[name])
+        for node_id in digests.keys() & tree.children.keys():
+            section = tree.children[node_id]
+            self._parsed[profile, digests[node_id]] = section
+            self._digests.add(section, digests[node_id])
+            if node_id not in known and not has_secret(section):
+                _WITHOUT_SECRETS.keep((profile, digests[node_id]), True)
         return tree
+
+
+def _parse_section(
+    driver: SectionedDriver, running: Payload, profile: DeviceProfile, node_id: NodeId, large: Collection[NodeId]
+) -> ConfigNode:
+    """Return one of the `large` sections of a read."""
+    others = set(large) - {node_id}
+    return driver.parse_without(running, SecretMask(b""), profile, others).children[node_id]
 
 
 def parse_sections(

@@ -145,7 +145,7 @@ class Dialect:
     def finish_rendering(self, desired: DesiredConfig, profile: DeviceProfile) -> None:
         """Hook to adjust a rendered tree in place, before it is compared with a device. The default does nothing.
 
-        No child of the root may depend on another, because a diff renders only those that can differ.
+        It adds no child to the root, and no child may depend on another, because only those that can differ are rendered.
         """
 
     def read_ownership(self, text: str) -> Ownership:

@@ -1,7 +1,8 @@
 """Remembers results for the sections of configurations. A section is a top-level node with all below it.
 
 A change leaves most sections of a device as they were. Each result is kept under a digest of all its inputs, so none
-ever has to be withdrawn.
+ever has to be withdrawn. A section that was rendered or read before is not even built, unless something looks into it;
+see `tree.defer_section`.
 """
 
 import hashlib
@@ -48,13 +49,23 @@ class SectionDigests:
 
     def __init__(self) -> None:
         self._digests: dict[object, bytes] = {}
+        self._keys: dict[tuple[object, object], tuple[msgspec.Struct | None, bytes]] = {}
 
     def add(self, section: object, digest: bytes) -> None:
         self._digests[section] = digest
+
+    def find(self, section: object) -> bytes | None:
+        return self._digests.get(section)
 
     def build_key(self, desired: object, observed: object, owned: msgspec.Struct | None) -> bytes | None:
         """Return a digest of all that a section is planned from, or None if one of its nodes has no digest."""
         if desired not in self._digests or observed not in self._digests:
             return None
-        inputs = (self._digests[desired], self._digests[observed], owned)
-        return hashlib.sha256(msgspec.msgpack.encode(inputs)).digest()
+
+        # One write asks several times, and a large record takes long to encode.
+        last_owned, key = self._keys.get((desired, observed), (None, b""))
+        if not key or last_owned != owned:
+            inputs = (self._digests[desired], self._digests[observed], owned)
+            key = hashlib.sha256(msgspec.msgpack.encode(inputs, order="deterministic")).digest()
+        self._keys[desired, observed] = (owned, key)
+        return key

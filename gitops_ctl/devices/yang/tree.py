@@ -1,8 +1,9 @@
 """A device configuration as a tree of YANG data nodes, desired or observed."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
+from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
@@ -10,6 +11,8 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionDigests
 from gitops_ctl.devices.yang.values import normalize_value
 from gitops_ctl.documents.nac.model import KEPT_SECRET
+
+_DEFERRED_FIELDS: Final = ("children", "older", "unmapped", "stored")
 
 
 @dataclass(slots=True, eq=False, repr=False)
@@ -116,6 +119,52 @@ class AssumedNode(ConfigNode):
     """A node that was written and that the device does not show. Its value is not known."""
 
     __slots__ = ()
+
+
+@dataclass(slots=True, eq=False, repr=False)
+class _DeferredSection(ConfigNode):
+    """A section whose content is built when it is first used. `load` is None from then on."""
+
+    load: Callable[[], ConfigNode] | None = field(default=None, init=False)
+
+    def __copy__(self) -> "_DeferredSection":
+        return replace(self)
+
+    if not TYPE_CHECKING:  # a type checker would accept any attribute
+
+        def __getattr__(self, name: str) -> object:
+            """Build the content. Python calls this only for a field that is not set."""
+            if name not in _DEFERRED_FIELDS:
+                raise AttributeError(name)
+
+            if (load := self.load) is not None:
+                section = load()
+                for deferred in _DEFERRED_FIELDS:
+                    setattr(self, deferred, getattr(section, deferred))
+                self.load = None
+            return object.__getattribute__(self, name)
+
+
+def defer_section(head: ConfigNode, load: Callable[[], ConfigNode]) -> ConfigNode:
+    """Return a copy of the top-level node `head` that takes its content from `load`, once anything asks for that.
+
+    The result can be used like any other node. The section must hold no secret, because a mask would learn it too late.
+    """
+    section = _DeferredSection(*(getattr(head, name) for name in ConfigNode.__dataclass_fields__))
+    section.load = load
+    for name in _DEFERRED_FIELDS:
+        delattr(section, name)
+    return section
+
+
+def is_deferred(node: ConfigNode) -> bool:
+    """Return True for a section that nothing has used yet. It holds no secret, and is as it was rendered or read."""
+    return isinstance(node, _DeferredSection) and node.load is not None
+
+
+def has_secret(node: ConfigNode) -> bool:
+    """Return True if a node or anything below it is a secret."""
+    return node.secret or any(map(has_secret, node.children.values())) or any(map(has_secret, node.stored))
 
 
 @lru_cache(maxsize=4096)

@@ -114,6 +114,11 @@ class PlanSteps(_StagedEdit):
         self.failed_value: Change | None = None
 
     @property
+    def previous_ownership(self) -> Ownership:
+        """The record that the plan was made from."""
+        return self._plan.previous_ownership
+
+    @property
     def pending_ownership(self) -> Ownership:
         """The record of the nodes that the configuration owns, to be stored before the first edit is sent."""
         return claim_temporary(self._review.pending_ownership, self._temporary, self._plan.desired.mask)

@@ -1,4 +1,4 @@
-"""Compares one configuration with its device, and prepares the write. Rendering and planning run off the event loop."""
+"""Compares one configuration with its device, and prepares the write. Long work runs off the event loop."""
 
 import asyncio
 from collections import Counter
@@ -28,13 +28,14 @@ from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlan
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, build_blocker
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues, list_secret_blockers
+from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.status import list_unsent_blocks
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, PreparedChange, RunningConfig
 from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import is_accepted
-from gitops_ctl.devices.drivers.base import ManagementPath, digest_payload
+from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 from gitops_ctl.devices.drivers.section_parser import SectionParser
 from gitops_ctl.devices.yang.partial.losses import describe_losses, guard_plan
@@ -122,6 +123,7 @@ class ConfigPlanner:
         self._last_tree: LastResult[ConfigNode] = LastResult()
         self._last_ownership: LastResult[Ownership] = LastResult()
         self._last_digest: LastResult[str] = LastResult()
+        self._last_encoded: LastResult[str] = LastResult()
         self._driver = load_driver(store.driver)
         self._profile = build_profile(store.driver)
         self.mask_key = mask_key
@@ -131,7 +133,10 @@ class ConfigPlanner:
         self.secrets_version = self.mask.fingerprint(canonical_json(secrets.values).decode())
         self.secrets_state = (self.secrets_version, secrets.unread)
         spec = (store.uid, store.generation, store.inline, self.secrets_version, sorted(secrets.unread))
-        self._spec_digest = digest_bytes(msgspec.json.encode(spec))
+        encoded_spec = msgspec.json.encode(spec)
+        self._spec_digest = digest_bytes(encoded_spec)
+        self._spec_bytes = len(encoded_spec) + len(msgspec.json.encode(self._removals))
+        self._largest_read_bytes = 0
         self.mask.add_referenced((*secrets.values.values(), *known_secrets))
 
     async def render(self, profile: DeviceProfile) -> Payload:
@@ -149,7 +154,7 @@ class ConfigPlanner:
         if (known := self._memo.filter.find(inputs)) is not None:
             return self._driver.decode(known)
         try:
-            subtree = await self._run(self._build_filter)
+            subtree = await self._run_in_thread(self._build_filter)  # it may have to load mapping tables
         except Refused as error:
             text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
             raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
@@ -176,7 +181,7 @@ class ConfigPlanner:
             raise ConfigBlocked(blocker.reason, blocker.message)
         # The conversion changes records in place, so it gets its own.
         stored = self._profile.dialect.read_ownership(self._store.status.ownership or "")
-        return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._render())))
+        return await self._run_in_thread(lambda: self._encode_within_limit(move_ownership(stored, old, self._render())))
 
     async def compare(self, observation: RunningConfig, *, is_locked: bool = False) -> DeviceComparison:
         """Compare a read of the device with the spec, and return the changes and CLI blocks to send.
@@ -279,7 +284,7 @@ class ConfigPlanner:
             pending = msgspec.structs.replace(steps.pending_ownership, removals=owned.removals)
             if list_due(self._removals, owned):
                 pending = drop_claims(pending, plan, owned)
-            return PreparedWrite(comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(pending))
+            return PreparedWrite(comparison, steps, steps.prepare(comparison.cli), self._encode_within_limit(pending))
 
         return await self._run(prepare)
 
@@ -291,11 +296,17 @@ class ConfigPlanner:
             plan = self._plan(before, self._release_moved_keys(self._profile.dialect.read_ownership(record.ownership)))
             return UndoSteps(self._driver, ReversePlanner(self._driver, plan, self._profile), before)
 
-        return await self._run(prepare)
+        return await self._run_in_thread(prepare)
 
     async def settle(self, steps: PlanSteps, payload: Payload | None) -> str:
         """Return the encoded record of the nodes that the object owns after a write, given that write's last read."""
-        return await self._run(lambda: _encode_within_limit(self._mark_removals_done(steps.settle(payload))))
+
+        def settle() -> str:
+            settled = self._mark_removals_done(steps.settle(payload), earlier=steps.previous_ownership)
+            return self._encode_within_limit(settled)
+
+        self._digest_payload(payload)  # notes the size of the read
+        return await self._run(settle)
 
     async def adopt(self, plan: PlanSummary) -> str:
         """Return the ownership record to store for a device that already has the plan's configuration."""
@@ -330,9 +341,11 @@ class ConfigPlanner:
         return self._digest_inputs(sorted(self._store.sibling_keys), self._digest_payload(payload))
 
     def _digest_payload(self, payload: Payload | None) -> str:
-        """Return the digest of a read. The last one is kept, because several steps ask for it."""
+        """Return the digest of a read, and note its size. The last one is kept, because several steps ask for it."""
         if (known := self._last_digest.find(payload)) is None:
-            known = digest_payload(self._driver, payload)
+            encoded = b"" if payload is None else self._driver.encode(payload)
+            self._largest_read_bytes = max(self._largest_read_bytes, len(encoded))
+            known = digest_bytes(encoded)
             self._last_digest.keep(payload, known)
         return known
 
@@ -376,9 +389,12 @@ class ConfigPlanner:
         unwritable = self._driver.list_unwritable(plan.edit, profile)
         incomplete = [describe_losses(plan.losses)] if plan.losses else []
         is_written = not all(change.is_unchanged_type for change in plan.changes)
-        adopted = (
-            None if is_written else encode_ownership(self._mark_removals_done(settle_ownership(plan, plan.observed)))
-        )
+
+        adopted = None
+        if not is_written:
+            settled = settle_ownership(plan, plan.observed)
+            adopted = self._encode_ownership(self._mark_removals_done(settled, earlier=plan.previous_ownership))
+
         return PlanSummary(
             changes=plan.changes,
             digest=plan.digest,
@@ -394,7 +410,7 @@ class ConfigPlanner:
                 *((ConfigReason.ENTRY_INCOMPLETE.value, text) for text in incomplete),
             ),
             resends=self._driver.list_resends(plan) if is_written else [],
-            pending_length=len(encode_ownership(plan.pending_ownership)) if plan.changes else 0,
+            pending_length=len(self._encode_ownership(plan.pending_ownership)) if plan.changes else 0,
             adopted=None if adopted == store.status.ownership else adopted,
         )
 
@@ -421,18 +437,28 @@ class ConfigPlanner:
         except InvalidConfiguration as error:
             raise InvalidSpec(f"spec.removals: {error.subject}: {error.message}; {error.hint}") from None
 
-    def _mark_removals_done(self, settled: Ownership) -> Ownership:
+    def _mark_removals_done(self, settled: Ownership, *, earlier: Ownership) -> Ownership:
         """Return the record of a device that has this spec, so that it keeps a value which someone sets again."""
-        return msgspec.structs.replace(settled, removals=list_done(self._read_ownership(), self._removals))
+        return msgspec.structs.replace(settled, removals=list_done(earlier, self._removals))
+
+    def _encode_ownership(self, ownership: Ownership) -> str:
+        """Return the text of a record. The last one is kept, because a write encodes each of its records twice."""
+        if (text := self._last_encoded.find(ownership)) is None:
+            text = encode_ownership(ownership)
+            self._last_encoded.keep(ownership, text)
+        return text
+
+    def _encode_within_limit(self, ownership: Ownership) -> str:
+        text = self._encode_ownership(ownership)
+        _require_within_limit(len(text))
+        return text
 
     async def _run(self, work: Callable[[], T]) -> T:
+        """Run work on the spec and the reads so far, in a thread unless they are small."""
+        return await run_by_size(work, self._spec_bytes + self._largest_read_bytes, self._executor)
+
+    async def _run_in_thread(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)
-
-
-def _encode_within_limit(ownership: Ownership) -> str:
-    text = encode_ownership(ownership)
-    _require_within_limit(len(text))
-    return text
 
 
 def _require_within_limit(length: int) -> None:

@@ -16,6 +16,7 @@ from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.sections import SectionCache
 
 _KEY_NAMES: Final = frozenset(("name", "id", "number", "first", "sequence"))
+_get_tag: Final = attrgetter("tag")
 _LINES: Final = SectionCache[bytes](8 * 2**20)
 """The compressed lines of masked sections. The ports of an access switch take 1 to 3 kB."""
 
@@ -38,9 +39,15 @@ def list_differences(left: etree._Element | None, right: etree._Element | None) 
 
 
 def _serialize(node: etree._Element) -> str:
-    if not len(node):
+    """Return the text that digests are made from. They are stored, so it must not change."""
+    children: list[etree._Element] = node[:]  # type: ignore[index, assignment]  # quicker than `list`
+    if not children:
         return f"{node.tag}\0{(node.text or '').strip()}\1"
-    return f"{node.tag}\2{''.join([_serialize(child) for child in sorted(node, key=attrgetter('tag'))])}\1"
+    if len(children) == 1:  # as most containers have
+        return f"{node.tag}\2{_serialize(children[0])}\1"
+
+    children.sort(key=_get_tag)
+    return f"{node.tag}\2{''.join(map(_serialize, children))}\1"
 
 
 def _compare(left: etree._Element, right: etree._Element, path: str) -> Iterator[str]:

@@ -1,6 +1,6 @@
 """Builds the NETCONF filter and edits for a plan."""
 
-from typing import Final
+from typing import Final, TypeAlias
 
 from lxml import etree
 
@@ -9,10 +9,16 @@ from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.overlay import UnmappedNode
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
 from gitops_ctl.devices.yang.schema import NETCONF, YangNode
-from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.sections import SectionCache
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 _OPERATION: Final = f"{{{NETCONF}}}operation"
 _FILTER_DEPTH: Final = 3
+_Outline: TypeAlias = dict[str, "_Outline"]
+"""The names of the nodes that are declared below a node, each with those below it."""
+_OUTLINES: Final = SectionCache[_Outline](4 * 2**20)
+"""The outlines of rendered sections, so that a filter does not have to build a deferred one."""
+_NAME_BYTES: Final = 300
 
 
 def build_subtree_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
@@ -23,22 +29,39 @@ def build_subtree_filter(desired: ConfigNode, ownership: Ownership) -> etree._El
     root = create_element(None, desired.schema)
     paths = [original.path for original in ownership.originals]
     paths += (path for form in ownership.forms for path in (*form.sent, *form.shown))
-    _select(root, desired.schema, desired, ownership, paths, _FILTER_DEPTH)
+    _select(root, desired.schema, _outline_sections(desired), ownership, paths, _FILTER_DEPTH)
     return root
+
+
+def _outline_sections(desired: ConfigNode) -> _Outline:
+    outline = {}
+    for node_id, section in desired.children.items():
+        digest = desired.digests.find(section) if isinstance(desired, DesiredConfig) else None
+        key = (node_id, digest) if digest else None
+        if (below := _OUTLINES.find(key)) is None:
+            below = _outline_children(section, _FILTER_DEPTH - 1)
+            _OUTLINES.keep(key, below, size=len(below) * _NAME_BYTES)
+        outline[node_id[0]] = below
+    return outline
+
+
+def _outline_children(node: ConfigNode, depth: int) -> _Outline:
+    if node.schema.kind != "container" or not depth:
+        return {}
+    return {node_id[0]: _outline_children(child, depth - 1) for node_id, child in node.children.items()}
 
 
 def _select(
     element: etree._Element,
     schema: YangNode,
-    desired: ConfigNode | None,
+    declared: _Outline,
     owned: Ownership | None,
     paths: list[NodePath],
     depth: int,
 ) -> None:
     """Add to a filter the children of a node that are declared, owned or in `paths`, down to `depth` levels."""
-    declared = desired.children if desired else {}
     records = owned.children if owned else {}
-    names = {node_id[0] for node_id in declared} | {owned_id.partition("\t")[0] for owned_id in records}
+    names = declared.keys() | {owned_id.partition("\t")[0] for owned_id in records}
     names |= {path[0][0] for path in paths if path}
     chosen = [schema.children[name] for name in names if name in schema.children]
     in_choices = [child for child in chosen if child.cases]
@@ -52,7 +75,7 @@ def _select(
             selected = create_element(element, child)
             if child.kind == "container" and depth > 1:
                 below = [path[1:] for path in paths if path[:1] == ((name,),)]
-                _select(selected, child, declared.get((name,)), records.get(name), below, depth - 1)
+                _select(selected, child, declared.get(name, {}), records.get(name), below, depth - 1)
     for tag in sorted({path[0][0] for path in paths if path and path[0][0].startswith("{")}):
         etree.SubElement(element, tag)
 

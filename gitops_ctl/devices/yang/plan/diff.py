@@ -8,6 +8,7 @@ record is stored before the edit is sent. It claims a new node only on the condi
 content, so it is right whether or not the edit arrived. The final record replaces it once the result was read back.
 """
 
+import dataclasses
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
@@ -29,6 +30,8 @@ from gitops_ctl.devices.yang.plan.originals import (
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import (
     UNKNOWN,
+    DeviceForm,
+    Original,
     Ownership,
     confirm_record,
     find_owned_id,
@@ -37,18 +40,13 @@ from gitops_ctl.devices.yang.plan.ownership import (
     list_tag_records,
 )
 from gitops_ctl.devices.yang.plan.secrets import fill_kept_secrets, is_changed_by_hand, note_shown_secrets
-from gitops_ctl.devices.yang.schema import NodeRules
+from gitops_ctl.devices.yang.plan.settled import SettledSections, build_section_keys, find_settled, remember_settled
+from gitops_ctl.devices.yang.schema import NodeId, NodeRules
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.sections import SectionCache, SectionDigests
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, has_unmapped
 from gitops_ctl.devices.yang.values import normalize_value
 
 _NOTHING: Final = Ownership()
-_SETTLED: Final = SectionCache[int](6 * 2**20)
-"""The number of owned entries in each settled section: one that needs no edit, keeps its record and has no remark.
-
-It holds ten large sections for each of 2,000 devices. No edit ever comes from it.
-"""
 
 
 @dataclass(slots=True)
@@ -80,12 +78,15 @@ class TreePlanner:
 
     Attributes:
         verifying: skip what cannot be checked right after a write: secrets, and what the device adds to an entry.
+        settled: the sections that are not planned again.
+        unchanged: the other sections that turned out to need no edit, no new record and no remark.
         partly_read: the declared values of which the device shows too little to verify them.
     """
 
     mask: SecretMask
     verifying: bool = False
-    digests: SectionDigests = field(default_factory=SectionDigests)
+    settled: SettledSections = field(default_factory=dict)
+    unchanged: SettledSections = field(default_factory=dict)
     owned_entries: int = 0
     removed_entries: int = 0
     retained: list[Trail] = field(default_factory=list)
@@ -131,20 +132,16 @@ class TreePlanner:
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, root: ConfigNode | None
     ) -> NodePlan:
         """Plan a declared top-level node, unless an earlier plan found it settled with the same inputs."""
-        key = self.digests.build_key(desired, observed, owned)
-        settled = NodePlan(owned=owned, pending=owned)
-        if (entries := _SETTLED.find(key)) is not None:
-            self.owned_entries += entries
-            return settled
+        no_change = NodePlan(owned=owned, pending=owned)
+        if desired.node_id in self.settled:
+            self.owned_entries += self.settled[desired.node_id]
+            return no_change
 
-        entries = self.owned_entries
-        remarks = self._count_remarks()
+        entries_before = self.owned_entries
+        remarks_before = self._count_remarks()
         plan = self._plan_node(desired, observed, owned, root, ())
-
-        # A verification compares less than a plan, so it does not prove that a section is settled.
-        if key and not self.verifying and plan == settled and self._count_remarks() == remarks:
-            _SETTLED.keep(key, self.owned_entries - entries)
-            return settled
+        if plan == no_change and self._count_remarks() == remarks_before:
+            self.unchanged[desired.node_id] = self.owned_entries - entries_before
         return plan
 
     def _count_remarks(self) -> int:
@@ -395,35 +392,77 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     undeclared nodes are left alone, except inside a node that is declared as a whole.
     """
     mask = desired.mask
-    planner = TreePlanner(desired.mask, digests=desired.digests)
-    observed = get_planning_rules(observed).assume_written(observed, ownership, desired)
-    declared, waiting, released = restore_originals(desired, observed, ownership)
-    declared, missing_secrets = fill_kept_secrets(declared, observed)
-    desired, observed, forms = apply_forms(declared, observed, ownership.forms)
-    edits, children, pending = planner.plan_children(desired, observed, ownership, ())
-    edit = EditNode("merge", desired, observed, [edit for edit in edits if is_change(edit)])
-    # An original that was written back and did not come back stays due.
-    unverified = [form.sent[0] for form in forms if not form.is_verified]
-    waiting += (item for item in ownership.originals if any(path[: len(item.path)] == item.path for path in unverified))
-    originals = collect_originals(edit, desired, ownership, waiting)
+    keys = build_section_keys(desired, observed, ownership)
+    settled = find_settled(keys)
+
+    # Complete both trees: with what the device hides, the originals to restore, kept secrets, and the device's forms.
+    assumed = _assume_written(observed, ownership, desired, settled)
+    restored = restore_originals(desired, assumed, ownership, settled)
+    declared, missing_secrets = fill_kept_secrets(restored.desired, assumed)
+    wanted, seen, forms = apply_forms(declared, assumed, ownership.forms)
+
+    planner = TreePlanner(mask, settled=settled)
+    plans = planner.plan_children(wanted, seen, ownership, ())
+    edit = EditNode("merge", wanted, seen, list(filter(is_change, plans.edits)))
+
     # Until the write is known to have happened, what it restores is still to be restored.
+    waiting = [*restored.waiting, *_list_unverified_originals(ownership, forms)]
+    originals = collect_originals(edit, wanted, ownership, waiting, settled)
     pending_originals = {original.path: original for original in (*ownership.originals, *originals)}
-    described = [(form.is_verified, describe_form(form, declared, observed, ownership)) for form in forms]
+
+    # A section is settled if none of these steps has changed anything about it.
+    unchanged = {
+        node_id: entries
+        for node_id, entries in planner.unchanged.items()
+        if _has_same_child(desired, wanted, node_id) and _has_same_child(observed, seen, node_id)
+    }
+    remember_settled(unchanged, keys, ownership.originals, waiting, originals)
+
+    rewritten = [describe_form(form, declared, seen, ownership) for form in forms if form.is_verified]
+    unverified = [describe_form(form, declared, seen, ownership) for form in forms if not form.is_verified]
     return ConfigPlan(
         changes=tuple(list_edit_changes(edit, ownership, mask)),
         edit=edit,
         declared=declared,
-        desired=desired,
-        ownership=Ownership(children, originals=tuple(originals), forms=tuple(forms)),
-        pending_ownership=Ownership(pending, originals=tuple(pending_originals.values()), forms=ownership.forms),
+        desired=wanted,
+        ownership=Ownership(plans.owned, originals=tuple(originals), forms=tuple(forms)),
+        pending_ownership=Ownership(plans.pending, originals=tuple(pending_originals.values()), forms=ownership.forms),
         previous_ownership=ownership,
         owned_entries=planner.owned_entries,
-        removed_entries=planner.removed_entries + released,
+        removed_entries=planner.removed_entries + restored.released_entries,
         retained=tuple(format_owned_path(trail, ownership, mask) for trail in planner.retained),
-        rewritten=tuple(change for is_verified, change in described if is_verified),
-        unverified=(*(change for is_verified, change in described if not is_verified), *planner.partly_read),
+        rewritten=tuple(rewritten),
+        unverified=(*unverified, *planner.partly_read),
         missing_secrets=missing_secrets,
     )
+
+
+def _has_same_child(one: ConfigNode, other: ConfigNode, node_id: NodeId) -> bool:
+    return one.children.get(node_id) is other.children.get(node_id)
+
+
+def _assume_written(
+    observed: ConfigNode, owned: Ownership, desired: DesiredConfig, settled: SettledSections
+) -> ConfigNode:
+    """Return the device's tree as the driver wants it planned. The settled sections stay as they were read."""
+    as_read = {node_id: observed.children[node_id] for node_id in settled}
+    others = {node_id: node for node_id, node in observed.children.items() if node_id not in settled}
+    assumed = get_planning_rules(observed).assume_written(
+        dataclasses.replace(observed, children=others), owned, desired
+    )
+
+    in_order = {
+        node_id: node
+        for node_id, node in observed.children.items()
+        if node_id in settled or node_id in assumed.children
+    }
+    return dataclasses.replace(assumed, children=in_order | assumed.children | as_read)
+
+
+def _list_unverified_originals(owned: Ownership, forms: list[DeviceForm]) -> list[Original]:
+    """Return the originals that were written back and did not come back. They stay due."""
+    unverified = [form.sent[0] for form in forms if not form.is_verified]
+    return [item for item in owned.originals if any(path[: len(item.path)] == item.path for path in unverified)]
 
 
 def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
@@ -431,10 +470,13 @@ def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
 
     Secrets are not compared. An edit without children means that nothing is missing.
     """
-    planner = TreePlanner(plan.desired.mask, verifying=True, digests=plan.desired.digests)
-    observed = get_planning_rules(observed).assume_written(observed, plan.ownership, plan.desired)
-    edits = planner.plan_children(plan.desired, observed, plan.pending_ownership, ()).edits
-    return EditNode("merge", plan.desired, observed, [edit for edit in edits if is_change(edit)])
+    # Only a plan can find a section settled, because a verification compares less.
+    settled = find_settled(build_section_keys(plan.desired, observed, plan.pending_ownership))
+    assumed = _assume_written(observed, plan.ownership, plan.desired, settled)
+
+    planner = TreePlanner(plan.desired.mask, verifying=True, settled=settled)
+    edits = planner.plan_children(plan.desired, assumed, plan.pending_ownership, ()).edits
+    return EditNode("merge", plan.desired, assumed, list(filter(is_change, edits)))
 
 
 def settle_ownership(plan: ConfigPlan, observed: ConfigNode) -> Ownership:

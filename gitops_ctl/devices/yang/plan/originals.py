@@ -5,8 +5,9 @@ again. If the device already had the declared value, the value counts as importe
 when it leaves Git.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 import msgspec
 
@@ -30,8 +31,9 @@ from gitops_ctl.devices.yang.plan.ownership import (
     find_owned_id,
     find_record,
 )
+from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig, build_node_id
+from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig, build_node_id, is_deferred
 
 
 class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
@@ -46,35 +48,59 @@ class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
     unmapped: dict[str, list[bytes]] | None = None
 
 
+class RestoredOriginals(NamedTuple):
+    """The desired tree with the originals to write back, those that must wait, and how many entries stop being owned."""
+
+    desired: DesiredConfig
+    waiting: list[Original]
+    released_entries: int
+
+
 def restore_originals(
-    desired: DesiredConfig, observed: ConfigNode, owned: Ownership
-) -> tuple[DesiredConfig, list[Original], int]:
+    desired: DesiredConfig, observed: ConfigNode, owned: Ownership, settled: Collection[NodeId]
+) -> RestoredOriginals:
     """Add to the desired tree the device's saved original values for the settings that Git no longer declares.
 
-    Return that tree, the originals that must still wait, and the number of list entries that stop being owned.
+    Those of the `settled` sections are known to wait.
     """
+    mask = desired.mask
     overlay = TreeOverlay(desired)
     waiting = []
-    mask = desired.mask
     released: set[Trail] = set()
+
     for original in sorted(owned.originals, key=lambda original: len(original.path)):
+        if original.path[0] in settled:
+            waiting.append(original)
+            continue
+
         present = find_trail(observed, original.path, mask)
-        record = find_trail_record(present, owned, mask) if len(present) == len(original.path) else None
-        if len(present) == len(original.path) and not _is_ours(present[-1], record, mask):
+        is_present = len(present) == len(original.path)
+        record = find_trail_record(present, owned, mask) if is_present else None
+        if is_present and not _is_ours(present[-1], record, mask):
             continue  # the write did not happen, or someone has set the node since
+
+        # An original waits while Git declares its node, or something that displaces it.
         if any(_is_declared(desired, path) for path in (original.path, *original.causes)):
             waiting.append(original)
-        elif (trail := _load_original(original, observed, present, mask)) is None:
             continue
-        elif _is_excluded(desired, trail):
+        trail = _load_original(original, observed, present, mask)
+        if trail is None:
+            continue
+        if _is_excluded(desired, trail):
             waiting.append(original)
-        elif not original.is_entry or record is not None:
+            continue
+
+        *parents, node = trail
+        if original.is_entry and record is not None:
             # A node that was removed from Git while its entry stayed is not brought back.
-            node = _keep_owned(trail[-1], record, mask) if original.is_entry and record else trail[-1]
-            overlay.put((*trail[:-1], node), pointer=f"/{original.key}", restored=True)
-            if node.keys and record is not None:
-                released.add(present)
-    return overlay.root, waiting, len(released)
+            node = _keep_owned(node, record, mask)
+        elif original.is_entry:
+            continue
+
+        overlay.put((*parents, node), pointer=f"/{original.key}", restored=True)
+        if node.keys and record is not None:
+            released.add(present)
+    return RestoredOriginals(overlay.root, waiting, len(released))
 
 
 def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:
@@ -284,29 +310,33 @@ def _holds_secret(saved: SavedNode, mask: SecretMask) -> bool:
 
 
 def collect_originals(
-    edit: EditNode, desired: DesiredConfig, owned: Ownership, known: list[Original]
+    edit: EditNode, desired: DesiredConfig, owned: Ownership, known: list[Original], settled: Collection[NodeId]
 ) -> list[Original]:
     """Return the `known` originals, and the device's values of the nodes that an edit changes for the first time.
 
-    A node that Git requires to be absent gets an empty original if it has none.
+    A node that Git requires to be absent gets an empty original if it has none. The `settled` sections have theirs.
     """
-    collector = _OriginalsCollector(desired.mask, not owned.children, {original.path: original for original in known})
-    absences = {build_path(trail, desired.mask): trail[-1].key for trail in _list_absences(desired, ())}
+    sections = [section for section in desired.children.values() if section.node_id not in settled]
+    absences = {build_path(trail, desired.mask): trail[-1].key for trail in _list_absences(sections, ())}
+
     # An absence has no ownership record. Without this mark, a later change by hand would pass for the original.
-    marks = (original for original in owned.originals if original.path in absences)
-    collector.originals |= {original.path: original for original in marks}
+    marks = [original for original in owned.originals if original.path in absences]
+    originals = {original.path: original for original in (*known, *marks)}
+
+    collector = _OriginalsCollector(desired.mask, is_first=not owned.children, originals=originals)
     collector.collect(edit, owned, ())
+
     for path, key in absences.items():
         collector.originals.setdefault(path, Original(path, key))
     return list(collector.originals.values())
 
 
-def _list_absences(node: ConfigNode, trail: Trail) -> Iterator[Trail]:
-    for child in node.children.values():
-        if child.absent:
-            yield (*trail, child)
-        elif child.children:
-            yield from _list_absences(child, (*trail, child))
+def _list_absences(nodes: Iterable[ConfigNode], trail: Trail) -> Iterator[Trail]:
+    for node in nodes:
+        if node.absent:
+            yield (*trail, node)
+        elif node.children:
+            yield from _list_absences(node.children.values(), (*trail, node))
 
 
 def collect_side_effects(plan: ConfigPlan, owned: Ownership, after: ConfigNode) -> Ownership:
@@ -350,14 +380,21 @@ def _list_dropped(
     trail: Trail,
 ) -> Iterator[Trail]:
     """Yield the trail of each unowned node that is gone after a write, although the edit did not remove it."""
-    edits = {child.observed: child for child in edit.children} if edit else {}
-    displaced = {node for child in edit.children for node in child.displaced} if edit else set()
+    edits = edit.children if edit else []
+    edit_by_node = {child.observed: child for child in edits}
+    displaced = {node for child in edits for node in child.displaced}
+
     for node_id, child in before.children.items():
-        child_edit = edits.get(child)
+        child_edit = edit_by_node.get(child)
         kept = after.children.get(node_id) if after else None
-        if child in displaced or (child_edit.operation != "merge" if child_edit else child.keys and kept):
-            continue
-        record = find_record(child, owned, mask)[0]
+        if kept is child:
+            continue  # both reads have the same bytes for this section
+        if child in displaced or (child_edit is not None and child_edit.operation != "merge"):
+            continue  # the edit itself has removed or replaced it
+        if child_edit is None and child.keys and kept is not None:
+            continue  # a write has no side effects in an entry that it does not touch
+
+        record, _ = find_record(child, owned, mask)
         if kept is not None or child.schema.kind == "container":
             yield from _list_dropped(child, kept, child_edit, record or Ownership(), mask, (*trail, child))
         elif record is None and not child.is_default:
@@ -382,10 +419,17 @@ def release_restored(owned: Ownership, desired: ConfigNode, mask: SecretMask) ->
     """
     children = dict(owned.children)
     for child in desired.children.values():
-        if (child.restored or child.children) and (owned_id := find_owned_id(child, owned, mask)) in children:
-            record = children[owned_id] = release_restored(children[owned_id], child, mask)
-            if child.restored and all(below.implicit for below in record.children.values()):
-                del children[owned_id]
-            elif child.restored:
-                record.keep = True
+        if is_deferred(child) or not (child.restored or child.children):
+            continue
+        owned_id = find_owned_id(child, owned, mask)
+        if owned_id not in children:
+            continue
+
+        record = release_restored(children[owned_id], child, mask)
+        if not child.restored:
+            children[owned_id] = record
+        elif all(below.implicit for below in record.children.values()):
+            del children[owned_id]
+        else:
+            children[owned_id] = msgspec.structs.replace(record, keep=True)
     return msgspec.structs.replace(owned, children=children)

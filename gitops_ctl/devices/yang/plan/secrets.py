@@ -22,7 +22,7 @@ from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_tr
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_owned_id
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic, describe_pointer
-from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig
+from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig, is_deferred
 from gitops_ctl.devices.yang.values import normalize_value
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
@@ -98,18 +98,24 @@ def note_shown_secrets(owned: Ownership, desired: ConfigNode, observed: ConfigNo
     """
     changed = {}
     for node_id, child in desired.children.items():
-        if not (child.children or child.secret) or (present := observed.children.get(node_id)) is None:
+        if is_deferred(child) or not (child.children or child.secret):
             continue
+        present = observed.children.get(node_id)
         owned_id = find_owned_id(child, owned, mask)
-        if (record := owned.children.get(owned_id)) is None:
+        record = owned.children.get(owned_id)
+        if present is None or record is None:
             continue
+
         if child.children:
             noted = note_shown_secrets(record, child, present, mask)
-        else:
-            noted = replace(record, shown=_build_note(child, present, mask)) if record.fingerprint else record
-        if noted is not record:
-            changed[owned_id] = noted
-    return replace(owned, children=owned.children | changed) if changed else owned
+            if noted is not record:
+                changed[owned_id] = noted
+        elif record.fingerprint:
+            changed[owned_id] = replace(record, shown=_build_note(child, present, mask))
+
+    if not changed:
+        return owned
+    return replace(owned, children=owned.children | changed)
 
 
 def _build_note(desired: ConfigNode, observed: ConfigNode, mask: SecretMask) -> str:

@@ -2,8 +2,8 @@
 
 import os
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
-from functools import cache
+from dataclasses import dataclass, field, replace
+from functools import cache, partial
 from typing import Final, Literal
 
 from gitops_ctl.core.codes import ErrorCode
@@ -11,11 +11,11 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
-from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.secret_types import SecretSetting, strip_stated_type
 from gitops_ctl.devices.yang.sections import SectionDigests
-from gitops_ctl.devices.yang.tables.branches import BranchCache, digest_branches, digest_independent_keys
+from gitops_ctl.devices.yang.tables.branches import BranchCache, RenderedTree, digest_branches
 from gitops_ctl.devices.yang.tables.data import DataReader, find_unused
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic, describe_pointer, report_unknown_key
 from gitops_ctl.devices.yang.tables.render import TableRenderer
@@ -54,9 +54,10 @@ def validate_configuration(
         copies: filled with the YANG leaves, by pointer, of each value that is copied there without other effects.
     """
     mask = SecretMask(_get_process_key())
-    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, profile, copies)
+    tree = _render(configuration, dict.fromkeys(secret_pointers), mask, profile, copies)
+    diagnostics = tree.diagnostics
     if mistyped:
-        for found in profile.dialect.find_mistyped_secrets(root):
+        for found in profile.dialect.find_mistyped_secrets(tree.root):
             diagnostics.append(replace(found, severity=mistyped) if found.severity == "error" else found)
     return diagnostics
 
@@ -85,12 +86,12 @@ def render_configuration(  # noqa: PLR0913 - all but two are optional
         InvalidConfiguration: the configuration has errors.
     """
     values = {**dict.fromkeys(secret_pointers), **(secrets or {})}
-    root, diagnostics = _render(
-        configuration, values, mask or SecretMask(_get_process_key()), profile, branches=branches
-    )
-    if errors := [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]:
-        raise InvalidConfiguration(errors)
+    render = partial(_render, secrets=values, mask=mask or SecretMask(_get_process_key()), profile=profile)
+    tree = branches.render(configuration, profile, values, render) if branches else render(configuration)
+    if tree.errors:
+        raise InvalidConfiguration(tree.errors)
 
+    root = tree.root
     if digests is not None:
         root.digests = digests
         for section, digest in digest_branches(root, configuration, profile, values):
@@ -105,14 +106,15 @@ def validate_and_render(
 
     The values at `secret_pointers` come from Secrets, and are rendered as placeholders.
     """
-    return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), profile)
+    tree = _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), profile)
+    return tree.root, tree.diagnostics
 
 
 def find_secret_setting(configuration: JsonObject, pointer: str, profile: DeviceProfile) -> SecretSetting | None:
     """Return the setting that a Secret's value at `pointer` goes to, or None if that key of the data is no secret."""
     key, *steps = pointer.removeprefix("/").split("/")
     narrowed = {key: _keep_items(configuration.get(key), steps)}
-    root, _ = _render(narrowed, {pointer: _PROBE}, SecretMask(_get_process_key()), profile)
+    root = _render(narrowed, {pointer: _PROBE}, SecretMask(_get_process_key()), profile).root
     return next((setting for setting in profile.dialect.list_secret_settings(root) if setting.value == _PROBE), None)
 
 
@@ -137,8 +139,7 @@ def _render(
     mask: SecretMask,
     profile: DeviceProfile,
     copies: dict[str, list[YangNode]] | None = None,
-    branches: BranchCache | None = None,
-) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+) -> RenderedTree:
     """Render each top-level key into one tree, complete the tree, and return it with all errors and warnings."""
     dialect = profile.dialect
     root = DesiredConfig(profile.schema, mask=mask)
@@ -146,12 +147,8 @@ def _render(
     reader = DataReader(dialect, secrets, diagnostics)
     renderer = TableRenderer(root, profile, diagnostics)
     keys = _KeyRenderer(root, dialect, reader, renderer, diagnostics)
-    digests = digest_independent_keys(configuration, profile, secrets) if branches else {}
     for key in sorted(configuration, key=str):
-        if branches and key in digests:
-            keys.render_or_restore(key, configuration[key], branches, digests[key])
-        else:
-            keys.render(key, configuration[key])
+        keys.render(key, configuration[key])
     if copies is not None:
         for node, value in renderer.writers.items():
             if not (value.examined or value.secret or value.structured is not None):
@@ -172,18 +169,21 @@ def _render(
             if pointer not in reader.used_secrets
         )
     # Variants of one row can each reject the same value.
-    return root, list({(item.pointer, item.severity): item for item in reversed(diagnostics)}.values())[::-1]
+    distinct = list({(item.pointer, item.severity): item for item in reversed(diagnostics)}.values())[::-1]
+    return RenderedTree(root, distinct, keys.first_keys, keys.with_secrets)
 
 
 @dataclass(frozen=True, slots=True)
 class _KeyRenderer:
-    """Adds the top-level keys of one configuration to its tree."""
+    """Adds the top-level keys of one configuration to its tree, and notes what each one contributes."""
 
     root: DesiredConfig
     dialect: Dialect
     reader: DataReader
     renderer: TableRenderer
     diagnostics: list[MappingDiagnostic]
+    first_keys: dict[NodeId, str] = field(default_factory=dict)
+    with_secrets: set[str] = field(default_factory=set)
 
     def render(self, key: str, value: JsonValue) -> None:
         if key not in self.dialect.tables.keys:
@@ -191,28 +191,20 @@ class _KeyRenderer:
                 report_unknown_key("", str(key), self.dialect.tables.keys, self.dialect.describe_command)
             )
             return
+
+        secrets_before = self._count_secrets()
         table = self.dialect.tables.load(key)
         if (data := self.reader.read(value, table.shape, f"/{key}")) is not None:
             self.renderer.render(table.variants, data, (), (self.root,))
             self.diagnostics.extend(find_unused(data))
 
-    def render_or_restore(self, key: str, value: JsonValue, branches: BranchCache, inputs: str) -> None:
-        """Add a top-level key's subtrees to the tree from the cache, under the digest `inputs`, or else render them.
+        for node_id in self.root.children:
+            self.first_keys.setdefault(node_id, key)
+        if self._count_secrets() != secrets_before:
+            self.with_secrets.add(key)
 
-        The key must share no child of the root with another. The result is cached unless it caused diagnostics or has
-        secrets.
-        """
-        if (restored := branches.restore(inputs)) is not None:
-            self.root.children |= restored
-            return
-        start = len(self.root.children)
-        effects = self._count_other_effects()
-        self.render(key, value)
-        if self._count_other_effects() == effects:
-            branches.keep(inputs, list(self.root.children.values())[start:])
-
-    def _count_other_effects(self) -> int:
-        return len(self.diagnostics) + len(self.root.secret_leaves) + self.renderer.remembered
+    def _count_secrets(self) -> int:
+        return len(self.reader.used_secrets) + len(self.root.secret_leaves) + self.renderer.remembered
 
 
 def _finish_tree(node: ConfigNode, profile: DeviceProfile) -> Iterator[MappingDiagnostic]:

@@ -37,3 +37,11 @@ def test_what_a_device_sent_without_being_named_in_the_filter_is_compared_too(su
 
 def test_an_empty_reply_proves_nothing():
     assert not matches_filtered_read(None, None, SUBTREE)
+
+
+@pytest.mark.parametrize(("declaration", "is_current"), [("urn:example:one", True), ("urn:example:two", False)])
+def test_the_same_bytes_count_only_if_their_prefix_means_the_same(declaration, is_current):
+    reply = '<native xmlns:p="{}"><ip><p:acl>1</p:acl></ip></native>'
+    whole = etree.fromstring(reply.format(declaration))
+    filtered = etree.fromstring(reply.format("urn:example:one"))
+    assert matches_filtered_read(whole, filtered, SUBTREE) is is_current

@@ -28,10 +28,12 @@ VALUES = [field.name for field in fields(ConfigNode) if field.name not in ("chil
 class CountingCache(BranchCache):
     hits = 0
 
-    def restore(self, inputs):
-        found = super().restore(inputs)
-        self.hits += found is not None
-        return found
+    def render(self, configuration, profile, secrets, render_keys):
+        def count_skipped(rendered):
+            self.hits += len(configuration) - len(rendered)
+            return render_keys(rendered)
+
+        return super().render(configuration, profile, secrets, count_skipped)
 
 
 def list_nodes(node):
@@ -96,6 +98,19 @@ def test_a_key_with_a_secret_is_always_rendered(literal, values):
     for value in values:
         assert render_twice(configuration, SWITCH, cache, {"/aaa/usernames/0/secret": value} if value else None)
     assert cache.hits == 0
+
+
+def test_a_key_is_skipped_although_it_shares_a_branch_with_a_key_that_has_a_secret_elsewhere():
+    cache = CountingCache(2**20)
+    guests = {"name": "guests", "entries": [{"sequence": 10, "action": "permit", "host": "192.0.2.1"}]}
+    configuration = {
+        "access_lists": {"standard": [guests]},
+        "banner": {"motd": "hello"},
+        "system": {"ip_domain_name": "example.net", "enable_secret": "tulip-garden"},
+    }
+    for _ in range(2):
+        assert render_twice(configuration, SWITCH, cache)
+    assert cache.hits == 2
 
 
 def test_each_release_and_each_spelling_has_its_own_branches():

@@ -5,12 +5,14 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterat
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
+from functools import partial
 from secrets import token_hex
 from typing import Final, TypeVar, Unpack
 
 import msgspec
 import structlog
 
+from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
@@ -19,6 +21,7 @@ from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
 from gitops_ctl.devices.access.netconf.reply import UnusableResponse
 from gitops_ctl.devices.access.suppression import describe_cause
 from gitops_ctl.devices.config.reasons import TransactionReason
+from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
@@ -32,7 +35,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.devices.config.worker.transaction.retries import Retries
-from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession, digest_payload
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 log = structlog.get_logger(__name__)
@@ -118,6 +121,7 @@ class DatastoreSnapshot:
 
     payload: Payload | None = field(repr=False)
     digest: str
+    size_bytes: int
 
 
 class TransactionState:
@@ -271,10 +275,12 @@ class TransactionState:
 
     async def take_snapshot(self, payload: Payload | None) -> DatastoreSnapshot:
         # Most reads of a transaction repeat an earlier one byte for byte.
-        reply = digest_payload(self.driver, payload)
+        encoded = b"" if payload is None else self.driver.encode(payload)
+        reply = digest_bytes(encoded)
         if reply not in self._digests:
-            self._digests[reply] = await asyncio.to_thread(self.driver.compute_digest, payload, self.context.digest_key)
-        return DatastoreSnapshot(payload, self._digests[reply])
+            compute_digest = partial(self.driver.compute_digest, payload, self.context.digest_key)
+            self._digests[reply] = await run_by_size(compute_digest, len(encoded))
+        return DatastoreSnapshot(payload, self._digests[reply], len(encoded))
 
     async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
         """Read all configuration in the driver's models, not only the transaction's part."""
@@ -333,7 +339,11 @@ class TransactionState:
     async def check_applied(self, snapshot: DatastoreSnapshot) -> bool:
         if self.is_applied is None:
             return False
-        return await await_callback(asyncio.to_thread(self.is_applied, snapshot.payload))
+
+        check = partial(self.is_applied, snapshot.payload)
+        if self.before_payload is None:  # a recovery plans anew, from data of any size
+            return await run_callback(check)
+        return await await_callback(run_by_size(check, snapshot.size_bytes))
 
     def build_outcome(
         self, result: TransactionResult, reason: TransactionReason, message: str, *, running: Payload | None = None

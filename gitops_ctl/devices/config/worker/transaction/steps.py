@@ -53,6 +53,9 @@ def find_busy_reason(state: TransactionState, refusal: NetconfRefused) -> Transa
 async def list_uncommitted(state: TransactionState, session: ConfigSession, running: Payload | None) -> list[str]:
     """Return the paths at which the candidate differs from the whole running configuration."""
     candidate = await state.read_all(session, "candidate")
+    encode = state.driver.encode
+    if running is not None and candidate is not None and encode(running) == encode(candidate):
+        return []  # the usual case needs no thread
     return await asyncio.to_thread(state.driver.list_differences, running, candidate)
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
+from gitops_ctl.devices.config.worker import planner
 from gitops_ctl.devices.drivers.iosxe.config import profile
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from gitops_ctl.devices.yang.tables.importer import import_configuration
@@ -210,6 +211,7 @@ def test_the_upgrade_writes_nothing_to_a_member_that_was_managed_without_its_set
         set_by_hand(rig.switch, build_channel(OLD, OLD, NEW))
         with monkeypatch.context() as earlier:
             earlier.setattr(profile, "copy_to_members", lambda _desired: None)
+            earlier.setattr(planner, "RENDERED_BRANCHES", None)  # two versions share no rendered trees
             await rig.declare(build_channel(OLD))
             await rig.wait_for_reason("InSync")
         await rig.restart()

@@ -1,0 +1,72 @@
+"""Remembers the sections that need no planning, so that the cost of a plan follows the change.
+
+A section is settled if its plan has no edit and no remark, and leaves its ownership record and its originals as they
+are. That is remembered under a digest of all that the section is planned from: its data and secrets, the release, the
+bytes that the device has sent, the record and the originals. After any difference in those, it is planned in full.
+No edit ever comes from here.
+"""
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Iterable
+from typing import Final, TypeAlias
+
+import msgspec
+
+from gitops_ctl.devices.yang.plan.ownership import Original, Ownership, find_record
+from gitops_ctl.devices.yang.schema import NodeId
+from gitops_ctl.devices.yang.sections import SectionCache
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+
+SettledSections: TypeAlias = dict[NodeId, int]
+"""The number of owned list entries in each settled section."""
+
+_SETTLED: Final = SectionCache[int](6 * 2**20)
+"""It holds ten large sections for each of 2,000 devices."""
+
+
+def build_section_keys(desired: DesiredConfig, observed: ConfigNode, owned: Ownership) -> dict[NodeId, bytes]:
+    """Return the digest of the inputs of each section that can be settled."""
+    linked = _list_linked_sections(owned)
+    originals = group_originals(owned.originals)
+
+    keys = {}
+    for node_id, section in desired.children.items():
+        record, _ = find_record(section, owned, desired.mask)
+        key = desired.digests.build_key(section, observed.children.get(node_id), record)
+        if key is not None and node_id not in linked:
+            keys[node_id] = hashlib.sha256(key + msgspec.msgpack.encode(originals[node_id])).digest()
+    return keys
+
+
+def _list_linked_sections(owned: Ownership) -> set[NodeId]:
+    """Return the sections whose plan may depend on another one: through a form, or through the cause of an original."""
+    linked = {path[0] for form in owned.forms for path in (*form.sent, *form.shown)}
+    for original in owned.originals:
+        if original.causes and any(cause[0] != original.path[0] for cause in original.causes):
+            linked.add(original.path[0])
+    return linked
+
+
+def group_originals(originals: Iterable[Original]) -> defaultdict[NodeId, list[Original]]:
+    """Return the originals of each section, the uppermost first, as a plan lists those that wait."""
+    by_section = defaultdict(list)
+    for original in sorted(originals, key=lambda original: len(original.path)):
+        by_section[original.path[0]].append(original)
+    return by_section
+
+
+def find_settled(keys: dict[NodeId, bytes]) -> SettledSections:
+    """Return the sections that an earlier plan found settled with these inputs."""
+    return {node_id: entries for node_id, key in keys.items() if (entries := _SETTLED.find(key)) is not None}
+
+
+def remember_settled(unchanged: SettledSections, keys: dict[NodeId, bytes], *versions: Iterable[Original]) -> None:
+    """Remember the `unchanged` sections as settled, unless a plan's `versions` of the originals differ in them."""
+    if not (candidates := unchanged.keys() & keys.keys()):
+        return
+
+    first, *others = map(group_originals, versions)
+    for node_id in candidates:
+        if all(other[node_id] == first[node_id] for other in others):
+            _SETTLED.keep(keys[node_id], unchanged[node_id])
