@@ -132,6 +132,7 @@ nav:
       - performance.md
       - what-can-go-wrong.md
       - reference/manager.md
+      - reference/packed-storage.md
       - reference/device-nodes.md
       - reference/worker-accounts.md
       - reference/notifications.md

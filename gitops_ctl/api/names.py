@@ -254,6 +254,14 @@ RESOLVED_FILES_STALE: Final = "ResolvedFilesStale"
 CHECKING_RESOLVED_FILES: Final = "CheckingResolvedFiles"
 RESOLVED_FILES_UNCHECKED: Final = "ResolvedFilesUnchecked"
 
+PACKED_KEY: Final = "$packed"
+"""The only key of `spec.source.inline` in a device configuration that is stored packed."""
+CONDITION_PACKED_STORAGE: Final = "PackedStorage"
+"""The condition, and its reason, with which a network worker asks for a configuration to be stored packed."""
+ENV_PACKED_STORAGE: Final = "GITOPS_CTL_PACKED_STORAGE"
+"""Is `true` for a network worker with packed storage. It is no flag, because an older worker would not start."""
+MAX_EARLIER_HISTORY_LENGTH: Final = 16384
+
 ENV_DRIVERS: Final = "GITOPS_CTL_DRIVERS"
 """The enabled drivers of other packages, separated by commas."""
 

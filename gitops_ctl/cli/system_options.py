@@ -51,6 +51,7 @@ class SystemFlags:
     no_notifications: bool
     metrics_address: str
     no_metrics: bool
+    packed_storage: bool | None = None
     nodes: int = 0
     forge: bool = False
 
@@ -212,6 +213,11 @@ def system_options(function: Callable[..., T]) -> Callable[..., T]:
         ),
         image_source_allow_option,
         history_option,
+        click.option(
+            "--packed-storage/--no-packed-storage",
+            default=None,
+            help="Store the data and the older history of each device configuration packed. Large changes get faster.",
+        ),
         click.option("--audit", is_flag=True, help="Enable the API server's audit log."),
         click.option(
             "--name",
@@ -260,6 +266,8 @@ def override_options(base: SystemOptions, given: SystemFlags) -> SystemOptions:
         metrics_address=given.metrics_address or base.metrics_address,
         endpoints=given.endpoints or base.endpoints,
     )
+    if given.packed_storage is not None:
+        options = replace(options, packed_storage=given.packed_storage)
     if given.no_metrics:
         options = replace(options, metrics_address="")
     if given.no_notifications:

@@ -2,7 +2,8 @@
 
 Objects are passed as mappings or as encoded JSON, never through typed models, which would drop the fields of newer
 servers. Every method raises the errors of `kube.errors`, observes the timeouts of `kube.request`, and can impersonate a
-ServiceAccount: `account` is sent as a header on the same session.
+ServiceAccount: `account` is sent as a header on the same session. A packed device configuration is returned in the plain
+form; see `kube.packed_config`.
 """
 
 import asyncio
@@ -21,6 +22,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, ge
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, classify_response
+from gitops_ctl.kube.packed_config import unpack_config, unpack_response
 from gitops_ctl.kube.refused_status import StatusWriteGuard, is_own_status_write
 from gitops_ctl.kube.request import (
     APPLY,
@@ -493,7 +495,7 @@ class KubeClient:
 
     def _decode(self, data: bytes) -> JsonObject:
         try:
-            return _OBJECT_DECODER.decode(data)
+            return unpack_response(_OBJECT_DECODER.decode(data))
         except (msgspec.MsgspecError, RecursionError) as error:
             raise ProtocolFailed("the response is not a JSON object") from error
 
@@ -515,7 +517,7 @@ def _parse_event(line: bytes, request: ApiRequest) -> WatchEvent:
         raise ProtocolFailed("a watch line is not a valid event", subject=request.subject) from error
     match event.type:
         case "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" as kind:
-            return WatchEvent(kind, event.object)
+            return WatchEvent(kind, unpack_config(event.object))
         case "ERROR":
             raise classify_response(get_int(event.object, "code"), _encode(event.object), subject=request.subject)
         case _:

@@ -21,6 +21,7 @@ class SupervisorOptions:
         devices: the namespace whose CiscoDevices get a network worker; requires `manager`.
         controllers: the namespace whose NetworkControllers get workers; requires `manager`.
         history: the manager's `--history`; it takes effect with `devices`.
+        packed_storage: the manager's `--packed-storage`; it takes effect with `devices`.
         image_source_allow: the private networks that may host image servers.
         image_source_ca: further CAs of image servers, as PEM.
         metrics_address: where the metrics of the manager and the workers are served; empty for nowhere.
@@ -31,6 +32,7 @@ class SupervisorOptions:
     devices: str = ""
     controllers: str = ""
     history: str = ""
+    packed_storage: bool = False
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     metrics_address: str = ""

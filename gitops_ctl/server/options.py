@@ -37,6 +37,7 @@ class SystemOptions:
     port: int = 0
     names: tuple[str, ...] = ()
     history: str = ""
+    packed_storage: bool = False
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     metrics_address: str = ""
@@ -119,6 +120,7 @@ class SystemOptions:
             devices=devices,
             controllers=controllers,
             history=self.history,
+            packed_storage=self.packed_storage,
             image_source_allow=self.image_source_allow,
             image_source_ca=self.image_source_ca,
             metrics_address=self.metrics_address,

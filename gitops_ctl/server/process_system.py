@@ -191,6 +191,7 @@ class ProcessSystem:
             devices=job.devices,
             controllers=job.controllers,
             history=job.history,
+            packed_storage=job.packed_storage,
             image_source_allow=list(job.image_source_allow),
             hosts=[job.options.address, *job.options.names],
             processes=self._list_statuses(),

@@ -39,8 +39,9 @@ class LocalProduct:
         spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
             history = [f"--history={job.history}"] if job.history else []
+            packing = ["--packed-storage"] if job.packed_storage else []
             networks = [f"--image-source-allow={network}" for network in job.image_source_allow]
-            spec = enable_topology(spec, "--node-worker-on-demand", *history, *networks)
+            spec = enable_topology(spec, "--node-worker-on-demand", *history, *networks, *packing)
             for plane in Plane:
                 runner = DeviceWorkerRunner(directory, job.devices, url=url, clock=clock, log=log, plane=plane)
                 self._workers.append(runner)

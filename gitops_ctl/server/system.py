@@ -75,7 +75,7 @@ class UpRequest(SupervisorOptions):
         options = self.options
         parts = (self.forge, self.devices, self.controllers, self.history, options.audit, options.nodes, options.port)
         settings = (self.image_source_allow, self.image_source_ca, self.metrics_address, self.notifies)
-        return self.provider is Provider.PROCESSES or any((*parts, *settings))
+        return self.provider is Provider.PROCESSES or any((*parts, *settings, self.packed_storage))
 
 
 def require_no_server(directory: SystemDirectory) -> None:
@@ -321,6 +321,8 @@ def _require_all_parts(request: UpRequest, directory: SystemDirectory, state: Sy
         f"a network worker for {request.devices}": request.devices not in ("", state.devices),
         f"controller workers for {request.controllers}": request.controllers not in ("", state.controllers),
         "that value of --history": request.history not in ("", state.history),
+        "--packed-storage": request.packed_storage and not state.packed_storage,
+        "--no-packed-storage": state.packed_storage and not request.packed_storage,
         "those values of --image-source-allow": request.image_source_allow not in ((), tuple(state.image_source_allow)),
         "that --image-source-ca-file": request.image_source_ca not in ("", directory.read_image_source_ca()),
         "an audit log": request.options.audit and not state.audit_log,

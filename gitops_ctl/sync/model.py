@@ -17,6 +17,7 @@ from gitops_ctl.core.ids import GroupKind, GroupVersionKind, NamespacedName, Obj
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.documents.rules.hooks import HookSettings
 from gitops_ctl.documents.sops.secret import EncryptedValue
+from gitops_ctl.sync.packing import PLAIN, StoredSource
 from gitops_ctl.trust.provenance import FieldOrigin
 
 
@@ -380,6 +381,7 @@ class LiveView:
         binds: for a binding, its ServiceAccount subjects as `namespace/name`.
         role: for a binding, the role that it refers to.
         former_tools: the field managers of Flux, Argo CD and Helm that own some of its fields.
+        source: for a device configuration, whether its source is stored packed.
     """
 
     uid: str
@@ -394,6 +396,7 @@ class LiveView:
     role: ObjectId | None = None
     lifecycle: ObjectLifecycle = PLAIN_LIFECYCLE
     former_tools: tuple[str, ...] = ()
+    source: StoredSource = PLAIN
 
 
 LiveObservation = LiveView | Unobserved | None
@@ -418,6 +421,7 @@ class ApplyAction:
         was_ours: every declared field was ours before, so a conflict is drift and may be forced.
         read_first: the live state is unknown, so read the object before the first apply.
         known_uid: the UID at the last apply; empty before the first.
+        source: how the source of the live object is stored; None if that is unknown.
     """
 
     desired: DesiredManifest
@@ -425,6 +429,7 @@ class ApplyAction:
     was_ours: bool = False
     read_first: bool = False
     known_uid: str = ""
+    source: StoredSource | None = PLAIN
 
     @property
     def id(self) -> ObjectId:

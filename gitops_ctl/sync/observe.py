@@ -6,10 +6,12 @@ the desired state and on watched changes. The next resync stays due when it was.
 """
 
 from dataclasses import replace
+from functools import partial
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.kube.discovery import Discovery
+from gitops_ctl.sync.apply.conversion import plan_conversions
 from gitops_ctl.sync.dependencies import SyncDependencies
 from gitops_ctl.sync.desired.index import get_input_key
 from gitops_ctl.sync.desired.self_managed import find_outdated_field
@@ -18,6 +20,7 @@ from gitops_ctl.sync.model import (
     UNSEEN,
     InventoryEntry,
     LiveObservation,
+    LiveView,
     Unobserved,
 )
 from gitops_ctl.sync.plan import SyncPlanInputs, plan_object
@@ -30,7 +33,7 @@ def is_up_to_date(deps: SyncDependencies, sync: Sync, revision: AcceptedRevision
     """Return True if a full reconcile of a Sync can be skipped.
 
     That requires that the spec and revision are unchanged, no resync or direct read is due, and none of the objects
-    reported by informers needs an apply. Most such reports concern fields that other managers own; if all of them do,
+    reported by informers needs an apply or allows a conversion. Most such reports concern fields that other managers own; if all of them do,
     `sync_state.dirty` is cleared. Any report gives False for a Sync with pending work or a remote cluster.
     """
     if (
@@ -54,10 +57,26 @@ def is_up_to_date(deps: SyncDependencies, sync: Sync, revision: AcceptedRevision
         lambda desired: observe_object(deps.clusters.local, sync_state, desired.id, desired.gvk),
         lambda _owner, _item: True,
     )
-    if all(_needs_no_action(item, inputs, sync_state) for item in sync_state.dirty):
-        sync_state.dirty.clear()
-        return True
-    return False
+    needs_apply = not all(_needs_no_action(item, inputs, sync_state) for item in sync_state.dirty)
+    if needs_apply or _is_conversion_due(deps, inputs, sync_state):
+        return False
+    sync_state.dirty.clear()
+    return True
+
+
+def _is_conversion_due(deps: SyncDependencies, inputs: SyncPlanInputs, sync_state: SyncState) -> bool:
+    """Return True if a device configuration is to be packed or unpacked now. Otherwise note when the next one is."""
+    reported = (inputs.observe(desired) for item in sync_state.dirty if (desired := inputs.state.objects.get(item)))
+    is_asked = any(isinstance(view, LiveView) and view.source.needs_conversion for view in reported)
+    if not is_asked and not sync_state.has_pending_conversions:
+        return False
+
+    observe = partial(observe_object, deps.clusters.local, sync_state)
+    plan = plan_conversions(inputs.state, sync_state, observe, now=deps.clock.wall())
+    sync_state.has_pending_conversions = plan.is_pending
+    if plan.wait_s is not None:
+        sync_state.next_resync_s = min(sync_state.next_resync_s, deps.clock.boot_s() + plan.wait_s)
+    return bool(plan.due)
 
 
 def _needs_no_action(item: ObjectId, inputs: SyncPlanInputs, sync_state: SyncState) -> bool:

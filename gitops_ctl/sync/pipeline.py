@@ -14,6 +14,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.discovery import Discovery
 from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.sync.apply.conversion import convert_sources
 from gitops_ctl.sync.apply.former_tools import list_sharing_tools
 from gitops_ctl.sync.apply.stages import REPAIRS, ApplyContext, apply_stages, collect_kinds
 from gitops_ctl.sync.context import ReconcileContext, ReconcileRequest, get_window_state
@@ -88,6 +89,10 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
         if context.window_left_s <= 0:  # the window may have opened or closed since the plan
             applying.interrupted = True
         prune_result = await prune(deps, _build_prune_context(context), applying)
+
+        # Pack or unpack the device configurations whose worker asks for that.
+        if not context.window.closed and not applying.interrupted:
+            context.requeue_within(await convert_sources(applying))
 
         # Check the health of the objects, unless the hooks have decided it, and list the drift that remains.
         if health is None:

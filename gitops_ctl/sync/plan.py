@@ -25,6 +25,7 @@ from gitops_ctl.sync.model import (
     OwnerId,
     Unobserved,
 )
+from gitops_ctl.sync.packing import PLAIN, StoredSource
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +115,7 @@ def plan_object(desired: DesiredManifest, inputs: SyncPlanInputs) -> ApplyAction
 
     entry = inputs.entries.get(desired.id)
     if entry is None or not entry.uid or not entry.declared:
-        return ApplyAction(desired, ApplyReason.NEW, read_first=observed is UNSEEN)
+        return ApplyAction(desired, ApplyReason.NEW, read_first=observed is UNSEEN, source=_get_source(observed))
 
     # Git has changed the object, or else the cluster may have.
     reason: ApplyReason | None = ApplyReason.CHANGED
@@ -125,8 +126,15 @@ def plan_object(desired: DesiredManifest, inputs: SyncPlanInputs) -> ApplyAction
     if reason is not ApplyReason.CHANGED and not inputs.correct_drift:
         return ObjectDrift(desired, reason is not ApplyReason.DRIFTED)
 
-    action = ApplyAction(desired, reason, was_ours=reason is not ApplyReason.CHANGED, known_uid=entry.uid)
+    was_ours = reason is not ApplyReason.CHANGED
+    action = ApplyAction(desired, reason, was_ours=was_ours, known_uid=entry.uid, source=_get_source(observed))
     return _hold_if_terminating(action, observed)
+
+
+def _get_source(observed: LiveObservation) -> StoredSource | None:
+    if isinstance(observed, Unobserved):
+        return None
+    return observed.source if observed is not None else PLAIN
 
 
 def _detect_drift(desired: DesiredManifest, entry: InventoryEntry, observed: LiveObservation) -> ApplyReason | None:

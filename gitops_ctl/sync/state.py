@@ -65,6 +65,8 @@ class SyncState:
         removing_since_s: since when the guards have allowed a deleted Sync to delete its objects.
         unhealthy_since_s: since when each object has been unhealthy.
         has_pending: the last reconcile left unhealthy or terminating objects.
+        has_pending_conversions: the last reconcile found a device configuration that is stored in the other form.
+        refused_conversions: the resource version at which it could not convert each of those.
         depends_on_others: the last reconcile depended on what other Syncs declare.
         last_input_key: the input key of the last completed reconcile.
         settled: the last revision and its result, if that can be carried over to a commit that changes nothing.
@@ -94,6 +96,8 @@ class SyncState:
     health_input_key: tuple[object, ...] = ()
     unhealthy_since_s: dict[ObjectId, float] = field(default_factory=dict)
     has_pending: bool = False
+    has_pending_conversions: bool = False
+    refused_conversions: dict[ObjectId, str] = field(default_factory=dict)
     depends_on_others: bool = False
     last_input_key: tuple[object, ...] = ()
     settled: tuple[AcceptedRevision, SyncOutcome] | None = None

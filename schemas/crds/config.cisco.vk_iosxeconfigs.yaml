@@ -99,8 +99,11 @@ spec:
                 properties:
                   inline:
                     x-kubernetes-preserve-unknown-fields: true
-                    description: The device's resolved `configuration` mapping, with the keys of the Network as Code data
+                    description: 'The device''s resolved `configuration` mapping, with the keys of the Network as Code data
                       model.
+
+
+                      With packed storage, the cluster has it encoded under the single key `$packed`.'
                     type: object
                     x-kubernetes-map-type: atomic
                 required:
@@ -704,7 +707,7 @@ spec:
                       at most twice.
                 type: object
               history:
-                description: The last ten writes, newest first.
+                description: The last ten writes, newest first. With packed storage, only those back to the newest success.
                 items:
                   description: One write to the device.
                   properties:
@@ -788,6 +791,10 @@ spec:
                   type: object
                 maxItems: 10
                 type: array
+              earlierHistory:
+                maxLength: 16384
+                type: string
+                description: With packed storage, the rest of the last ten writes, encoded by the worker.
               cli:
                 description: Delivery state of each CLI block.
                 items:

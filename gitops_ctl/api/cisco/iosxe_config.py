@@ -56,7 +56,10 @@ class ConfigSource(Model):
     """The desired configuration."""
 
     inline: Annotated[Mapping[str, object], ATOMIC]
-    """The device's resolved `configuration` mapping, with the keys of the Network as Code data model."""
+    """The device's resolved `configuration` mapping, with the keys of the Network as Code data model.
+
+    With packed storage, the cluster has it encoded under the single key `$packed`.
+    """
 
 
 class Removal(Model):

@@ -26,11 +26,12 @@ from gitops_ctl.api.fields import (
     ShortText,
     Timestamp,
 )
+from gitops_ctl.api.names import MAX_EARLIER_HISTORY_LENGTH
 
+MAX_HISTORY_ENTRIES: Final = 10
 MAX_USERS_LENGTH: Final = 256
 MAX_DRIFT_ENTRIES: Final = 50
 MAX_DRIFT_VALUE_LENGTH: Final = 128
-MAX_HISTORY_ENTRIES: Final = 10
 MAX_RETAINED_ENTRIES: Final = 10
 MAX_REWRITTEN_ENTRIES: Final = 10
 MAX_BLOCKERS: Final = 10
@@ -372,7 +373,9 @@ class IOSXEConfigStatus(Model):
     """State of each top-level key of the configuration."""
     drift: DriftStatus | None = None
     history: Annotated[tuple[ApplyRecord, ...], Field(max_length=MAX_HISTORY_ENTRIES)] = ()
-    """The last ten writes, newest first."""
+    """The last ten writes, newest first. With packed storage, only those back to the newest success."""
+    earlier_history: Annotated[str, Field(max_length=MAX_EARLIER_HISTORY_LENGTH)] | None = None
+    """With packed storage, the rest of the last ten writes, encoded by the worker."""
     cli: Annotated[tuple[CliBlockStatus, ...], Field(max_length=MAX_CLI_BLOCKS), KeyedList("name")] = ()
     """Delivery state of each CLI block."""
     plan: Annotated[PublishedPlan, ATOMIC] | None = None

@@ -37,6 +37,7 @@ _NEED_MANAGER = (
     "devices",
     "controllers",
     "history",
+    "packed_storage",
     "image_source_allow",
     "image_source_ca",
     "endpoints",

@@ -151,6 +151,11 @@ _FLAGS: Final = (
     history_option,
     history_sessions_option,
     click.option(
+        "--packed-storage",
+        is_flag=True,
+        help="Store the data and the older history of each device configuration packed. Large changes get faster.",
+    ),
+    click.option(
         "--topology-resync",
         type=click.FloatRange(min=0.1),
         default=_DEFAULTS.resync_s,
@@ -188,6 +193,7 @@ class _DeviceFlags:
     unsaved_configuration: str
     history: str
     history_sessions: int
+    packed_storage: bool
     topology_resync: float
     worker_poll: float
 
@@ -221,6 +227,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             drivers=tuple(name for name in list_driver_paths() if name not in DRIVERS),
             history=flags.history,
             history_sessions=flags.history_sessions,
+            packed_storage=flags.packed_storage,
             resync_s=flags.topology_resync,
             worker_poll_s=flags.worker_poll,
             preflight_s=preflight_interval,

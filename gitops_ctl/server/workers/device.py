@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.names import ENV_PACKED_STORAGE
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
@@ -34,6 +35,7 @@ class WorkerPod:
     """The fields of a worker's Pod that are needed to run it as a local process.
 
     `account` is its ServiceAccount, `digest` the digest of its Pod template, and `options` the flags in its arguments.
+    `packs` says that its environment turns packed storage on.
     """
 
     name: str
@@ -42,6 +44,7 @@ class WorkerPod:
     digest: str
     node: str = ""
     options: tuple[str, ...] = ()
+    packs: bool = False
 
 
 async def find_worker_pod(client: KubeClient, *, namespace: str, plane: str) -> WorkerPod | None:
@@ -90,6 +93,7 @@ def parse_pod(obj: JsonObject) -> WorkerPod:
     arguments = [
         str(argument) for item in get_objects(obj, "spec", "containers") for argument in get_list(item, "args")
     ]
+    variables = [entry for item in get_objects(obj, "spec", "containers") for entry in get_objects(item, "env")]
     return WorkerPod(
         name=get_str(meta, "name"),
         uid=get_str(meta, "uid"),
@@ -97,6 +101,7 @@ def parse_pod(obj: JsonObject) -> WorkerPod:
         digest=get_str(meta, "annotations", WORKER_TEMPLATE_DIGEST),
         node=get_str(obj, "spec", "nodeName"),
         options=tuple(argument for argument in arguments if argument.startswith("--")),
+        packs={"name": ENV_PACKED_STORAGE, "value": "true"} in variables,
     )
 
 
@@ -171,4 +176,5 @@ class WorkerHost:
             *self.options[plane],
         )
         log = self.home / f"logs/worker-{plane}.log"
-        return ProcessSpec(f"worker-{plane}", argv, log, self.environment, grace_s=30.0)
+        environment = {**self.environment, ENV_PACKED_STORAGE: "true" if pod.packs else "false"}
+        return ProcessSpec(f"worker-{plane}", argv, log, environment, grace_s=30.0)

@@ -35,6 +35,7 @@ from gitops_ctl.kube.errors import (
     NamespaceMissing,
     ServerRefused,
 )
+from gitops_ctl.kube.packed_config import get_packed_text
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.sync.apply.create_hooks import get_create_hook, prepare_existing_object, prepare_new_object
 from gitops_ctl.sync.apply.decryption import SecretDecryptor
@@ -67,6 +68,7 @@ from gitops_ctl.sync.model import (
     LiveView,
     OwnerId,
 )
+from gitops_ctl.sync.packing import PLAIN, StoredSource, choose_form, is_device_config, read_stored_source
 from gitops_ctl.sync.prune.plan import get_propagation
 
 NOT_SERVED_DELAYS_S: Final = (0.05, 0.1, 0.2, 0.4, 0.8)
@@ -195,6 +197,7 @@ class _ApplyAttempt:
     target: ApplyTarget
     took_from: tuple[str, ...] = field(default=())
     response: JsonObject = field(default_factory=dict)
+    source: StoredSource = PLAIN
 
     async def apply(self) -> ApplyResult:
         desired = self.action.desired
@@ -203,6 +206,9 @@ class _ApplyAttempt:
             # The kind was registered during this reconcile. The next one will resolve the correct object ID.
             text = "its kind was just found to be cluster-scoped"
             return _hold(self.action, ErrorCode.KIND_NOT_SERVED, text, retry=True)
+        if is_device_config(desired.id) and get_packed_text(desired.manifest):
+            # The workers would unpack what the trust policy has not seen.
+            return _hold(self.action, ErrorCode.RULE, "Git has its source packed; commit the data itself")
         path = resource.path(desired.id.namespace, desired.id.name)
 
         if self.action.read_first or desired.mode is ApplyMode.IF_NOT_PRESENT:
@@ -211,6 +217,7 @@ class _ApplyAttempt:
                 return skipped
 
         await self._run_create_hook(path)
+        self.source = await self._find_source(path)
         if not desired.ignore_rules:
             return await self._send_and_take_over(path, desired.build_body(), resource)
 
@@ -237,6 +244,12 @@ class _ApplyAttempt:
         if live.owner == desired.owner.format_annotation(desired.id):
             return ApplyResult(self.action, live)
         return ApplyResult(self.action)
+
+    async def _find_source(self, path: str) -> StoredSource:
+        """Return how the source of a device configuration is stored. Read the object if no informer has shown it."""
+        if self.action.source is not None or not is_device_config(self.action.id):
+            return self.action.source or PLAIN
+        return read_stored_source(await self.target.client.find(path, account=self.target.account) or EMPTY)
 
     async def _read_ignored_fields(self, path: str) -> tuple[JsonObject | None, JsonObject]:
         """Return the live object, or None, and an apply body that leaves the fields in `spec.ignoreFields` alone."""
@@ -333,6 +346,7 @@ class _ApplyAttempt:
         client = self.target.client
         account = self.target.account
         send = partial(client.apply, path, manager=manager, force=force, account=account)
+        body = choose_form(body, self.source)
 
         for wait_s in (*NOT_SERVED_DELAYS_S, 0.0):
             try:
@@ -425,6 +439,7 @@ class _ApplyAttempt:
             )
 
         await self._run_create_hook(path)
+        self.source = PLAIN
         response = await self._send(path, body)
         return ApplyResult(self.action, build_view(response), recreated=uid)
 

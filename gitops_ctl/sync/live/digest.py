@@ -28,6 +28,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.model import PLAIN_LIFECYCLE, KeepMarker, LiveView, ObjectLifecycle, short_digest
+from gitops_ctl.sync.packing import read_stored_source
 
 FORMER_MANAGERS: Final = frozenset(
     {"kustomize-controller", "helm-controller", "helm", "argocd-controller", "argocd-application-controller"}
@@ -159,6 +160,7 @@ def build_view(obj: JsonObject) -> LiveView:
         role=role,
         lifecycle=read_lifecycle(metadata, our_fields=fields),
         former_tools=_list_former_tools(metadata),
+        source=read_stored_source(obj),
     )
 
 

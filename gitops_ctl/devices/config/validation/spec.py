@@ -6,7 +6,7 @@ from ipaddress import ip_address, ip_network
 from typing import Final
 
 from gitops_ctl.api.cisco.network_checks import MAX_PINGS, ChangeGroup, Expectation
-from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, PACKED_KEY
 from gitops_ctl.api.view import get_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
@@ -44,6 +44,10 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
         message, _, hint = problem.partition("; ")
         return [ObjectDiagnostic(ErrorCode.RULE, message, "/spec/driver", hint or "change the kind")]
     configuration = get_inline(config)
+    if PACKED_KEY in configuration:
+        message = "a packed source cannot be reviewed, so only the cluster may have one"
+        hint = "write the data itself; `gitops-ctl nac resolve` does that"
+        return [ObjectDiagnostic(ErrorCode.RULE, message, f"{_INLINE}/{PACKED_KEY}", hint)]
     pointers = [ref.pointer for ref in config.spec.secret_refs]
     secrets = frozenset(pointers)
     profile = read_profile(driver, get_json(config.spec.yang_profile))

@@ -18,6 +18,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.devices.config.objects import fetch_config, view_config
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.packed_config import get_stored, unpack_config
 from gitops_ctl.kube.runtime.expectations import has_reached
 
 _CACHE_BYTES: Final = 8 * 2**20
@@ -54,7 +55,7 @@ class ConfigReader:
 
     def note_event(self, obj: JsonObject) -> None:
         """Keep an object that the watch delivered."""
-        data = zlib.compress(msgspec.json.encode(strip_managed_fields(obj)), 1)
+        data = zlib.compress(msgspec.json.encode(strip_managed_fields(get_stored(obj))), 1)
         config = view_config(obj)
         packed = _PackedConfig(config.metadata.resource_version, data)
         self._watched.put((config.kind, NamespacedName.from_object(obj)), packed, weight=len(data))
@@ -81,8 +82,7 @@ class ConfigReader:
         version, data = self._get_watched(key) if self._is_watched(key) else _NOT_WATCHED
         if version in ("", unless_version) or not has_reached(version, target=self._known.get(key, version)):
             return None
-        result: JsonObject = msgspec.json.decode(zlib.decompress(data))
-        return result
+        return unpack_config(msgspec.json.decode(zlib.decompress(data)))
 
     async def fetch(self, key: NamespacedName) -> JsonObject | None:
         """Read the object from the API server."""

@@ -16,6 +16,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import Grant, IOSXEConfigStatus
 from gitops_ctl.api.names import (
     ANNOTATION_TAKES_OVER,
     FIELD_MANAGER_DEVICE_WORKER,
+    PACKED_KEY,
     REQUEST_FOR_SECRET,
     REQUEST_NOT_COMPARED,
     REQUEST_WITHOUT_RETRY,
@@ -32,12 +33,20 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver, read_status_profile
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, get_driver_name, get_inline, view_config
+from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.events import list_events
-from gitops_ctl.devices.config.worker.model import Readiness
+from gitops_ctl.devices.config.worker.model import ConfigBlocked, Readiness
+from gitops_ctl.devices.config.worker.packing import (
+    DAMAGED_SOURCE,
+    announce_packing,
+    build_history_patch,
+    is_packing_enabled,
+)
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.status import set_readiness
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.kube.packed_config import has_packed_history
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
 from gitops_ctl.kube.write_holds import fetch_hold
@@ -70,11 +79,13 @@ class ConfigStore:
         self.uid = config.metadata.uid
         self.generation = config.metadata.generation
         self.spec = config.spec
-        self.inline = get_inline(view)
+        self._inline = get_inline(view)
         self.status = self._stored = config.status
         self.request = self._first_request = get_reconcile_request(obj)
         self._handled_request = config.status.last_handled_reconcile_at
         self._metadata = view.metadata
+        self._packs = is_packing_enabled()
+        self._has_packed_history = has_packed_history(obj)
         self._deps = deps
         self._reader = reader
         self._client = deps.worker.client
@@ -83,6 +94,13 @@ class ConfigStore:
         self._has_step_file = False
         self.is_request_postponed = False
         """A requested retry has met a busy device, and stays open for the next reconcile."""
+
+    @property
+    def inline(self) -> JsonObject:
+        """The device's data. Raises ConfigBlocked if it is stored packed, and cannot be unpacked."""
+        if PACKED_KEY in self._inline:
+            raise ConfigBlocked(ConfigReason.CONFIGURATION_INVALID, DAMAGED_SOURCE)
+        return self._inline
 
     @property
     def reference(self) -> str:
@@ -167,7 +185,9 @@ class ConfigStore:
         """Return `status` with this phase and these conditions for the generation that was read."""
         release = "" if describe_unusable_driver(self.driver) else status.device_release
         note = build_profile(self.driver, release).release_note if release else ""
-        return set_readiness(status, readiness, self.generation, self._client.clock.wall(), note)
+        now = self._client.clock.wall()
+        reported = set_readiness(status, readiness, self.generation, now, note)
+        return announce_packing(reported, earlier=status, now=now) if self._packs else reported
 
     def build_report(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
         """Return `status` with the phase and conditions of `readiness`, and the `requested-at` request marked handled.
@@ -271,7 +291,9 @@ class ConfigStore:
         Until the reply arrives, cached copies of the object are not trusted, because the write may have landed.
         """
         old = self._stored
-        if not (patch := build_status_patch(old, status)):
+        patch = build_status_patch(old, status)
+        patch = {**patch, **build_history_patch(old, status, packs=self._packs, is_packed=self._has_packed_history)}
+        if not patch:
             return
         path = DEVICE_CONFIGS[self.kind].path(*self.key)
         read = Precondition(self.uid, self._version if exclusive else None)
@@ -308,6 +330,7 @@ class ConfigStore:
         self.status = self.status.model_copy(update={"grant": stored.grant})
         self.request = get_reconcile_request(obj)
         self._metadata = view_config(obj).metadata
+        self._has_packed_history = has_packed_history(obj)
 
     def _emit_events(self, old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> None:
         gvk = DEVICE_CONFIGS[self.kind].gvk

@@ -11,6 +11,7 @@ from typing import Final
 
 from gitops_ctl.api.names import (
     ENV_DRIVERS,
+    ENV_PACKED_STORAGE,
     HISTORY_IMPORT_SECRET,
     HISTORY_LOCAL,
     HISTORY_OFF_OPTION,
@@ -350,7 +351,7 @@ def pod_template(
             *arguments,
         ],
         **build_probes(),
-        "env": _build_env(tenant, digest, options),
+        "env": _build_env(tenant, plane, digest, options),
         "securityContext": {
             "allowPrivilegeEscalation": False,
             "readOnlyRootFilesystem": True,
@@ -422,13 +423,16 @@ def _build_storage(
     return mounts, volumes, arguments
 
 
-def _build_env(tenant: WorkerNamespace, digest: str, options: ManagedTopologyOptions) -> list[JsonValue]:
+def _build_env(tenant: WorkerNamespace, plane: Plane, digest: str, options: ManagedTopologyOptions) -> list[JsonValue]:
     drivers = [{"name": ENV_DRIVERS, "value": ",".join(options.drivers)}] if options.drivers else []
+    packs = options.packed_storage and plane is Plane.NETWORK
+    packing = [{"name": ENV_PACKED_STORAGE, "value": "true"}] if packs else []
     carried = [{"name": names.ENV_WORKER_TEMPLATE_DIGEST, "value": digest}] if digest else []
     return [
         {"name": names.ENV_MANAGED_TOPOLOGY, "value": "true"},
         {"name": names.ENV_WORKER_NAMESPACE, "value": tenant.namespace},
         *drivers,
+        *packing,
         *carried,
     ]
 
