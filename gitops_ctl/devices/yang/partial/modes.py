@@ -63,7 +63,8 @@ class CommandModes:
     """Decides which nodes of a driver's schema are one command.
 
     Cisco publishes its models without the marks of the command line. So each list entry and each presence container
-    counts as one command, unless the tables map a list below it. A mode that is missing here is only imported less often.
+    counts as one command, unless the tables map a list below it. If a mode is missing here, one line without a key
+    keeps the whole mode from being imported.
 
     Attributes:
         modes: further nodes that hold several commands, as `parent/name`. Either part may be `*`.
