@@ -34,6 +34,7 @@ from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, log, table
 from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth
+from tools.bench.fleet_storage import measure_first_comparison, measure_packed_change, measure_stacks
 from tools.bench.history import measure_history
 from tools.bench.image_size import measure_image_size
 from tools.bench.image_transfer import measure_image_transfer
@@ -41,7 +42,7 @@ from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.netconf_apply import measure_apply
 from tools.bench.network_checks import measure_network_check
-from tools.bench.onboarding import measure_onboarding
+from tools.bench.onboarding import measure_fleet_commit, measure_onboarding
 from tools.bench.proposal import measure_opening
 from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
@@ -202,6 +203,24 @@ async def fleet_ports(report: Report, sizes: Sizes, directory: Path) -> None:
     )
 
 
+async def fleet_packed(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_packed_change, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
+
+
+async def stacks(report: Report, sizes: Sizes, directory: Path, *, is_packed: bool) -> None:
+    await asyncio.to_thread(
+        measure_stacks, directory, report, devices=sizes.of(50), rounds=sizes.rounds, is_packed=is_packed
+    )
+
+
+async def first_comparison(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_first_comparison, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
+
+
+async def fleet_commit(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_fleet_commit, directory, report, devices=sizes.of(2000), rounds=sizes.rounds)
+
+
 async def campus(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_campus, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
 
@@ -272,6 +291,11 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "history": history,
     "search": search,
     "fleet-change": fleet_change,
+    "fleet-packed": fleet_packed,
+    "stacks": partial(stacks, is_packed=False),
+    "stacks-packed": partial(stacks, is_packed=True),
+    "first-comparison": first_comparison,
+    "fleet-commit": fleet_commit,
     "fleet-ports": fleet_ports,
     "fleet-growth": partial(fleet_growth, 20),
     "campus": campus,

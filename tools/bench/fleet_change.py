@@ -27,6 +27,8 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
+from gitops_ctl.kube.packed_config import pack_history
+
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_HISTORY_ENTRIES
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CHECKING_RESOLVED_FILES, SYSTEM_NAMESPACE
 from gitops_ctl.devices.model.names import POLICY_KEY
@@ -162,8 +164,9 @@ def describe_request(entry: Mapping[str, Any]) -> str:
 class Product:
     """The server, and an administrator who commits changes."""
 
-    def __init__(self, server: Server, fleet: SwitchFleet) -> None:
+    def __init__(self, server: Server, fleet: SwitchFleet, *, is_packed: bool = False) -> None:
         self.server = server
+        self._is_packed = is_packed
         self._fleet = fleet
         self._ports = fleet.get_ports()
         self.audit = AuditTail(server.directory.logs / "audit.log")
@@ -195,7 +198,10 @@ class Product:
         self.server.patch_object(_ADMISSION, {"data": {"writers": f"{writers}\ngitops-ctl:admin"}})
         with closing(self.server.build_connection()) as connection:
             for config in self.server.list_objects(IOSXE_CONFIG.path()):
-                block_until(partial(_fill_history, connection, config), what="the admission policy has the new writer")
+                block_until(
+                    partial(_fill_history, connection, config, is_packed=self._is_packed),
+                    what="the admission policy has the new writer",
+                )
         self.server.patch_object(_ADMISSION, {"data": {"writers": writers}})
         self._wait_until_in_sync()
         log("their histories are full")
@@ -210,16 +216,16 @@ class Product:
         pids = {name: status["pid"] for name, status in self.server.wait_for_state().processes.items()}
         pids["switches"] = self._fleet.get_pid()
         log(f"pushing {(what := describe_change(change, len(self._ports)))}")
-        before = _read_cpu(pids)
+        before = read_cpu(pids)
         began = time.time()
         self._push()
         while self._fleet.count_saved() < len(self._ports):
             self._follow_audit(began)
-        until_saved_s = sum(used - before[name] for name, used in _read_cpu(pids).items())
+        until_saved_s = sum(used - before[name] for name, used in read_cpu(pids).items())
         total_s = max(self._fleet.collect_times()["save-config"]) - began
         log(f"{what}: the last save came after {total_s:.1f} s, and {until_saved_s:.0f} s of CPU")
         self._wait_until_in_sync()
-        used_s = {name: round(used - before[name], 2) for name, used in _read_cpu(pids).items()}
+        used_s = {name: round(used - before[name], 2) for name, used in read_cpu(pids).items()}
         outcome = build_outcome(self._fleet, change, began=began, used_s=used_s)
         outcome.cpu_until_saved_s = until_saved_s
         for entry in self.entries:
@@ -274,16 +280,18 @@ class Product:
             is_checking = CHECKING_RESOLVED_FILES in json.dumps(self.server.list_objects(GIT_SOURCE.path()))
             # The list of a large fleet takes the API server seconds.
             configs = [] if is_checking else self.server.list_objects(IOSXE_CONFIG.path())
-            if sum(map(_is_enforced, configs)) == len(self._ports):
+            stored = (config for config in configs if _has_packed_source(config) is self._is_packed)
+            if sum(map(_is_enforced, stored)) == len(self._ports):
                 return
             time.sleep(0 if is_checking else len(self._ports) / 100)
 
 
-def _fill_history(connection: HTTPSConnection, config: Any) -> bool:
+def _fill_history(connection: HTTPSConnection, config: Any, *, is_packed: bool) -> bool:
     grant = config["status"]["grant"]
     write = {name: grant[name] for name in ("generation", "commit", "signer")}
     write |= {"at": grant["since"], "trigger": "Change", "result": "Applied", "reason": "Applied"}
-    patch = {"status": {"history": [write | {"counts": {"create": 1}}] * MAX_HISTORY_ENTRIES}}
+    history = [write | {"counts": {"create": 1}}] * MAX_HISTORY_ENTRIES
+    patch = {"status": pack_history(history) if is_packed else {"history": history}}
     path = f"{IOSXE_CONFIG.path(NAMESPACE, config['metadata']['name'])}/status"
     connection.request("PATCH", path, json.dumps(patch), {"Content-Type": "application/merge-patch+json"})
     response = connection.getresponse()
@@ -291,13 +299,17 @@ def _fill_history(connection: HTTPSConnection, config: Any) -> bool:
     return response.status == 200
 
 
-def _read_cpu(pids: Mapping[str, int]) -> dict[str, float]:
+def read_cpu(pids: Mapping[str, int]) -> dict[str, float]:
     """The scheduler ends by itself once the worker's Pod runs."""
     return {name: cpu_s(pid) for name, pid in pids.items() if is_running(pid)}
 
 
 def _is_policy(config_map: Any) -> bool:
     return _POLICY.endswith(f"/{config_map['metadata']['name']}")
+
+
+def _has_packed_source(config: Any) -> bool:
+    return "$packed" in config["spec"]["source"]["inline"]
 
 
 def _is_enforced(config: Any) -> bool:
@@ -307,10 +319,13 @@ def _is_enforced(config: Any) -> bool:
 
 
 @contextmanager
-def start_product(directory: Path, fleet: SwitchFleet, *, is_fresh: bool = False) -> Iterator[Product]:
+def start_product(
+    directory: Path, fleet: SwitchFleet, *, is_fresh: bool = False, is_packed: bool = False
+) -> Iterator[Product]:
     """Yield the product once it is idle and every switch is in sync. `is_fresh` leaves it as `onboard` made it."""
-    with run_server(directory, options=("--audit",)) as server:
-        product = Product(server, fleet)
+    options = ("--audit", "--packed-storage") if is_packed else ("--audit",)
+    with run_server(directory, options=options) as server:
+        product = Product(server, fleet, is_packed=is_packed)
         try:
             if not is_fresh:
                 product.open_budgets()
@@ -384,8 +399,10 @@ def report_outcomes(
         print(f"{total:7} {total / devices:6.2f}  {name}", file=sys.stderr)
 
 
-def measure_product(directory: Path, fleet: SwitchFleet, variants: Sequence[Sequence[Change]]) -> list[list[Outcome]]:
-    with start_product(directory, fleet) as product:
+def measure_product(
+    directory: Path, fleet: SwitchFleet, variants: Sequence[Sequence[Change]], *, is_packed: bool = False
+) -> list[list[Outcome]]:
+    with start_product(directory, fleet, is_packed=is_packed) as product:
         return [[product.apply(change) for change in changes] for changes in variants]
 
 
@@ -429,6 +446,9 @@ def measure_fleet_change(
 
             careful = list_totals(repeat(changes, partial(with_nornir, CAREFUL_SCRIPT)))
             report.add(Figure("the same", "s", totals, careful, "careful Nornir", target=ahead if is_slow else None))
+
+            widest = list_totals(repeat(changes, partial(with_nornir, CAREFUL_SCRIPT, threads=_MAX_UNAVAILABLE)))
+            report.add(Figure("the same", "s", totals, widest, f"careful Nornir with {_MAX_UNAVAILABLE} threads"))
 
             if has_ansible and changes is planned[0]:
                 ansible = repeat(changes[:1], partial(apply_with_ansible, directory, install_environment(ANSIBLE)))

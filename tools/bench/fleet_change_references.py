@@ -13,8 +13,16 @@ from tools.bench.fleet_change_switches import Change, SwitchFleet
 from tools.bench.netconf_apply import run_playbook
 from tools.peers.environments import NORNIR, install_environment
 
-FORKS = 20
-"""As many as Nornir has threads by default. Ansible's own default is five."""
+THREADS = 20
+"""Nornir's default."""
+FORKS = THREADS
+"""Ansible's own default is five."""
+
+_RUN = """
+import sys
+runner = dict(plugin="threaded", options=dict(num_workers=int(sys.argv[1])))
+InitNornir(runner=runner, logging=dict(enabled=False)).run(configure).raise_on_error()
+"""
 
 PLAIN_SCRIPT = f"""
 from ncclient import manager
@@ -27,7 +35,7 @@ def configure(task):
             session.edit_config(target="candidate", config=host["config"])
             session.commit()
         session.dispatch(to_ele('<save-config xmlns="{CISCO_IA}"/>'))
-InitNornir(logging=dict(enabled=False)).run(configure).raise_on_error()
+{_RUN}
 """
 
 CAREFUL_SCRIPT = f"""
@@ -57,7 +65,7 @@ def configure(task):
                 raise RuntimeError("the read-back lacks the change, so it is not confirmed")
             session.commit()
         session.dispatch(to_ele('<save-config xmlns="{CISCO_IA}"/>'))
-InitNornir(logging=dict(enabled=False)).run(configure).raise_on_error()
+{_RUN}
 """
 
 
@@ -68,7 +76,9 @@ def install_nornir() -> Path:
     return environment
 
 
-def apply_with_nornir(directory: Path, environment: Path, script: str, fleet: SwitchFleet, change: Change) -> None:
+def apply_with_nornir(
+    directory: Path, environment: Path, script: str, fleet: SwitchFleet, change: Change, *, threads: int = THREADS
+) -> None:
     username, password = fleet.get_login()
     login = {"hostname": "127.0.0.1", "username": username, "password": password}
     hosts = {
@@ -76,7 +86,7 @@ def apply_with_nornir(directory: Path, environment: Path, script: str, fleet: Sw
         for name, port in fleet.get_ports().items()
     }
     (directory / "hosts.yaml").write_text(json.dumps(hosts))
-    subprocess.run([environment / "bin" / "python", "-c", script], cwd=directory, env={}, check=True)
+    subprocess.run([environment / "bin" / "python", "-c", script, str(threads)], cwd=directory, env={}, check=True)
 
 
 def apply_with_ansible(directory: Path, environment: Path, fleet: SwitchFleet, change: Change) -> None:

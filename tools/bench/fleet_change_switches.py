@@ -66,14 +66,16 @@ class _TimedRequests(deque[str]):
 
 
 class SwitchFleet:
-    """Access switches of 48 ports and 50 VLANs, in equal shares of every supported release."""
+    """Access switches with 50 VLANs and 48 ports in each stack member, in equal shares of every supported release."""
 
-    def __init__(self, size: int, cables: Sequence[tuple[int, int]]) -> None:
+    def __init__(self, size: int, cables: Sequence[tuple[int, int]], members: int) -> None:
         """`cables` join the switches with these numbers, on their first free ports. Then all of them run LLDP."""
         _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
         self._server = SwitchServer().__enter__()
-        self._switches = [build_switch(number, release) for number, release in zip(range(size), cycle(RELEASES))]
+        self._switches = [
+            build_switch(number, release, members=members) for number, release in zip(range(size), cycle(RELEASES))
+        ]
         free_ports = [(f"GigabitEthernet1/0/{port}" for port in count(1)) for _ in self._switches]
         for near, far in cables:
             connect_devices(self._switches[near], next(free_ports[near]), self._switches[far], next(free_ports[far]))
@@ -153,7 +155,7 @@ _FleetProcess.register("SwitchFleet", SwitchFleet)
 
 
 @contextmanager
-def serve_switches(size: int, cables: Sequence[tuple[int, int]] = ()) -> Iterator[SwitchFleet]:
+def serve_switches(size: int, cables: Sequence[tuple[int, int]] = (), *, members: int = 1) -> Iterator[SwitchFleet]:
     """Yield a proxy of the fleet."""
     with _FleetProcess(ctx=get_context("spawn")) as process:
-        yield process.SwitchFleet(size, cables)
+        yield process.SwitchFleet(size, cables, members)

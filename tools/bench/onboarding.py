@@ -3,6 +3,7 @@
 The switches are served by this process. Each side is a new process, and its time includes its start.
 """
 
+import json
 import os
 import shutil
 import subprocess
@@ -15,6 +16,7 @@ from pathlib import Path
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.state import new_member
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
 from tools.bench.figures import Figure, Report, Target
 
@@ -45,15 +47,17 @@ with ThreadPoolExecutor(32) as pool:
 """
 
 
-def build_switch(number: int, release: str) -> SimulatedSwitch:
-    """An access switch with 50 VLANs and 48 ports, whose descriptions and VLANs differ from those of the others."""
+def build_switch(number: int, release: str, *, members: int = 1) -> SimulatedSwitch:
+    """An access switch with 50 VLANs and 48 ports in each stack member. Its descriptions and VLANs are its own."""
     switch = SimulatedSwitch(f"sw{number}", serial=f"FOC{number:08}", release=release)
+    switch.operational["members"] = [new_member(f"FOC{n}{number:07}", number=n) for n in range(2, members + 1)]
     vlans = "".join(f'<vlan-list xmlns="{_MODELS}vlan"><id>{n}</id><name>v{n}</name></vlan-list>' for n in _VLANS)
     ports = "".join(
-        f"<GigabitEthernet><name>1/0/{port}</name><description>sw{number} port {port}</description>"
+        f"<GigabitEthernet><name>{member}/0/{port}</name><description>sw{number} port {port}</description>"
         f'<switchport-config><switchport><mode xmlns="{_MODELS}switch"><access/></mode>'
         f'<access xmlns="{_MODELS}switch"><vlan><vlan>{_VLANS[(number + port) % len(_VLANS)]}</vlan></vlan></access>'
         "</switchport></switchport-config></GigabitEthernet>"
+        for member in range(1, members + 1)
         for port in _PORTS
     )
     switch.edit(f"<vlan>{vlans}</vlan><interface>{ports}</interface>")
@@ -69,14 +73,44 @@ def _run_python(directory: Path, environment: Mapping[str, str], *arguments: str
     return time.monotonic() - began
 
 
+def _list_switches(server: SwitchServer, devices: int) -> list[str]:
+    """Serve the switches, and return the user name and the devices as arguments."""
+    switches = [build_switch(number, release) for number, release in zip(range(devices), cycle(RELEASES))]
+    return [server.username, *(f"{switch.name}=127.0.0.1:{server.add(switch).port}" for switch in switches)]
+
+
+def _build_environment(home: Path, server: SwitchServer) -> dict[str, str]:
+    homes = dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_CACHE_HOME"), str(home))
+    return {**os.environ, **homes, PASSWORD_VARIABLE: server.password}
+
+
+def measure_fleet_commit(directory: Path, report: Report, *, devices: int, rounds: int) -> None:
+    """Add one VLAN to the data of onboarded switches, and sign the commit. There is no cluster."""
+    checkout = directory / "network"
+    checkout.mkdir(parents=True)
+    with SwitchServer() as server:
+        environment = _build_environment(directory, server)
+        _run_python(checkout, environment, "-c", _ONBOARD, *_list_switches(server, devices))
+    commit = ("-m", "gitops_ctl", "commit", "--yes")
+    _run_python(checkout, environment, *commit, "--enforce")
+
+    times = []
+    for vlan in range(100, 100 + rounds):
+        added = {"vlan": {"vlans": [{"id": vlan, "name": f"v{vlan}"}]}}
+        data = {"iosxe": {"global": {"configuration": added}}}
+        (checkout / "data" / f"vlan-{vlan}.nac.yaml").write_text(json.dumps(data))
+        times.append(_run_python(checkout, environment, *commit))
+        changed = subprocess.check_output(["git", "diff", "--name-only", "HEAD~", "HEAD"], cwd=checkout)
+        assert len(changed.split()) == devices + 1
+    report.add(Figure(f"commit of one VLAN on {devices} devices", "s", tuple(times)))
+
+
 def measure_onboarding(directory: Path, report: Report, *, devices: int, rounds: int) -> None:
     checkout = directory / "network"
     times: dict[str, list[float]] = {"onboard": [], "read": [], "resolve": []}
     with SwitchServer() as server:
-        switches = [build_switch(number, release) for number, release in zip(range(devices), cycle(RELEASES))]
-        listed = [server.username, *(f"{switch.name}=127.0.0.1:{server.add(switch).port}" for switch in switches)]
-        homes = dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_CACHE_HOME"), str(directory))
-        environment = {**os.environ, **homes, PASSWORD_VARIABLE: server.password}
+        listed = _list_switches(server, devices)
+        environment = _build_environment(directory, server)
         for number in range(rounds):
             shutil.rmtree(checkout, ignore_errors=True)
             checkout.mkdir(parents=True)
