@@ -76,6 +76,9 @@ HISTORY_LOCAL: Final = "local"
 """The value of `--history` that keeps the history without a remote."""
 HISTORY_OFF_OPTION: Final = "off"
 """The value of `--history` that keeps none, also where it is on by default."""
+ACTIVITY_SECRET: Final = "gitops-ctl-worker-activity"  # noqa: S105  a name
+"""In a namespace with devices: the writes and checks that several network workers have under way."""
+
 LOGIN_RECORD_SECRET: Final = "gitops-ctl-failed-logins"  # noqa: S105  a name
 """In a namespace with devices: the failed logins of each account, which the workers and the commands share."""
 

@@ -31,6 +31,7 @@ from gitops_ctl.devices.access.netconf.device_sessions import MAX_CHECK_SESSIONS
 from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
+from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
 from gitops_ctl.devices.config.worker.step_records import StepFiles
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles
@@ -80,7 +81,7 @@ async def build_worker_context(
         lease_namespace=settings.lease_namespace or settings.namespace,
         intervals=build_intervals(settings),
         count_result=counted,
-        accounts=AccountGuard(client, settings.namespace, serves_all=settings.share.total == 1),
+        accounts=AccountGuard(client, settings.namespace, serves_all=settings.share.total == 1, share=settings.share),
     )
 
 
@@ -170,15 +171,17 @@ def _build_netconf_client(settings: DeviceWorkerSettings, max_sessions: int = MA
 def _build_history(settings: DeviceWorkerSettings, reader: SecretReader, clock: Clock) -> HistoryDependencies:
     from gitops_ctl.devices.config.history import queries, remote, repository, search  # noqa: PLC0415 - need libgit2
 
-    store = repository.HistoryRepository(settings.journal_dir / repository.DIRECTORY_NAME)
+    store = repository.HistoryRepository(settings.volume / repository.DIRECTORY_NAME)
     push = None
     if settings.history != HISTORY_LOCAL:
         push = remote.HistoryRemote(store, parse_url(settings.history, allow_file=True), reader).push
     netconf = _build_netconf_client(settings, settings.history_sessions)
+    # Of the workers that share a repository, only the first packs it.
+    is_packer = settings.shared_dir is None or settings.share.number == 1
     return HistoryDependencies(
         append=store.append,
         purge=store.purge_replaced,
-        pack=store.pack,
+        pack=store.pack if is_packer else None,
         list_outdated=store.list_outdated,
         rename=store.rename,
         import_pack=store.import_branches,
@@ -206,7 +209,9 @@ class NetworkPlane:
         deps = worker.deps
         key = MaskKeyFile(volume)
         self.worker = worker
-        self._sessions = DeviceSessions(netconf, deps.clock)
+        self._other_workers = OtherWorkers(deps.client, deps.namespace, deps.share) if deps.share.total > 1 else None
+        check_turns = self._other_workers.take_login_turn if self._other_workers else None
+        self._sessions = DeviceSessions(netconf, deps.clock, check_turns)
         self._key_copy = MaskKeyCopy(key, deps.client, deps.namespace)
         fetch_key = partial(fetch_shared_key, key, deps.client, deps.namespace)
         config_deps = ConfigWorkerDependencies(
@@ -223,6 +228,7 @@ class NetworkPlane:
             copy_mask_key=self._key_copy.update if deps.share.number == 1 else fetch_key,
             observe_write=metrics.observe_config_write,
             history=history,
+            other_workers=self._other_workers,
         )
         self.configs: ConfigWorker = ConfigWorker(config_deps)
         self._parts: list[NetworkWorker | ConfigWorker | DiagnosticsWorker | TelemetryWorker] = [worker, self.configs]
@@ -256,6 +262,8 @@ class NetworkPlane:
         background = [asyncio.create_task(self._share_key(), name="share the key")]
         if (accounts := self.worker.deps.accounts) is not None:
             background.append(asyncio.create_task(accounts.run(), name="accounts"))
+        if self._other_workers is not None:
+            background.append(asyncio.create_task(self._other_workers.run(), name="other workers"))
         try:
             await asyncio.gather(*tasks)
         finally:
@@ -295,9 +303,7 @@ def add_config_controller(
     )
     netconf = _build_netconf_client(settings, MAX_SESSIONS + MAX_CHECK_SESSIONS)
     commands = CommandClient(netconf.route) if isinstance(netconf, LabNetconfClient) else CommandClient()
-    plane = NetworkPlane(
-        worker, metrics, netconf=netconf, volume=settings.journal_dir, history=history, commands=commands
-    )
+    plane = NetworkPlane(worker, metrics, netconf=netconf, volume=settings.volume, history=history, commands=commands)
     source = subscribe_in_lab if settings.lab_switches else partial(subscribe, clock=worker.deps.clock)
     plane.add_telemetry(source, metrics)
     return plane

@@ -27,6 +27,7 @@ class DeviceWorkerSettings:
     read_only: bool = False
     template_digest: str
     journal_dir: Path
+    shared_dir: Path | None = None
     spool_dir: Path
     spool_limit: int = SPOOL_LIMIT
     image_dir: Path | None = None
@@ -45,3 +46,8 @@ class DeviceWorkerSettings:
     lab_switches: Path | None = None
     health_address: str = "127.0.0.1:0"
     metrics_address: str = ""
+
+    @property
+    def volume(self) -> Path:
+        """The directory for all that a network worker stores, apart from its claim journal."""
+        return self.shared_dir or self.journal_dir

@@ -275,6 +275,15 @@ rules:
 - apiGroups:
   - ''
   resourceNames:
+  - gitops-ctl-worker-activity
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
   - gitops-ctl-failed-logins
   resources:
   - secrets
@@ -379,6 +388,15 @@ rules:
   - ''
   resourceNames:
   - gitops-ctl-worker-key
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-worker-activity
   resources:
   - secrets
   verbs:
@@ -1113,6 +1131,19 @@ metadata:
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 type: gitops-ctl.dev/failed-logins
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: gitops-ctl-worker-activity
+  namespace: namespace-placeholder
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/part-of: gitops-ctl
+    app.kubernetes.io/managed-by: Helm
+type: gitops-ctl.dev/worker-activity
 ---
 apiVersion: v1
 kind: Secret

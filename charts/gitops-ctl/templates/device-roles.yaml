@@ -53,6 +53,7 @@ rules:
   (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxetelemetries/status") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create" "patch"))
   (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-key") "verbs" (list "get" "patch"))
+  (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-activity") "verbs" (list "get" "patch"))
   $logins
 }}
 {{- $workers := dict

@@ -307,6 +307,16 @@ metadata:
     {{- include "gitops-ctl.labels" $root | nindent 4 }}
 type: gitops-ctl.dev/failed-logins
 ---
+# Several network workers announce their writes and checks here, so that they can take turns.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: gitops-ctl-worker-activity
+  namespace: {{ . | quote }}
+  labels:
+    {{- include "gitops-ctl.labels" $root | nindent 4 }}
+type: gitops-ctl.dev/worker-activity
+---
 # The workers of one device namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

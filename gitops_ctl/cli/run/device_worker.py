@@ -99,6 +99,12 @@ def _parse_share(_context: click.Context, _option: click.Parameter, text: str) -
     help="Directory for the claim journal and the key that fingerprints secrets. Must be persistent.",
 )
 @click.option(
+    "--shared-dir",
+    type=click.Path(file_okay=False, path_type=Path),
+    help="Directory that the network workers of one machine share for the key, the history and the records of "
+    "writes, in place of --journal-dir; set on one server.",
+)
+@click.option(
     "--spool-dir",
     type=click.Path(file_okay=False, path_type=Path),
     default=Path("/var/cache/gitops-ctl/spool"),

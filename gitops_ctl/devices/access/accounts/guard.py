@@ -8,6 +8,7 @@ from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.access.accounts.member import Account, AccountMember
 from gitops_ctl.devices.access.accounts.store import AccountStore
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint
+from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.kube.client import KubeClient
 
 _POLL_S: Final = 3.0
@@ -22,12 +23,18 @@ class AccountGuard:
         check_device: called with the name of a device that should log in now.
     """
 
-    def __init__(self, client: KubeClient, namespace: str, *, serves_all: bool = False) -> None:
-        """Create the guard. `serves_all` says that this process serves every device of the namespace."""
+    def __init__(
+        self, client: KubeClient, namespace: str, *, serves_all: bool = False, share: WorkerShare | None = None
+    ) -> None:
+        """Create the guard. `serves_all` says that this process serves every device of the namespace.
+
+        A network worker also gives its `share`.
+        """
         self.check_device: Callable[[str], None] = lambda _device: None
         self._client = client
         self._namespace = namespace
         self._serves_all = serves_all
+        self._share = share or WorkerShare()
         self._accounts: dict[str, Account] = {}
 
     def protect(self, endpoint: SshEndpoint, *, is_new: bool | None = None) -> SshEndpoint:
@@ -71,6 +78,7 @@ class AccountGuard:
                 clock=self._client.clock,
                 namespace=self._namespace,
                 has_unknown_members=has_unknown_members,
+                share=self._share,
                 check_device=lambda device: self.check_device(device),  # noqa: PLW0108 - it is replaced later
             )
         return self._accounts[name]

@@ -25,6 +25,7 @@ from gitops_ctl.devices.access.accounts.record import Rejection, Trial, fingerpr
 from gitops_ctl.devices.access.accounts.store import REFRESH_S, AccountStore
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.credentials import Login
+from gitops_ctl.devices.model.identity import WorkerShare
 
 T = TypeVar("T")
 
@@ -39,6 +40,7 @@ class Account:
 
     Attributes:
         has_unknown_members: other processes serve other devices with this account.
+        share: the devices of this process, if it is one of several network workers. It reads others only for a check.
         check_device: called with the name of a device that should log in now.
         members: by the name of their device.
         proven: the passwords that have worked, each with the time at which its last successful login was sent.
@@ -53,6 +55,7 @@ class Account:
     clock: Clock
     namespace: str
     has_unknown_members: bool
+    share: WorkerShare
     check_device: Callable[[str], None]
     members: WeakValueDictionary[str, "AccountMember"] = field(default_factory=WeakValueDictionary)
     proven: dict[str, float] = field(default_factory=dict)
@@ -69,6 +72,18 @@ class Account:
         """True if there are failed logins, and the cause of each was undone."""
         failures = self.store.record.failures
         return bool(failures) and self.excused.issuperset(failures)
+
+    @property
+    def has_other_workers(self) -> bool:
+        return self.share.total > 1
+
+    @property
+    def is_just_accepted(self) -> bool:
+        """True if a login of this process, or a trial of another network worker, has succeeded a moment ago."""
+        if self.clock.boot_s() - self.accepted_s < _PROOF_S:
+            return True
+        accepted_at = self.store.record.accepted_at
+        return isinstance(accepted_at, float) and abs(self.clock.wall().timestamp() - accepted_at) < _PROOF_S
 
     def assign_second_try(self) -> str:
         """After one rejection, have the device checked that is most likely to accept. Return its name, or ""."""
@@ -88,7 +103,7 @@ class Account:
         ranks = {
             name: (member.password != failure.password, member.has_accepted)
             for name, member in self.members.items()
-            if (member.server, member.password) not in rejecting
+            if (member.server, member.password) not in rejecting and self.share.has(name)
         }
         if not ranks:
             return ""
@@ -209,7 +224,7 @@ class AccountMember:
         return bool(record.failures or record.list_password_failures(self.password))
 
     def _is_just_proven(self) -> bool:
-        return self.account.clock.boot_s() - self.account.accepted_s < _PROOF_S and not self._is_in_doubt()
+        return self.account.is_just_accepted and not self._is_in_doubt()
 
     def _choose_password(self) -> None:
         """During a password change, move on to the next password if other logins show that the present one is over."""
@@ -241,8 +256,8 @@ class AccountMember:
             self.was_held |= action is LoginAction.HOLD
             raise self._build_held_error()
 
-        # A healthy account costs no write.
-        turn.is_announced = self._is_in_doubt()
+        # A healthy account costs one worker no write. Several could each send a password that has just been changed.
+        turn.is_announced = self._is_in_doubt() or account.has_other_workers
         turn.trial = trial
         account.trials.add(trial)
         is_started = False
@@ -298,6 +313,10 @@ class AccountMember:
         account.proven[turn.password] = max(turn.sent_at, account.proven.get(turn.password, 0.0))
         account.new_passwords.discard(turn.password)
         account.store.change(lambda record: record.add_success(server, turn.password, turn.sent_at))
+        if turn.trial is not None and account.has_other_workers:
+            # The logins that wait in the other workers then need no trial of their own.
+            now = account.clock.wall().timestamp()
+            account.store.change(lambda record: record.note_accepted_trial(now))
 
     def _note_rejection(self, turn: LoginTurn) -> None:
         account = self.account

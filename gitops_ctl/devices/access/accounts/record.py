@@ -43,10 +43,14 @@ class Trial(msgspec.Struct, frozen=True):
 
 
 class AccountRecord(msgspec.Struct, frozen=True):
-    """The rejections and trials of an account, oldest first. Making the same change twice has no further effect."""
+    """The rejections and trials of an account, oldest first. Making the same change twice has no further effect.
+
+    `accepted_at` is when the last trial of one of several network workers was accepted.
+    """
 
     rejections: tuple[Rejection, ...] = ()
     trials: tuple[Trial, ...] = ()
+    accepted_at: float | msgspec.UnsetType = msgspec.UNSET
 
     @property
     def failures(self) -> list[Rejection]:
@@ -80,6 +84,9 @@ class AccountRecord(msgspec.Struct, frozen=True):
             elif item.server != server:
                 rejections.append(replace(item, counts_for_account=False, counts_for_password=False))
         return replace(self, rejections=tuple(rejections))
+
+    def note_accepted_trial(self, now: float) -> "AccountRecord":
+        return replace(self, accepted_at=now)
 
     def start_trial(self, trial: Trial) -> "AccountRecord":
         running = [item for item in self.trials if abs(trial.sent_at - item.sent_at) < TRIAL_LIMIT_S]

@@ -9,12 +9,14 @@
 A guest does not hold the lock, and never waits for a write. A ping gives its place up to one. A check opens a fourth
 session instead, so two neighbors that are written together can still ask each other. Guests take turns. An *urgent*
 one checks a change that is live. It goes first, and a slow guest that is not urgent gives its place up to it.
+
+Only checks log in to the device of another network worker. They take turns with the checks of all workers.
 """
 
 import asyncio
 import math
 from collections.abc import AsyncIterator, Callable
-from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Final
 from weakref import WeakValueDictionary
@@ -31,6 +33,9 @@ GUEST_GRACE_S: Final = 3.0
 URGENT_WAIT_S: Final = 20.0
 """How long a guest may go on while an urgent one waits. That is enough for a ping or a usual read."""
 _PLACES: Final = 2
+
+CheckTurns = Callable[[str, float], AbstractAsyncContextManager[None]]
+"""Waits at most some seconds for the checks of other workers to leave a device, and keeps them out for the block."""
 
 
 class SessionsTaken(BlockedError):
@@ -90,7 +95,8 @@ class _DevicePlaces:
 class DeviceSessions:
     """Opens the sessions of configuration and diagnostics within the limit."""
 
-    def __init__(self, client: NetconfSessionFactory, clock: Clock) -> None:
+    def __init__(self, client: NetconfSessionFactory, clock: Clock, check_turns: CheckTurns | None = None) -> None:
+        self._check_turns = check_turns
         self._client = client
         self._clock = clock
         self._devices: WeakValueDictionary[str, _DevicePlaces] = WeakValueDictionary()
@@ -127,11 +133,23 @@ class DeviceSessions:
     async def _open_for_guest(self, endpoint: SshEndpoint, guest: "_GuestSessions") -> AsyncIterator[NetconfSession]:
         places = self._get_places(endpoint)
         asked_s = self._clock.boot_s()
-        async with _admit_guest(places, endpoint.name, is_urgent=guest.is_urgent, is_check=guest.is_check):
+        async with (
+            _admit_guest(places, endpoint.name, is_urgent=guest.is_urgent, is_check=guest.is_check),
+            self._take_turn_among_workers(endpoint, guest, asked_s=asked_s),
+        ):
             guest.on_turn(self._clock.boot_s() - asked_s)
             place = self._check_places if guest.is_check else places.free
             async with place, self._client.session(endpoint) as session:
                 yield session
+
+    def _take_turn_among_workers(
+        self, endpoint: SshEndpoint, guest: "_GuestSessions", *, asked_s: float
+    ) -> AbstractAsyncContextManager[None]:
+        """Return the turn of a check. An urgent one cannot dismiss a slow guest of another worker, so it joins it."""
+        if self._check_turns is None or not guest.is_check:
+            return nullcontext()
+        limit_s = asked_s + URGENT_WAIT_S - self._clock.boot_s() if guest.is_urgent else math.inf
+        return self._check_turns(endpoint.name, limit_s)
 
     def _get_places(self, endpoint: SshEndpoint) -> _DevicePlaces:
         return self._devices.setdefault(endpoint.name, _DevicePlaces())

@@ -1,7 +1,7 @@
 """Clients and callbacks of the configuration worker."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Protocol
@@ -18,14 +18,16 @@ from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
 from gitops_ctl.devices.config.worker.network.live_writes import LiveWrites
+from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
 from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
 from gitops_ctl.devices.config.worker.network.site_maps import SiteMapBuilder
 from gitops_ctl.devices.config.worker.step_records import StepFiles
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles
 from gitops_ctl.devices.config.worker.undo import UndoFiles
-from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory
+from gitops_ctl.devices.model.neighbors import DeviceDirectory
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
+from gitops_ctl.devices.worker.network.other_devices import OtherDevices
 from gitops_ctl.kube.runtime.events import EventRecorder
 
 HistoryAnswerer = Callable[[HistoryQuery, Callable[[NamespacedName], bool]], HistoryAnswer]
@@ -51,8 +53,8 @@ class DeviceRegistry(Protocol):
         ...
 
     @property
-    def aliases(self) -> Mapping[str, DeviceAliases]:
-        """What each device of the namespace may announce, also those of other workers."""
+    def others(self) -> OtherDevices:
+        """The devices of the other network workers."""
         ...
 
     def list_served(self) -> list[tuple[str, JsonObject]]:
@@ -60,7 +62,11 @@ class DeviceRegistry(Protocol):
         ...
 
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
-        """Return the credentials and the lock of a device, or None if it does not exist."""
+        """Return the credentials and the lock of a device, or None if it does not exist or is another worker's."""
+        ...
+
+    def find_any_context(self, key: NamespacedName) -> DeviceContext | None:
+        """Like `find_context`, but also for the device of another worker, which may only be read."""
         ...
 
 
@@ -102,6 +108,7 @@ class ConfigWorkerDependencies:
         fetch_origins: returns what a device, given its name, takes from Secrets; raises GitopsError or ConfigBlocked.
         copy_mask_key: is awaited before each use of the key, to keep it in a Secret.
         observe_write: is called with the trigger, the result and the seconds of each transaction.
+        other_workers: None if the namespace has only this network worker.
     """
 
     devices: DeviceRegistry
@@ -119,6 +126,7 @@ class ConfigWorkerDependencies:
     takeovers: Takeovers
     neighbor_reads: SharedReads[NeighborAnswer | None] = field(default_factory=SharedReads)
     writes: LiveWrites = field(default_factory=LiveWrites)
+    other_workers: OtherWorkers | None = None
     site_maps: SiteMapBuilder = field(default_factory=SiteMapBuilder)
 
     @property

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager, nullcontext
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Final, TypeVar
@@ -27,6 +27,7 @@ from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ConfigSession,
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.drivers.registry import find_driver
+from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.worker.device_context import DeviceContext
 
@@ -205,44 +206,68 @@ class DeviceAccess:
 
 @asynccontextmanager
 async def access_device(
-    deps: ConfigWorkerDependencies, key: NamespacedName, *, driver_name: str = "", is_exclusive: bool = True
+    deps: ConfigWorkerDependencies, key: NamespacedName, *, driver_name: str = ""
 ) -> AsyncIterator[DeviceAccess]:
-    """Yield a `DeviceAccess` for a CiscoDevice, with its driver and its credentials.
+    """Yield a `DeviceAccess` for a CiscoDevice of this worker, with its driver and its credentials.
 
-    If `is_exclusive`, wait until nothing else in this worker talks to the device, and keep it so for the block. With a
-    `driver_name`, the device must have that driver.
+    Wait until nothing else in this worker talks to the device, and keep it so for the block. With a `driver_name`, the
+    device must have that driver.
 
     Raises:
-        ConfigBlocked: the device is gone, has an unsuitable driver or no usable credentials, or, if `is_exclusive`, is
-            being upgraded.
+        ConfigBlocked: the device is gone, has an unsuitable driver or no usable credentials, or is being upgraded.
     """
-    context = deps.devices.find_context(key)
-    missing = ConfigBlocked(
-        ConfigReason.DEVICE_NOT_FOUND,
-        f"CiscoDevice {key} does not exist, or is retired or released",
-        retry_s=CLUSTER_RETRY_S,
-    )
-    if context is None:
-        raise missing
-    async with context.lock if is_exclusive else nullcontext(), SessionKeeper(deps.netconf) as keeper:
-        device = context.device
-        if device is None or device.deleting or device.retired is not None:
-            raise missing
-        if is_exclusive and device.session is not None and device.session.phase != "Settled":
+    if (context := deps.devices.find_context(key)) is None:
+        raise _build_missing_error(key)
+    async with context.lock, SessionKeeper(deps.netconf) as keeper:
+        device = _require_device(context)
+        if device.session is not None and device.session.phase != "Settled":
             message = f"software upgrade {device.session.operation.name} holds the device"
             raise ConfigBlocked(
                 ConfigReason.UPGRADE_IN_PROGRESS, message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
             )
-        endpoint = await _load_endpoint(context, (device.uid, device.generation))
-        driver = find_driver(device.driver)
-        if driver is None or not driver.config_kind or driver_name not in ("", device.driver.upper()):
-            what = f"data for the driver {driver_name}" if driver_name else "gitops-ctl"
-            message = f"{what} cannot configure CiscoDevice {key}, whose driver is {device.driver or 'none'}"
-            raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, message, retry_s=CLUSTER_RETRY_S)
+        yield await _build_access(deps, context, device, keeper, driver_name=driver_name)
 
-        yield DeviceAccess(
-            deps, driver.load(CONFIG), context, endpoint, device.physical_identity, device.driver, keeper
-        )
+
+@asynccontextmanager
+async def access_neighbor(deps: ConfigWorkerDependencies, key: NamespacedName) -> AsyncIterator[DeviceAccess]:
+    """Yield a `DeviceAccess` for reading a CiscoDevice of any worker, without its lock.
+
+    Raises:
+        ConfigBlocked: the device is gone, or has an unsuitable driver or no usable credentials.
+    """
+    if (context := deps.devices.find_any_context(key)) is None:
+        raise _build_missing_error(key)
+    if not deps.worker.share.has(key.name):
+        # Only its own worker follows its Secrets, and an outdated password would count as a failed login.
+        with log_and_suppress(GitopsError, action="read the stored login", device=key.name):
+            await context.reload_credentials()
+
+    async with SessionKeeper(deps.netconf) as keeper:
+        yield await _build_access(deps, context, _require_device(context), keeper, driver_name="")
+
+
+def _require_device(context: DeviceContext) -> Device:
+    device = context.device
+    if device is None or device.deleting or device.retired is not None:
+        raise _build_missing_error(context.key)
+    return device
+
+
+def _build_missing_error(key: NamespacedName) -> ConfigBlocked:
+    message = f"CiscoDevice {key} does not exist, or is retired or released"
+    return ConfigBlocked(ConfigReason.DEVICE_NOT_FOUND, message, retry_s=CLUSTER_RETRY_S)
+
+
+async def _build_access(
+    deps: ConfigWorkerDependencies, context: DeviceContext, device: Device, keeper: SessionKeeper, *, driver_name: str
+) -> DeviceAccess:
+    endpoint = await _load_endpoint(context, (device.uid, device.generation))
+    driver = find_driver(device.driver)
+    if driver is None or not driver.config_kind or driver_name not in ("", device.driver.upper()):
+        what = f"data for the driver {driver_name}" if driver_name else "gitops-ctl"
+        message = f"{what} cannot configure CiscoDevice {context.key}, whose driver is {device.driver or 'none'}"
+        raise ConfigBlocked(ConfigReason.CREDENTIALS_UNUSABLE, message, retry_s=CLUSTER_RETRY_S)
+    return DeviceAccess(deps, driver.load(CONFIG), context, endpoint, device.physical_identity, device.driver, keeper)
 
 
 async def _load_endpoint(context: DeviceContext, device_version: tuple[str, int]) -> SshEndpoint:

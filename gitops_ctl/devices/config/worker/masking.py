@@ -169,7 +169,7 @@ class KnownSecretFiles:
             known = values + [value for value in known if value not in values][:MAX_FORMER_VALUES]
             try:
                 self._directory.mkdir(mode=0o700, exist_ok=True)
-                fresh = self._directory / ".new"
+                fresh = self._directory / f".{device[-200:]}"  # the workers of a server share the directory
                 fresh.write_text(mask.seal(msgspec.json.encode(known).decode()), encoding="ascii")
                 fresh.replace(self._directory / device)
             except OSError as error:

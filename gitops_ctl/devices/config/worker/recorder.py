@@ -377,7 +377,7 @@ class HistoryRecorder:
         former = key._replace(name=declared.annotations.get(ANNOTATION_RENAMED_FROM, "") if declared else "")
         if self._history.rename is None or not is_subdomain(former.name):
             return
-        namesake = context.device if (context := self._deps.devices.find_context(former)) else None
+        namesake = context.device if (context := self._deps.devices.find_any_context(former)) else None
         if namesake is None or namesake.physical_identity == device.physical_identity:  # else the name is in use again
             await self._deps.remember_secrets(key.name, await self._deps.remember_secrets(former.name, ()))
             await asyncio.to_thread(self._history.rename, former, key, self._worker.clock.wall())

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Final
 
-from gitops_ctl.api.names import CONFIG_GROUP, GROUP, LOGIN_RECORD_SECRET, WORKER_KEY_SECRET
+from gitops_ctl.api.names import ACTIVITY_SECRET, CONFIG_GROUP, GROUP, LOGIN_RECORD_SECRET, WORKER_KEY_SECRET
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -58,9 +58,11 @@ _KEY_RULE: Final = {
 """For backups, and optional too. Without `create`, which would let a worker ask for another account's token."""
 _LOGIN_RULE: Final = {**_KEY_RULE, "resourceNames": [LOGIN_RECORD_SECRET]}
 """For the count of failed logins, and optional too."""
+_ACTIVITY_RULE: Final = {**_KEY_RULE, "resourceNames": [ACTIVITY_SECRET]}
+"""For the turns between several network workers, and optional too."""
 _NAMED_RULES: Final = {
-    "network-management-read-only": (_KEY_RULE, _LOGIN_RULE),
-    "network-management-read-write": (_KEY_RULE, _LOGIN_RULE),
+    "network-management-read-only": (_KEY_RULE, _LOGIN_RULE, _ACTIVITY_RULE),
+    "network-management-read-write": (_KEY_RULE, _LOGIN_RULE, _ACTIVITY_RULE),
     "app-hosting-device-read": (_LOGIN_RULE,),
 }
 WORKER_PERMISSIONS: Final[Mapping[str, Permissions]] = MappingProxyType(

@@ -5,7 +5,7 @@ reports, but changes no device.
 """
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Final, Protocol
 
@@ -19,6 +19,7 @@ from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorke
 from gitops_ctl.devices.worker.network import rollout_requests
 from gitops_ctl.devices.worker.network.device_tasks import DeviceTasks
 from gitops_ctl.devices.worker.network.images import ImageChecker
+from gitops_ctl.devices.worker.network.other_devices import OtherDevices
 from gitops_ctl.devices.worker.watches import KeyedTasks
 from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE, Resource
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
@@ -61,6 +62,7 @@ class NetworkWorker:
         self._upgrade_tasks: KeyedTasks[NamespacedName] = KeyedTasks()
         self._aliases: dict[str, DeviceAliases] = {}
         self._directory: DeviceDirectory | None = None
+        self._others = OtherDevices(deps)
         self._images = ImageChecker(deps)
         self._changed = asyncio.Event()
         self._is_stopping = False
@@ -79,9 +81,9 @@ class NetworkWorker:
         return [tasks.context for tasks in self._devices.values()]
 
     @property
-    def aliases(self) -> Mapping[str, DeviceAliases]:
-        """What each device of the namespace may announce, also those of other workers."""
-        return self._aliases
+    def others(self) -> OtherDevices:
+        """The devices of the other network workers."""
+        return self._others
 
     @property
     def directory(self) -> DeviceDirectory:
@@ -98,6 +100,10 @@ class NetworkWorker:
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
         """Return the state of a CiscoDevice, or None if it does not exist, is another worker's, or was handed off."""
         return self._get_context(key) if _is_served(self._informers[DEVICE].cache.get(key)) else None
+
+    def find_any_context(self, key: NamespacedName) -> DeviceContext | None:
+        """Like `find_context`, but also for the device of another worker, which may only be read."""
+        return self.find_context(key) or self._others.find_context(key)
 
     def list_served(self) -> list[tuple[str, JsonObject]]:
         """Return the name and the object of each CiscoDevice that the worker serves."""
@@ -133,10 +139,10 @@ class NetworkWorker:
         """Return what the informer caches of an object: {} for another worker's device or upgrade.
 
         Other objects lose only `managedFields`. No selector can express a worker's share, so the watch delivers them
-        all. The aliases of every device are noted here, so that a check can name the neighbor of another worker.
+        all. Every device is noted here, so that a check can ask a neighbor that another worker serves.
         """
         if resource is DEVICE:
-            self._update_aliases(get_str(obj, "metadata", "name"), obj)
+            self._note_device(get_str(obj, "metadata", "name"), obj)
 
         path = ("spec", "deviceRef", "name") if resource is UPGRADE else ("metadata", "name")
         return strip_managed_fields(obj) if resource is ROLLOUT or self._deps.share.has(get_str(obj, *path)) else EMPTY
@@ -208,12 +214,19 @@ class NetworkWorker:
         if _is_served(old) != _is_served(new):
             self._changed.set()
         if new is None:
-            self._update_aliases(change.key.name, None)
+            self._note_device(change.key.name, None)
         if change.key in self._devices:
             self._devices[change.key].on_device_change()
         for device, task in self._upgrades.values():
             if device == change.key:
                 task.trigger()
+
+    def _note_device(self, name: str, device: JsonObject | None) -> None:
+        self._update_aliases(name, device)
+        if device is not None and _is_served(device) and not self._deps.share.has(name):
+            self._others.put(name, device)
+        else:
+            self._others.remove(name)
 
     def _update_aliases(self, name: str, device: JsonObject | None) -> None:
         """Have the directory built again only if a device's aliases change, because each network check needs it."""

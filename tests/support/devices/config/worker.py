@@ -19,10 +19,11 @@ from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.api.cisco.rollout import IOSXESoftwareRollout
 from gitops_ctl.api.cisco.telemetry import IOSXETelemetry
 from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.api.names import ACTIVITY_SECRET, ANNOTATION_REQUESTED_AT, WORKER_KEY_SECRET
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.device_worker import NetworkPlane
 from gitops_ctl.core.errors import ReplyLost, Unavailable
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.command_client import CommandReply
 from gitops_ctl.devices.access.images.spool import ImageSpool
@@ -33,7 +34,7 @@ from gitops_ctl.devices.access.rate_limiter import ConnectionSpacer
 from gitops_ctl.devices.config.history.queries import answer_query
 from gitops_ctl.devices.config.history.repository import DIRECTORY_NAME, HistoryRepository
 from gitops_ctl.devices.config.worker.dependencies import HistoryDependencies
-from gitops_ctl.devices.model.identity import mutation_lease_name
+from gitops_ctl.devices.model.identity import WorkerShare, mutation_lease_name
 from gitops_ctl.devices.worker.device_context import NetworkWorkerDependencies
 from gitops_ctl.devices.worker.identity import WorkerIdentity
 from gitops_ctl.devices.worker.network.worker import NetworkWorker
@@ -147,7 +148,10 @@ class ConfigRig:
         delays: how long the switch takes for the next request of a name.
         calls: the resource of every request to the cluster.
         written: the body of every write to the cluster.
+        workers: how many network workers the next `start` runs. They share a volume, as on a server.
     """
+
+    workers = 1
 
     def __init__(self, directory: Path, capabilities, release="17.18", platform="", driver="XE", history_sessions=None):
         self.driver = driver
@@ -182,10 +186,14 @@ class ConfigRig:
         self.counts_logins = False
         self.is_killed = False
         self.metrics = DeviceMetrics()
-        self._task = None
+        self._task: Any = None
+        self._other_tasks = []
+        self._running = 0
 
     async def create_device(self):
         await self.admin.create("/api/v1/namespaces", _build("v1", "Namespace", NAMESPACE))
+        for name in (ACTIVITY_SECRET, WORKER_KEY_SECRET) if self.workers > 1 else ():
+            await self.admin.create(SECRETS, _build("v1", "Secret", name))
         await self._register("FOC-1", DEVICE, "192.0.2.10", "login")
 
     async def add_switch(self, name, **options):
@@ -211,7 +219,14 @@ class ConfigRig:
 
     def start(self, *, read_only=False):
         self.is_killed = False
-        self._task = asyncio.create_task(self._work(read_only))
+        self._running = self.workers
+        shares = [WorkerShare(number + 1, self.workers) for number in range(self.workers)]
+        self._task, *self._other_tasks = (asyncio.create_task(self._work(read_only, share)) for share in shares)
+
+    async def stop_other_workers(self):
+        """End all workers but the first. Nothing more of them reaches the cluster."""
+        self._running = 1
+        await cancel_tasks(*self._other_tasks)
 
     def kill(self):
         """End the worker at this point, as a SIGKILL would: nothing more reaches the switch or the cluster."""
@@ -222,6 +237,7 @@ class ConfigRig:
     async def stop(self):
         self.is_killed = True
         self._task.cancel()
+        await self.stop_other_workers()
         with contextlib.suppress(asyncio.CancelledError):
             await self._task
 
@@ -230,9 +246,16 @@ class ConfigRig:
         await self.clock.sleep(after_s)
         self.start()
 
-    async def _work(self, read_only):
-        client = direct_client(self.api, component="worker", clock=self.clock, point=self._reach_cluster)
-        with contextlib.closing(ClaimJournal.open(self.directory, new_id=JOURNAL_ID)) as journal:
+    async def _work(self, read_only, share):
+        def reach_cluster(call, side):
+            if share.number > self._running:
+                raise asyncio.CancelledError
+            self._reach_cluster(call, side)
+
+        client = direct_client(self.api, component="worker", clock=self.clock, point=reach_cluster)
+        own = self.directory if share.number == 1 else self.directory / f"worker-{share.number}"
+        accounts = AccountGuard(client, NAMESPACE, serves_all=share.total == 1, share=share)
+        with contextlib.closing(ClaimJournal.open(own, new_id=JOURNAL_ID)) as journal:
             unused: Any = None
             this: Any = self
             equipment = NetworkWorkerDependencies(
@@ -241,15 +264,16 @@ class ConfigRig:
                 template_digest="sha256:" + "0" * 64,
                 secrets=SecretReader(client, namespace=NAMESPACE),
                 count_result=self.metrics.count,
-                accounts=AccountGuard(client, NAMESPACE, serves_all=True) if self.counts_logins else None,
+                share=share,
+                accounts=accounts if self.counts_logins else None,
                 netconf=this,
                 gnoi=unused,
                 sources=unused,
-                spool=ImageSpool(self.directory / "spool"),
+                spool=ImageSpool(own / "spool"),
                 new_id=lambda: JOURNAL_ID,
                 read_only=read_only,
             )
-            self.controller = NetworkWorker(equipment, executor=None)
+            controller = self.controller = NetworkWorker(equipment, executor=None)
             async with client:
                 history = None
                 if (limit := self._history_sessions) is not None:
@@ -265,11 +289,11 @@ class ConfigRig:
                         netconf=this,
                         max_subscriptions=limit,
                     )
-                self.plane = NetworkPlane(
-                    self.controller, self.metrics, netconf=this, volume=self.directory, history=history, commands=this
+                plane = self.plane = NetworkPlane(
+                    controller, self.metrics, netconf=this, volume=self.directory, history=history, commands=this
                 )
-                self.plane.add_telemetry(lambda target, request: self.samples(target, request), self.metrics)  # noqa: PLW0108  a test sets it later
-                await self.plane.run()
+                plane.add_telemetry(lambda target, request: self.samples(target, request), self.metrics)  # noqa: PLW0108  a test sets it later
+                await plane.run()
 
     @contextlib.asynccontextmanager
     async def session(self, endpoint):

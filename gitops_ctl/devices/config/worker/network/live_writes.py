@@ -2,7 +2,7 @@
 
 A device that is cut off in the middle of its own write would be blamed for it. So of two writes that conflict, the later
 one waits before it sends anything. No rollback timer runs meanwhile. It waits only for earlier ones, so no two writes can
-wait for each other.
+wait for each other. `other_workers` does the same between workers.
 """
 
 import asyncio
@@ -39,6 +39,13 @@ class LiveWrite:
     def is_in_group_of(self, other: "LiveWrite") -> bool:
         return bool(self.group) and self.group == other.group
 
+    def waits_for(self, earlier: "LiveWrite") -> bool:
+        """Return True if an earlier write must end before this one starts.
+
+        A member of a group waits for none, because the other members would give up on it.
+        """
+        return not self.group and (earlier.excludes(self) or self.excludes(earlier))
+
     def excludes(self, other: "LiveWrite") -> bool:
         """Return True if `other` must not be under way during the check of this write.
 
@@ -58,14 +65,11 @@ class LiveWrites:
 
     @contextmanager
     def track(self, write: LiveWrite) -> Iterator[list[LiveWrite]]:
-        """Count a write for the length of the block, and yield the earlier ones that must end before it starts.
-
-        A member of a group waits for none, because the other members would give up on it.
-        """
-        earlier = [other for other in self._writes if other.excludes(write) or write.excludes(other)]
+        """Count a write for the length of the block, and yield the earlier ones that must end before it starts."""
+        earlier = [other for other in self._writes if write.waits_for(other)]
         self._writes.append(write)
         try:
-            yield [] if write.group else earlier
+            yield earlier
         finally:
             self._writes.remove(write)
             write.concurrent.clear()  # or each write would keep all earlier ones in memory

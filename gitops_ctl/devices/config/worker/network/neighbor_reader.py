@@ -9,7 +9,7 @@ from typing import Final
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_neighbor
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, NeighborQuery
 from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
@@ -24,7 +24,7 @@ _SHARE_POLL_S: Final = 0.1
 
 
 class NeighborReader:
-    """Asks other devices of this worker. It takes none of their locks, so it never waits for a write or an upgrade."""
+    """Asks other devices, of any worker. It takes none of their locks, so it never waits for a write or an upgrade."""
 
     def __init__(self, deps: ConfigWorkerDependencies, write: LiveWrite) -> None:
         self._deps = deps
@@ -71,7 +71,7 @@ class NeighborReader:
     async def _ask_one(self, name: str, query: NeighborQuery) -> NeighborAnswer | None:
         key = NamespacedName(self._deps.worker.namespace, name)
         with log_and_suppress(ConfigBlocked, action="read a neighbor", device=name):
-            async with access_device(self._deps, key, is_exclusive=False) as device:
+            async with access_neighbor(self._deps, key) as device:
                 return await _fetch_answer(device, query)
         return None
 

@@ -63,7 +63,13 @@ class ManagedNeighbors:
         ignored = (self._find_devices(own.entries) - seen).union(ignore)
 
         devices = self._deps.devices
-        site = self._deps.site_maps.build(self._deps.worker.namespace, devices.list_served(), devices.aliases)
+        workers = self._deps.other_workers
+        site = self._deps.site_maps.build(
+            self._deps.worker.namespace,
+            devices.list_served(),
+            devices.others,
+            asks_others=workers is not None and workers.are_known,
+        )
         is_host_change = _changes_only_hosts(impact, own)
         scope = plan_scope(site, self._write.device, neighbors=seen, ignored=ignored, is_host_change=is_host_change)
 
@@ -170,7 +176,10 @@ class ManagedNeighbors:
         return [f"on {name}, {text}" for name, answer in answers.items() for text in self._judge(name, answer, own)]
 
     async def _ask_again(self, names: Collection[str]) -> dict[str, NeighborAnswer]:
-        return await self._reader.ask({name: _choose_query(self._before.get(name)) for name in sorted(names)})
+        answers = await self._reader.ask({name: _choose_query(self._before.get(name)) for name in sorted(names)})
+        if self._deps.other_workers is not None:
+            await self._deps.other_workers.refresh()  # a write that has just begun may explain an answer
+        return answers
 
     async def _wait_for_suspects(self, silent: Collection[str]) -> bool:
         """Wait for the other writes that are closer to the `silent` devices, and return True if there are such.
@@ -310,7 +319,7 @@ class ManagedNeighbors:
         return ports | {entry.name for entry in state.entries if entry.type == "LACP" and entry.interface in ports}
 
     def _find_device(self, name: str) -> Device | None:
-        context = self._deps.devices.find_context(NamespacedName(self._deps.worker.namespace, name))
+        context = self._deps.devices.find_any_context(NamespacedName(self._deps.worker.namespace, name))
         return context.device if context is not None else None
 
     def _is_in_service(self, name: str) -> bool:

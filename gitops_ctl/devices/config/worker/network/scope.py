@@ -22,8 +22,8 @@ class SiteMap(NamedTuple):
 
     Attributes:
         links: the neighbors of each device, and of each other switch or router that several devices see.
-        addresses: the management address of each device that this worker serves.
-        elsewhere: the devices of other workers.
+        addresses: the management address of each device that can be asked.
+        elsewhere: the devices of other workers, while the writes of those are unknown.
     """
 
     links: Mapping[str, Set[str]]
@@ -38,8 +38,8 @@ class CheckScope(NamedTuple):
         neighbors: those that the changed device sees. Their routing sessions are compared too.
         behind: those that are further away, on one of its smaller sides.
         distant: the others, or a sample of them.
-        elsewhere, too_many: neighbors and devices behind it that another worker serves, or that exceed the limit.
-            In a small network, `elsewhere` has the distant devices of other workers too.
+        elsewhere, too_many: neighbors and devices behind it that are in `SiteMap.elsewhere`, or exceed the limit.
+            In a small network, `elsewhere` has such distant devices too.
         unsampled: the distant devices of a large network that are not asked.
     """
 

@@ -1,7 +1,7 @@
 """Prepares the network check of one write, waits for the write's turn, and says what the check leaves out."""
 
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from dataclasses import replace
 
 from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkChecks
@@ -19,7 +19,7 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 
 class WriteGuard:
-    """Surrounds one write or undo with its network check, and with its turn among the other writes of the worker.
+    """Surrounds one write or undo with its network check, and with its turn among the other writes.
 
     Attributes:
         enforced: the check that must pass before the change is confirmed.
@@ -126,17 +126,24 @@ class WriteGuard:
     async def _take_turn(self) -> AsyncIterator[bool]:
         """Run the block after the earlier writes that conflict with this one. Yield True if there were any."""
         writes = self._device.deps.writes
-        with writes.track(self._write) as earlier:
-            if earlier:
-                names = format_list(sorted(other.device for other in earlier))
-                message = f"waiting for the write of {names}, because one of the two could cut the other off"
-                self._show(Readiness("Planning", ConfigReason.NEIGHBOR_CHANGING, message))
-                await self._device.keeper.close()  # the device may drop an idle session
-            for other in earlier:
-                await other.ended.wait()
+        workers = self._device.deps.other_workers
+        with writes.track(self._write) as own:
+            async with workers.track(self._write) if workers else nullcontext([]) as theirs:
+                await self._wait_for([*own, *theirs])
 
-            writes.start(self._write)
-            yield bool(earlier)
+                writes.start(self._write)
+                if workers:
+                    await workers.announce_start(self._write)
+                yield bool(own or theirs)
+
+    async def _wait_for(self, earlier: list[LiveWrite]) -> None:
+        if earlier:
+            names = format_list(sorted(other.device for other in earlier))
+            message = f"waiting for the write of {names}, because one of the two could cut the other off"
+            self._show(Readiness("Planning", ConfigReason.NEIGHBOR_CHANGING, message))
+            await self._device.keeper.close()  # the device may drop an idle session
+        for other in earlier:
+            await other.ended.wait()
 
     def _show_wait(self, seconds: int) -> None:
         message = f"waiting {seconds} s to see whether the device keeps its neighbors"

@@ -8,7 +8,6 @@ from gitops_ctl.devices.access.operational.model import Connectivity, DeviceRead
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.worker.network import scope
-from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.devices.config.network import a_bgp_session, an_interface, list_gaps
 from tests.support.devices.config.undo import undo, write
@@ -207,16 +206,15 @@ def test_a_device_that_is_being_upgraded_is_asked_too(tmp_path, name, result, ga
     run_with_worker(tmp_path, scenario)
 
 
-def test_the_devices_of_another_worker_and_those_beyond_the_limit_are_named(tmp_path, monkeypatch):
+def test_the_devices_beyond_the_limit_are_named(tmp_path, monkeypatch):
     async def scenario(rig):
-        await cable(rig, (DEVICE, "a"), (DEVICE, "b"), ("a", "theirs"))
+        await cable(rig, (DEVICE, "a"), (DEVICE, "beyond"))
         await declare(rig, DEVICE)
-        assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {"OtherWorker": ["theirs"], "TooMany": ["b"]})
+        assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {"TooMany": ["beyond"]})
 
         progress = assess_progress(await rig.admin.get(f"{rig.configs}/{DEVICE}"), commits=[COMMIT])
-        assert (progress.stage, "theirs" in progress.message) == ("Applied", True)
+        assert (progress.stage, "beyond" in progress.message) == ("Applied", True)
 
-    monkeypatch.setattr(WorkerShare, "has", lambda _share, name: name != "theirs")
     monkeypatch.setattr(scope, "MAX_DEPENDENTS", 1)
     run_with_worker(tmp_path, scenario)
 

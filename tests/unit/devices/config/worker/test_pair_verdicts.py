@@ -48,9 +48,12 @@ def build_neighbors(name, writers, clock, *, is_group):
     context = SimpleNamespace(device=SimpleNamespace(deleting=False, retired=None, session=None))
     directory = DeviceDirectory((other, DeviceAliases()) for other in writers)
     deps = SimpleNamespace(
-        devices=SimpleNamespace(directory=directory, find_context=lambda _key: context, list_served=list, aliases={}),
+        devices=SimpleNamespace(
+            directory=directory, find_any_context=lambda _key: context, list_served=list, others=None
+        ),
+        other_workers=None,
         worker=SimpleNamespace(clock=clock, namespace="campus"),
-        site_maps=SimpleNamespace(build=lambda *_devices: SiteMap({}, dict.fromkeys(writers, ""), set())),
+        site_maps=SimpleNamespace(build=lambda *_devices, **_options: SiteMap({}, dict.fromkeys(writers, ""), set())),
     )
     write = LiveWrite(name, "pair", concurrent=[LiveWrite("dist-2", "pair")] if is_group else [])
     neighbors = ManagedNeighbors(deps, write, GapList())
