@@ -233,22 +233,25 @@ class NetworkPlane:
         self.configs: ConfigWorker = ConfigWorker(config_deps)
         self._parts: list[NetworkWorker | ConfigWorker | DiagnosticsWorker | TelemetryWorker] = [worker, self.configs]
         if commands is not None:
-            diagnostics = DiagnosticsDependencies(
-                devices=worker,
-                netconf=self._sessions.for_guests(),
-                commands=commands,
-                events=config_deps.events,
-                fetch_mask_key=config_deps.fetch_mask_key,
-                fetch_secrets=self.configs.fetch_secrets,
-                read_transcript=config_deps.transcripts.read,
-                answer_history=self.configs.history.answer if self.configs.history else None,
-            )
-            self._parts.append(DiagnosticsWorker(diagnostics))
+            self._parts.append(self._build_diagnostics(config_deps, commands))
         worker.on_new_login = self.configs.retry_device
         if deps.accounts is not None:
             deps.accounts.check_device = self.configs.check_device
         metrics.count_configs = self.configs.count_phases
         metrics.controllers.instrument("iosxeconfig", self.configs.queue)
+
+    def _build_diagnostics(self, config_deps: ConfigWorkerDependencies, commands: CommandRunner) -> DiagnosticsWorker:
+        diagnostics = DiagnosticsDependencies(
+            devices=self.worker,
+            netconf=self._sessions.for_guests(),
+            commands=commands,
+            events=config_deps.events,
+            fetch_mask_key=config_deps.fetch_mask_key,
+            fetch_secrets=self.configs.fetch_secrets,
+            read_transcript=config_deps.transcripts.read,
+            answer_history=self.configs.history.answer if self.configs.history else None,
+        )
+        return DiagnosticsWorker(diagnostics)
 
     def add_telemetry(self, source: SampleSource, metrics: DeviceMetrics) -> None:
         """Also run the IOSXETelemetries, and serve their series with `metrics`. Call it before `run`."""

@@ -8,7 +8,7 @@ import click
 from gitops_ctl.api.names import HISTORY_LOCAL, HISTORY_OFF_OPTION, HISTORY_SECRET
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.repository.url import parse_url
-from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS
+from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS, MAX_HISTORY_SESSIONS
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 
@@ -38,7 +38,7 @@ def history_sessions_option(function: _FunctionT) -> _FunctionT:
     """Add the option `--history-sessions`, the number of devices that a worker subscribes to, to a command."""
     return click.option(
         "--history-sessions",
-        type=click.IntRange(0, 1000),
+        type=click.IntRange(0, MAX_HISTORY_SESSIONS),
         default=DEFAULT_HISTORY_SESSIONS,
         show_default=True,
         help="With --history: how many devices a network worker subscribes to. It polls the others.",

@@ -24,11 +24,15 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.ports import format_url
+from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS, MAX_HISTORY_SESSIONS
+from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.workers.sizing import DEVICES_PER_WORKER, MOST_AUTOMATIC_WORKERS
 
 T = TypeVar("T")
 DEFAULT_PORT: Final = 6443
+_AUTOMATIC: Final = "auto"
 _PORTS: Final = range(1024, 65536)
 _ALL_ADDRESSES: Final = "0.0.0.0"  # noqa: S104 - what `:PORT` asks for
 _MAX_CA_BYTES: Final = 64 * 1024
@@ -51,6 +55,8 @@ class SystemFlags:
     no_notifications: bool
     metrics_address: str
     no_metrics: bool
+    network_workers: str
+    history_sessions: int | None
     packed_storage: bool | None = None
     nodes: int = 0
     forge: bool = False
@@ -81,6 +87,12 @@ def _parse_names(_context: click.Context, _option: click.Parameter, values: tupl
         if not _normalize_address(name) and not re.fullmatch(patterns.NAME, name):
             raise click.BadParameter(f"{name!r} is neither a host name nor an IP address")
     return names
+
+
+def _validate_worker_count(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
+    if value not in (None, _AUTOMATIC, *map(str, range(1, MAX_NETWORK_WORKERS + 1))):
+        raise click.BadParameter(f"{value!r} is neither `{_AUTOMATIC}` nor a number from 1 to {MAX_NETWORK_WORKERS}")
+    return value or ""
 
 
 def _read_certificates(_context: click.Context, _option: click.Parameter, file: Path | None) -> str:
@@ -140,7 +152,7 @@ def require_free_metrics_address(options: SystemOptions, system: SystemDirectory
     if int(port) == options.port:
         raise click.UsageError(f"--metrics-address needs another port than {port}, which the API server has")
 
-    is_own_port = system.is_locked() and _read_metrics_address(system).endswith(f":{port}")
+    is_own_port = system.is_locked() and _load_running_options(system).metrics_address.endswith(f":{port}")
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     try:
         socket.create_server((host.strip("[]"), 0 if is_own_port else int(port)), family=family).close()
@@ -151,7 +163,7 @@ def require_free_metrics_address(options: SystemOptions, system: SystemDirectory
 
 def require_same_monitoring(options: SystemOptions, system: SystemDirectory) -> None:
     """Raise BlockedError if a running system would not follow the options. It does reload changed endpoints."""
-    running = (system.endpoints.exists(), _read_metrics_address(system))
+    running = (system.endpoints.exists(), _load_running_options(system).metrics_address)
     if running != (options.has_endpoints(system), options.metrics_address):
         raise BlockedError(
             "the running system cannot turn notifications on or off, or change its metrics address",
@@ -161,11 +173,23 @@ def require_same_monitoring(options: SystemOptions, system: SystemDirectory) -> 
         )
 
 
-def _read_metrics_address(system: SystemDirectory) -> str:
+def require_same_workers(options: SystemOptions, system: SystemDirectory) -> None:
+    """Raise BlockedError if a running system was started with other options for its network workers."""
+    running = _load_running_options(system)
+    if (running.network_workers, running.history_sessions) != (options.network_workers, options.history_sessions):
+        raise BlockedError(
+            "the running system cannot change --network-workers or --history-sessions",
+            code=ErrorCode.LOCAL_BUSY,
+            subject=str(system.path),
+            hint=f"stop it with `{system.format_command('down')}` and run this command again; its data is kept",
+        )
+
+
+def _load_running_options(system: SystemDirectory) -> SystemOptions:
     try:
-        return SystemOptions.load(system).metrics_address
+        return SystemOptions.load(system)
     except BlockedError:  # --reset mends damaged options
-        return ""
+        return SystemOptions()
 
 
 def _normalize_address(text: str) -> str:
@@ -195,8 +219,25 @@ _MONITORING_OPTIONS: Final = (
 )
 
 
+_WORKER_OPTIONS: Final = (
+    click.option(
+        "--history-sessions",
+        type=click.IntRange(0, MAX_HISTORY_SESSIONS),
+        help="How many switches each network worker keeps a session with, to hear of changes for the history. "
+        f"Default: {DEFAULT_HISTORY_SESSIONS}.",
+    ),
+    click.option(
+        "--network-workers",
+        metavar=f"{_AUTOMATIC}|COUNT",
+        callback=_validate_worker_count,
+        help=f"How many processes share the switches, up to {MAX_NETWORK_WORKERS}. Default: `{_AUTOMATIC}`, one for each "
+        f"{DEVICES_PER_WORKER} switches and two cores, up to {MOST_AUTOMATIC_WORKERS}.",
+    ),
+)
+
+
 def system_options(function: Callable[..., T]) -> Callable[..., T]:
-    """Add `--listen`, `--name`, `--audit`, `--history`, the options for image sources and monitoring, and `--reset`.
+    """Add `--listen`, `--name`, `--audit`, `--history`, those for workers, image sources and monitoring, and `--reset`.
 
     The command receives all but `--reset` as `flags`, together with its own options that are fields of `SystemFlags`.
     """
@@ -212,6 +253,7 @@ def system_options(function: Callable[..., T]) -> Callable[..., T]:
             help="PEM file with private CAs of image servers, in addition to the system's. A copy is kept.",
         ),
         image_source_allow_option,
+        *_WORKER_OPTIONS,
         history_option,
         click.option(
             "--packed-storage/--no-packed-storage",
@@ -238,6 +280,15 @@ def system_options(function: Callable[..., T]) -> Callable[..., T]:
     return function
 
 
+def _override_workers(options: SystemOptions, given: SystemFlags) -> SystemOptions:
+    if given.network_workers:
+        count = 0 if given.network_workers == _AUTOMATIC else int(given.network_workers)
+        options = replace(options, network_workers=count)
+    if given.history_sessions is not None:
+        options = replace(options, history_sessions=given.history_sessions)
+    return options
+
+
 def override_options(base: SystemOptions, given: SystemFlags) -> SystemOptions:
     """Return a local system's options `base`, overridden by the non-empty command-line values in `given`.
 
@@ -251,7 +302,7 @@ def override_options(base: SystemOptions, given: SystemFlags) -> SystemOptions:
 
     host, port = given.listen or (base.address, base.port)
     options = replace(
-        base,
+        _override_workers(base, given),
         address=host,
         port=port,
         names=given.names or base.names,

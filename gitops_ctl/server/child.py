@@ -4,7 +4,8 @@ Run by path as `python -I -S child.py PARENT_PID PROGRAM [ARGUMENT ...]`, so it 
 starts in milliseconds. It replaces `preexec_fn`, which can deadlock when the parent has threads.
 
 `GITOPS_CTL_TIMER_SLACK_NS` in the environment sets the program's timer slack. `GITOPS_CTL_PIN_TO_CORE=1` keeps all its
-threads on one core. The program then finds the cores for its own children in `GITOPS_CTL_CHILD_CORES`.
+threads on one core: that of `GITOPS_CTL_CORE`, or else its present one. The program then finds the cores for its own
+children in `GITOPS_CTL_CHILD_CORES`.
 """
 
 import ctypes
@@ -28,8 +29,9 @@ def main() -> None:
         sys.exit("the parent has exited")
     if slack_ns := os.environ.pop("GITOPS_CTL_TIMER_SLACK_NS", ""):
         libc.prctl(_PR_SET_TIMERSLACK, ctypes.c_ulong(int(slack_ns)), 0, 0, 0)
+    core = os.environ.pop("GITOPS_CTL_CORE", "")
     if os.environ.pop("GITOPS_CTL_PIN_TO_CORE", "") == "1":
-        _pin_to_core(libc.sched_getcpu())
+        _pin_to_core(int(core) if core.isdecimal() else libc.sched_getcpu())
     try:
         os.execv(argv[0], argv)  # noqa: S606 - replacing this process is what it is for
     except OSError as error:

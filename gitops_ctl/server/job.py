@@ -24,6 +24,8 @@ class SupervisorOptions:
         packed_storage: the manager's `--packed-storage`; it takes effect with `devices`.
         image_source_allow: the private networks that may host image servers.
         image_source_ca: further CAs of image servers, as PEM.
+        network_workers: how many serve `devices`; 0 for as many as the cores allow and the devices need.
+        history_sessions: the manager's `--history-sessions`; None for its default.
         metrics_address: where the metrics of the manager and the workers are served; empty for nowhere.
     """
 
@@ -36,6 +38,8 @@ class SupervisorOptions:
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     metrics_address: str = ""
+    network_workers: int = 0
+    history_sessions: int | None = None
 
     def get_supervisor_options(self) -> dict[str, Any]:
         """Return these options by name, without the fields of a subclass."""

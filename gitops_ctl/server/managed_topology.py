@@ -46,18 +46,19 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
     return load_all(text)
 
 
-async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
+async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool, workers: int = 1) -> None:
     """Apply what the device workers of a namespace need in a local system.
 
-    That is the namespace, the chart's objects for managed topology, and a volume in place of a storage class. With
-    `create_fleet_policy`, the local default fleet policy is created unless one exists.
+    That is the namespace, the chart's objects for managed topology, and a volume for each of the network `workers` in
+    place of a storage class. With `create_fleet_policy`, the local default fleet policy is created unless one exists.
     """
     objects = [
         build_local_policy(obj) if _is_policy(obj) else obj
         for obj in load_topology_objects(namespace)
         if create_fleet_policy or not _is_policy(obj)
     ]
-    await _apply_objects(client, namespace, (_build_journal_volume(namespace), *objects))
+    volumes = [_build_journal_volume(namespace, number) for number in range(1, workers + 1)]
+    await _apply_objects(client, namespace, (*volumes, *objects))
 
 
 async def install_cluster_topology(client: KubeClient, namespace: str) -> None:
@@ -102,15 +103,15 @@ def enable_topology(manager: ProcessSpec, *options: str) -> ProcessSpec:
     return replace(manager, argv=(*manager.argv, "--managed-topology", LOCAL_IMAGE_OPTION, *options))
 
 
-def _build_journal_volume(namespace: str) -> JsonObject:
-    """Build the PersistentVolume that the network worker's claim binds to, so that its Pod is scheduled.
+def _build_journal_volume(namespace: str, number: int) -> JsonObject:
+    """Build the PersistentVolume that a network worker's claim binds to, so that its Pod is scheduled.
 
     Nothing mounts it.
     """
     return {
         "apiVersion": "v1",
         "kind": "PersistentVolume",
-        "metadata": {"name": f"journal-{namespace}"},
+        "metadata": {"name": f"journal-{namespace}" if number == 1 else f"journal-{namespace}.{number}"},
         "spec": {
             "capacity": {"storage": "1Gi"},
             "accessModes": ["ReadWriteOnce"],

@@ -41,6 +41,8 @@ class SystemOptions:
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     metrics_address: str = ""
+    network_workers: int = 0
+    history_sessions: int | None = None
     endpoints: bytes | None = field(default=None, repr=False)
 
     @staticmethod
@@ -124,5 +126,7 @@ class SystemOptions:
             image_source_allow=self.image_source_allow,
             image_source_ca=self.image_source_ca,
             metrics_address=self.metrics_address,
+            network_workers=self.network_workers,
+            history_sessions=self.history_sessions,
             notifies=self.has_endpoints(SystemDirectory(directory)),
         )

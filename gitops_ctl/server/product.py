@@ -20,6 +20,7 @@ from gitops_ctl.server.workers.cluster import ClusterWorkerRunner
 from gitops_ctl.server.workers.controller import ControllerWorkerRunner
 from gitops_ctl.server.workers.device_runner import DeviceWorkerRunner
 from gitops_ctl.server.workers.runner import WorkerRunner
+from gitops_ctl.server.workers.sizing import DEVICES_PER_WORKER, count_automatic_workers, count_cores
 
 
 class LocalProduct:
@@ -35,6 +36,7 @@ class LocalProduct:
         self._workers: list[WorkerRunner | ClusterWorkerRunner] = [
             ClusterWorkerRunner(directory, url=url, clock=clock, log=log)
         ]
+        self._most_workers = job.network_workers or count_automatic_workers(count_cores())
         spec = make_sole_manager(build_manager_process(directory, url=url, clock=clock))
         spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
@@ -42,6 +44,7 @@ class LocalProduct:
             packing = ["--packed-storage"] if job.packed_storage else []
             networks = [f"--image-source-allow={network}" for network in job.image_source_allow]
             spec = enable_topology(spec, "--node-worker-on-demand", *history, *networks, *packing)
+            spec = replace(spec, argv=(*spec.argv, *self._list_worker_options()))
             for plane in Plane:
                 runner = DeviceWorkerRunner(directory, job.devices, url=url, clock=clock, log=log, plane=plane)
                 self._workers.append(runner)
@@ -73,7 +76,7 @@ class LocalProduct:
             if job.options.durable:
                 await install_roles(client)
             if job.devices:
-                await install_topology(client, job.devices, create_fleet_policy=True)
+                await install_topology(client, job.devices, create_fleet_policy=True, workers=self._most_workers)
             if job.controllers:
                 await install_controllers(client, job.controllers)
         for worker in self._workers:
@@ -83,6 +86,16 @@ class LocalProduct:
         """Stop the workers, then the manager. If `graceful`, they get time to finish a write."""
         await asyncio.gather(*(worker.stop(graceful=graceful) for worker in self._workers))
         await self._manager.stop(graceful=graceful)
+
+    def _list_worker_options(self) -> list[str]:
+        """Return the manager's options for the number of network workers, and for their subscriptions."""
+        job = self._job
+        options = [f"--network-workers={job.devices}={self._most_workers}"]
+        if not job.network_workers and self._most_workers > 1:
+            options.append(f"--devices-per-worker={DEVICES_PER_WORKER}")
+        if job.history_sessions is not None:
+            options.append(f"--history-sessions={job.history_sessions}")
+        return options
 
     def _write_image_source_ca(self) -> None:
         file = self._directory.image_source_ca

@@ -9,7 +9,7 @@ ports.json          ports of the last start, preferred at the next
 certs/              CAs, keys and certificates, and the key that encrypts Secrets
 etcd/               cluster data; kept by `down`, removed by `down --purge`
 gitea/              the optional forge with its accounts and repositories; kept like etcd/
-devices/            journal and token of each namespace's network worker; kept like etcd/
+devices/            journal and token of each network worker of a namespace; kept like etcd/
                     with lab-switches.json in it, workers connect only to the simulated switches of a rehearsal
 images/             software images for upgrades, each named by its SHA-256
 controllers/        volumes and token of each running controller worker; removed when it stops
@@ -42,7 +42,8 @@ SERVER_UNIT: Final = Path("/etc/systemd/system/gitops-ctl.service")
 RUNTIME_VARIABLE: Final = "GITOPS_CTL_RUNTIME_DIR"
 """Names a directory in memory, which then takes the place of controllers/."""
 
-_HISTORY: Final = "worker-network/journal/history.git"
+_VOLUME: Final = "worker-network/journal"
+_HISTORY: Final = f"{_VOLUME}/history.git"
 _OWNED_ENTRIES = (
     "certs",
     "etcd",
@@ -148,8 +149,12 @@ class SystemDirectory:
         """True if the systemd service runs this directory."""
         return self.path.resolve() == SERVER_DIRECTORY.resolve() and SERVER_UNIT.exists()
 
+    def get_volume_path(self, namespace: str) -> Path:
+        """Return the directory of the first network worker's journal, where all of them keep their other records."""
+        return self.devices / namespace / _VOLUME
+
     def get_history_path(self, namespace: str) -> Path:
-        """Return where the network worker of a namespace keeps the configuration history."""
+        """Return where the network workers of a namespace keep the configuration history."""
         return self.devices / namespace / _HISTORY
 
     def list_histories(self) -> list[Path]:

@@ -75,6 +75,8 @@ class UpRequest(SupervisorOptions):
         options = self.options
         parts = (self.forge, self.devices, self.controllers, self.history, options.audit, options.nodes, options.port)
         settings = (self.image_source_allow, self.image_source_ca, self.metrics_address, self.notifies)
+        if self.network_workers or self.history_sessions is not None:
+            return True
         return self.provider is Provider.PROCESSES or any((*parts, *settings, self.packed_storage))
 
 

@@ -284,5 +284,6 @@ def _report_coverage(answer: HistoryAnswer, *, cut: str) -> int:
     echo(*(f"incomplete: {line}" for line in (*lines, *([cut] if answer.is_cut else []))), err=True)
     if answer.complete_until and SystemClock().wall() - answer.complete_until > _CURRENT:
         until = to_rfc3339(answer.complete_until)
-        echo(f"note: some devices are read only once an hour, so a change after {until} may be missing", err=True)
+        note = f"note: some devices are read only once an hour, so a change after {until} may be missing"
+        echo(f"{note}; `gitops-ctl doctor` says whether to raise --history-sessions", err=True)
     return _EXIT_INCOMPLETE if answer.gaps or answer.is_cut else 0

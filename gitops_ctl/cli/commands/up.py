@@ -17,6 +17,7 @@ from gitops_ctl.cli.system_options import (
     override_options,
     require_free_metrics_address,
     require_same_monitoring,
+    require_same_workers,
     system_options,
     validate_optional_namespace,
 )
@@ -42,6 +43,8 @@ _NEED_MANAGER = (
     "image_source_ca",
     "endpoints",
     "metrics_address",
+    "network_workers",
+    "history_sessions",
 )
 
 _directory = click.option(
@@ -112,7 +115,7 @@ def up(  # noqa: PLR0913 - one parameter per option
 
     Nothing is installed into a cluster given with --kubeconfig; use `gitops-ctl bootstrap` for that. kind is not used
     with --foreground, or with --audit, --nodes, --forge, --devices, --controllers, --history, --listen or the options
-    for image sources, notifications and metrics, which are remembered for the next start. To run for good, use
+    for workers, image sources, notifications and metrics, which are remembered for the next start. To run for good, use
     `gitops-ctl server install`.
 
     After `gitops-ctl topology import`, it starts the manager that the import ran on this machine again.
@@ -130,7 +133,7 @@ def up(  # noqa: PLR0913 - one parameter per option
     require_no_server(system)
     options = SystemOptions() if is_elsewhere else _choose_options(system, flags, reset=reset)
     if not is_elsewhere:
-        _prepare_monitoring(options, system, is_address_new=bool(flags.metrics_address))
+        _prepare_options(options, system, is_address_new=bool(flags.metrics_address))
     request = options.build_request(system.path, manager=manager)
     request = replace(
         request, kubeconfig=kubeconfig and kubeconfig.absolute(), context=context, provider=Provider(provider)
@@ -150,13 +153,14 @@ def up(  # noqa: PLR0913 - one parameter per option
         _print_next_steps(state, system)
 
 
-def _prepare_monitoring(options: SystemOptions, system: SystemDirectory, *, is_address_new: bool) -> None:
+def _prepare_options(options: SystemOptions, system: SystemDirectory, *, is_address_new: bool) -> None:
     # A remembered address that is taken must not keep the service from starting at boot.
     if is_address_new:
         require_free_metrics_address(options, system)
 
     if system.state() is not None and system.is_locked():
         require_same_monitoring(options, system)
+        require_same_workers(options, system)
     elif not uses_kind(system):
         options.save_endpoints(system)
 

@@ -111,6 +111,12 @@ _FLAGS: Final = (
         callback=_parse_worker_counts,
         help=f"Split the devices of a namespace among up to {MAX_NETWORK_WORKERS} network workers. Repeatable.",
     ),
+    click.option(
+        "--devices-per-worker",
+        type=click.IntRange(min=0),
+        default=0,
+        help="Run only as many of the --network-workers as the devices need, one for each so many. Default: all.",
+    ),
     click.option("--worker-image", default="", help="Image of the workers. Without it, no workers are created."),
     click.option(
         "--worker-pull-secret",
@@ -182,6 +188,7 @@ class _DeviceFlags:
     network_access: str
     node_worker_on_demand: bool
     network_workers: dict[str, int]
+    devices_per_worker: int
     worker_image: str
     worker_pull_secret: tuple[str, ...]
     worker_storage_class: str
@@ -215,6 +222,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             network=WorkerAccess(flags.network_access),
             node_worker_on_demand=flags.node_worker_on_demand,
             network_workers=flags.network_workers,
+            devices_per_worker=flags.devices_per_worker,
             worker_image=flags.worker_image,
             worker_pull_secrets=flags.worker_pull_secret,
             worker_storage_class=flags.worker_storage_class,

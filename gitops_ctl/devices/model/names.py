@@ -287,3 +287,4 @@ def service_account_username(namespace: str, service_account: str) -> str:
 
 DEFAULT_HISTORY_SESSIONS: Final = 200
 """How many devices one network worker subscribes to. Each takes a connection and two threads."""
+MAX_HISTORY_SESSIONS: Final = 1000

@@ -30,6 +30,7 @@ class ManagedTopologyOptions:
         app_hosting, network: access levels of the two planes, in all namespaces.
         node_worker_on_demand: a namespace has a node worker only during a rollout, and its devices take no Pods.
         network_workers: the number of network workers, for each namespace that is to have more than one.
+        devices_per_worker: unless it is 0, that number is only the most, and a worker is added for each so many devices.
         worker_image: without it, no workers are created.
         worker_pull_secrets: image pull Secrets, in each worker's namespace.
         worker_storage_class: for new journal volumes; empty uses the cluster default.
@@ -53,6 +54,7 @@ class ManagedTopologyOptions:
     network: WorkerAccess = WorkerAccess.READ_WRITE
     node_worker_on_demand: bool = False
     network_workers: Mapping[str, int] = field(default_factory=dict, hash=False)
+    devices_per_worker: int = 0
     worker_image: str = ""
     worker_pull_secrets: tuple[str, ...] = ()
     worker_storage_class: str = ""

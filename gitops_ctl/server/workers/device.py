@@ -17,6 +17,7 @@ from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.devices.model.names import WORKER_TEMPLATE_DIGEST
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server.certificates import build_kubeconfig
@@ -46,10 +47,22 @@ class WorkerPod:
     options: tuple[str, ...] = ()
     packs: bool = False
 
+    @property
+    def share(self) -> WorkerShare:
+        """Which of the namespace's network workers it is."""
+        given = dict(option.partition("=")[::2] for option in self.options).get("--share", "1/1")
+        return WorkerShare(*map(int, given.split("/")))
 
-async def find_worker_pod(client: KubeClient, *, namespace: str, plane: str) -> WorkerPod | None:
-    """Return the running Pod of the device worker whose component label is `plane`, such as `network`, or None."""
-    return _find_running(await _list_pods(client, namespace, plane))
+
+def format_worker_name(plane: str, number: int) -> str:
+    """Return the name of a worker's process, log and directory. That of the first worker has no number."""
+    return f"worker-{plane}" if number == 1 else f"worker-{plane}-{number}"
+
+
+async def list_worker_pods(client: KubeClient, *, namespace: str, plane: str) -> list[WorkerPod]:
+    """Return a running Pod for each device worker whose component label is `plane`, such as `network`."""
+    running = [parse_pod(pod) for pod in await _list_pods(client, namespace, plane) if is_running(pod)]
+    return list({pod.share: pod for pod in reversed(running)}.values())
 
 
 async def wait_for_worker_pod(client: KubeClient, *, namespace: str, plane: str) -> WorkerPod:
@@ -158,7 +171,8 @@ class WorkerHost:
 
     def build_process(self, plane: str, pod: WorkerPod, *, kubeconfig: Path) -> ProcessSpec:
         """Create the state directory of the worker for `plane`, such as `network`, and return its process spec."""
-        own = self.home / f"worker-{plane}"
+        name = format_worker_name(plane, pod.share.number)
+        own = self.home / name
         own.mkdir(parents=True, exist_ok=True, mode=0o700)
         argv = build_python_argv(
             "gitops_ctl",
@@ -175,6 +189,6 @@ class WorkerHost:
             f"--spool-dir={own / 'spool'}",
             *self.options[plane],
         )
-        log = self.home / f"logs/worker-{plane}.log"
+        log = self.home / f"logs/{name}.log"
         environment = {**self.environment, ENV_PACKED_STORAGE: "true" if pod.packs else "false"}
-        return ProcessSpec(f"worker-{plane}", argv, log, environment, grace_s=30.0)
+        return ProcessSpec(name, argv, log, environment, grace_s=30.0)

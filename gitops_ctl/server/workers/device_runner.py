@@ -1,14 +1,18 @@
-"""Run a device worker of a namespace as a local process, in place of a kubelet.
+"""Run the device workers of a namespace as local processes, in place of a kubelet.
 
-The process follows the worker's Pod: it starts when the Pod runs, is replaced with it, and stops when it is deleted.
-The network worker has a Pod while there are devices, and the node worker while a rollout is unfinished.
+Each process follows a worker's Pod: it starts when the Pod runs, is replaced with it, and stops when it is deleted.
+The network workers have Pods while there are devices, and the node worker while a rollout is unfinished.
 """
 
-from collections.abc import Callable, Iterable
-from dataclasses import replace
+import asyncio
+import shutil
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS
 from gitops_ctl.devices.nodes.workers.plan import Plane
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server.processes import PYTHON_MALLOC_ENVIRONMENT, RestartingProcess, get_pinning_environment
@@ -16,14 +20,24 @@ from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.device import (
     WorkerHost,
     WorkerPod,
-    find_worker_pod,
+    format_worker_name,
+    list_worker_pods,
     write_pod_kubeconfig,
 )
 from gitops_ctl.server.workers.runner import RENEW_S, WorkerRunner
+from gitops_ctl.server.workers.sizing import get_core_environment
+
+
+@dataclass(slots=True)
+class _LocalWorker:
+    """The process of a Pod, and when its token is to be renewed."""
+
+    process: RestartingProcess
+    renew_at_s: float
 
 
 class DeviceWorkerRunner(WorkerRunner):
-    """Keeps one worker process with a valid token for the current Pod, until `stop`."""
+    """Keeps a worker process with a valid token for each current Pod of one plane, until `stop`."""
 
     def __init__(
         self,
@@ -39,57 +53,86 @@ class DeviceWorkerRunner(WorkerRunner):
         self.title = f"the {plane} worker"
         self._plane = plane
         self._home = directory.devices / namespace
-        self._pod: WorkerPod | None = None
-        self._process: RestartingProcess | None = None
-        self._renew_at_s = 0.0
+        self._workers: dict[WorkerPod, _LocalWorker] = {}
 
-    async def reconcile(self, pod: WorkerPod | None) -> None:
-        """Start or replace the worker process to match `pod`, and renew its token when due. None stops the process.
+    async def reconcile(self, pods: Collection[WorkerPod]) -> None:
+        """Stop, start or replace the worker processes to match `pods`, and renew their tokens when due.
+
+        All former workers have ended before a new one starts, because it may take over their devices.
 
         Raises:
-            GitopsError, OSError: the token or the process could not be created. The next call retries.
+            GitopsError, OSError: a token or a process could not be created. The others run, and the next call retries.
         """
-        if pod != self._pod:
-            await self._stop_processes(graceful=True)
-        if pod is None or (self._pod is not None and self._clock.boot_s() < self._renew_at_s):
+        await self._stop_workers([pod for pod in self._workers if pod not in pods], graceful=True)
+
+        errors: list[Exception] = []
+        for pod in pods:
+            try:
+                await self._keep_running(pod)
+            except (GitopsError, OSError) as error:
+                errors.append(error)
+        if errors:
+            raise errors[0]
+
+    async def _keep_running(self, pod: WorkerPod) -> None:
+        worker = self._workers.get(pod)
+        if worker is not None and self._clock.boot_s() < worker.renew_at_s:
             return
+
         self._home.mkdir(parents=True, exist_ok=True, mode=0o700)
-        kubeconfig = self._home / ("worker.kubeconfig" if self._plane is Plane.NETWORK else "node.kubeconfig")
+        kubeconfig = self._get_kubeconfig(pod.share.number)
         await write_pod_kubeconfig(
             self._directory, pod, namespace=self._namespace, url=self._url, path=kubeconfig, clock=self._clock
         )
-        self._renew_at_s = self._clock.boot_s() + RENEW_S
-        if self._pod is None:
-            await self._start_process(pod, kubeconfig)
+        process = worker.process if worker else await self._start_process(pod, kubeconfig)
+        self._workers[pod] = _LocalWorker(process, self._clock.boot_s() + RENEW_S)
+
+    def _get_kubeconfig(self, number: int) -> Path:
+        if self._plane is Plane.NODE:
+            return self._home / "node.kubeconfig"
+        return self._home / ("worker.kubeconfig" if number == 1 else f"worker-{number}.kubeconfig")
 
     def _list_processes(self) -> Iterable[RestartingProcess | None]:
-        return (self._process,)
+        return [worker.process for worker in self._workers.values()]
 
     async def _follow_pods(self, client: KubeClient) -> None:
-        await self.reconcile(await find_worker_pod(client, namespace=self._namespace, plane=self._plane))
+        await self.reconcile(await list_worker_pods(client, namespace=self._namespace, plane=self._plane))
 
-    def _list_options(self) -> list[str]:
+    def _list_options(self, pod: WorkerPod) -> list[str]:
         directory = self._directory
         options = ["--start-spread=0", f"--image-dir={directory.images}"]
         if directory.image_source_ca.exists():
             options.append(f"--image-source-ca-file={directory.image_source_ca}")
         if directory.lab_switches.exists():
             options.append(f"--lab-switches={directory.lab_switches}")
+        if pod.share.total > 1:
+            # So a device keeps its history and its records when it gets another worker, and a backup finds them.
+            options.append(f"--shared-dir={directory.get_volume_path(self._namespace)}")
         return options
 
-    async def _start_process(self, pod: WorkerPod, kubeconfig: Path) -> None:
+    async def _start_process(self, pod: WorkerPod, kubeconfig: Path) -> RestartingProcess:
         environment = dict(PYTHON_MALLOC_ENVIRONMENT)
         if self._plane is Plane.NETWORK:
             environment.update(get_pinning_environment())
+            environment.update(get_core_environment(pod.share))
+            await asyncio.to_thread(self._remove_unused_spools, pod.share.total)
 
-        host = WorkerHost(self._namespace, self._home, environment, {self._plane: self._list_options()})
+        host = WorkerHost(self._namespace, self._home, environment, {self._plane: self._list_options(pod)})
         spec = host.build_process(self._plane, pod, kubeconfig=kubeconfig)
         spec = replace(spec, log=self._directory.logs / spec.log.name)
-        self._process = self._build_process(pod, spec)
-        await self._process.start()
-        self._pod = pod
+        process = self._build_process(pod, spec)
+        await process.start()
+        return process
+
+    def _remove_unused_spools(self, total: int) -> None:
+        """Delete the downloaded images of the workers that a lower number has left out. Their journals stay."""
+        for number in range(total + 1, MAX_NETWORK_WORKERS + 1):
+            shutil.rmtree(self._home / format_worker_name(self._plane, number) / "spool", ignore_errors=True)
 
     async def _stop_processes(self, *, graceful: bool) -> None:
-        if self._process is not None:
-            await self._process.stop(graceful=graceful)
-        self._process = self._pod = None
+        await self._stop_workers(list(self._workers), graceful=graceful)
+
+    async def _stop_workers(self, pods: Collection[WorkerPod], *, graceful: bool) -> None:
+        await asyncio.gather(*(self._workers[pod].process.stop(graceful=graceful) for pod in pods))
+        for pod in pods:
+            del self._workers[pod]

@@ -21,6 +21,7 @@ from gitops_ctl.kube import resources
 from gitops_ctl.network_controllers.names import WORKER_SELECTOR, build_worker_name
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, DoctorFinding, format_subject
 from gitops_ctl.workflows.doctor.product import check_deployment
+from gitops_ctl.workflows.doctor.subscriptions import check_subscriptions
 
 DEVICE_WORKERS: Final = ",".join(f"{key}={value}" for key, value in OWNED.items())
 
@@ -32,7 +33,8 @@ async def check_workers(installation: CheckedInstallation) -> AsyncIterator[Doct
     """
     device_workers = await installation.list_objects(resources.DEPLOYMENT, labels=DEVICE_WORKERS)
     controller_workers = await installation.list_objects(resources.DEPLOYMENT, labels=WORKER_SELECTOR)
-    namespaces = {get_namespace(device) for device in await installation.list_objects(resources.DEVICE)}
+    devices = await installation.list_objects(resources.DEVICE)
+    namespaces = {get_namespace(device) for device in devices}
     served = {
         get_namespace(worker)
         for worker in device_workers
@@ -48,6 +50,8 @@ async def check_workers(installation: CheckedInstallation) -> AsyncIterator[Doct
         yield DoctorFinding(
             f"Namespace/{namespace}", "it has devices but no worker, so none is compared or written", fix
         )
+    for warning in check_subscriptions(installation, device_workers, devices):
+        yield warning
     running = {(get_namespace(worker), get_str(worker, "metadata", "name")) for worker in controller_workers}
     for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
         namespace = get_namespace(controller)

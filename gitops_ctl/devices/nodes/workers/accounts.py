@@ -31,6 +31,7 @@ from gitops_ctl.devices.nodes.workers.audit import (
     fetch_access,
     uses_account,
 )
+from gitops_ctl.devices.nodes.workers.count import WorkerCount, plan_worker_count
 from gitops_ctl.devices.nodes.workers.fence import MutationFence
 from gitops_ctl.devices.nodes.workers.plan import (
     ACCOUNT_EPOCH,
@@ -131,12 +132,12 @@ class AccountRotator:
             return AccountVerdict(AccountState.WITHHELD, cause)
         for resource, binding in audit.retired:
             await self._delete(resource, binding)
-        desired = self._options.network_workers.get(tenant.namespace, 1) if plane is Plane.NETWORK else 1
+        count = self._plan_count(tenant, plane)
         if account is not None and not is_terminating(account):
             workers = parse_worker_count(_get_annotation(account, ACCOUNT_WORKERS))
             state = AccountState.CURRENT
-            if workers != desired or _get_annotation(account, ACCOUNT_EPOCH) != tenant.epoch:
-                state = await self._rotate(tenant, plane, account, moves_devices=workers != desired)
+            if workers not in count.acceptable or _get_annotation(account, ACCOUNT_EPOCH) != tenant.epoch:
+                state = await self._rotate(tenant, plane, account, moves_devices=workers != count.target)
             if state is not AccountState.WITHHELD and _get_annotation(account, GRANTS) != audit.grants:
                 await self._annotate(account, GRANTS, audit.grants)  # before any of them is applied
             return AccountVerdict(state, workers=workers)
@@ -146,7 +147,14 @@ class AccountRotator:
         if left:
             note = f"the new account is created once {left} is gone"
             self._emit(_build_ref(tenant, plane), "Normal", "WorkerStopping", note)
-        return AccountVerdict(AccountState.WITHHELD if left else AccountState.CURRENT, workers=desired)
+        return AccountVerdict(AccountState.WITHHELD if left else AccountState.CURRENT, workers=count.target)
+
+    def _plan_count(self, tenant: WorkerNamespace, plane: Plane) -> WorkerCount:
+        if plane is Plane.NODE:
+            return WorkerCount(1, range(1, 2))
+        return plan_worker_count(
+            self._options, tenant.namespace, devices=tenant.device_count, is_growing=tenant.is_growing
+        )
 
     async def _rotate(
         self, tenant: WorkerNamespace, plane: Plane, account: JsonObject, *, moves_devices: bool

@@ -83,6 +83,8 @@ class WorkerNamespace:
         app_nodes: the Nodes of its devices that host applications, or whose applications are being removed.
         epoch: identifies the admission policies that protect the accounts.
         network_workers: the number of network workers that run now, which may not be the configured one yet.
+        device_count: its devices that the workers serve.
+        is_growing: a device was added a short time ago.
         needs_node_worker: False while a node worker that runs on demand has nothing to do.
     """
 
@@ -94,6 +96,8 @@ class WorkerNamespace:
     app_nodes: Collection[str] = ()
     epoch: str = ""
     network_workers: int = 1
+    device_count: int = 0
+    is_growing: bool = False
     needs_node_worker: bool = True
 
     @property

@@ -9,10 +9,12 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.nodes.cached import CachedDevice
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.settlement import awaits_outcome
 from gitops_ctl.devices.nodes.workers.accounts import AccountRotator, AccountState
+from gitops_ctl.devices.nodes.workers.count import GROWTH_QUIET_S
 from gitops_ctl.devices.nodes.workers.demand import RolloutDemand
 from gitops_ctl.devices.nodes.workers.observed import build_worker_namespace
 from gitops_ctl.devices.nodes.workers.plan import (
@@ -63,7 +65,12 @@ class WorkersReconciler:
         tenant = build_worker_namespace(deps.caches, policy, key.namespace, secrets={*secrets, *named, *config_secrets})
         app_nodes = await self._find_app_nodes(tenant, devices)
         tenant = replace(
-            tenant, app_nodes=app_nodes, epoch=deps.epoch(), needs_node_worker=self._needs_node_worker(tenant)
+            tenant,
+            app_nodes=app_nodes,
+            epoch=deps.epoch(),
+            device_count=len(devices),
+            is_growing=self._is_growing(devices),
+            needs_node_worker=self._needs_node_worker(tenant),
         )
         if devices:
             return await self._maintain(key, tenant)
@@ -100,6 +107,12 @@ class WorkersReconciler:
         granted = [name for rule in get_objects(role, "rules") for name in get_list(rule, "resourceNames")]
         return hosting | leaving.intersection(granted)
 
+    def _is_growing(self, devices: Sequence[CachedDevice]) -> bool:
+        newest = max((device.claim.created for device in devices), default="")
+        if not newest or not self._deps.options.devices_per_worker:
+            return False
+        return abs((self._deps.clock.wall() - from_rfc3339(newest)).total_seconds()) < GROWTH_QUIET_S
+
     def _needs_node_worker(self, tenant: WorkerNamespace) -> bool:
         if not self._deps.options.node_worker_on_demand:
             return True
@@ -130,7 +143,7 @@ class WorkersReconciler:
                 is_done = False
         if verdicts[Plane.NETWORK].state is not AccountState.WITHHELD:
             await self._accounts.fence.release(deps.caches.find_fenced_leases(key.namespace))
-        if not is_done or self._demand.is_lingering(key.namespace):
+        if not is_done or tenant.is_growing or self._demand.is_lingering(key.namespace):
             return deps.options.resync_s
         return AUDIT_S if deps.options.quarantine else None
 

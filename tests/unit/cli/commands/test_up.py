@@ -69,6 +69,10 @@ def test_a_purge_of_what_is_not_there_makes_nothing(tmp_path: Path) -> None:
         ["--devices", "lab", "--no-manager"],
         ["--devices", "../lab"],
         ["--devices", ""],
+        ["--network-workers", "0"],
+        ["--network-workers", "17"],
+        ["--network-workers", "2", "--provider", "kind"],
+        ["--history-sessions", "1001"],
     ],
 )
 def test_up_starts_nothing_in_place_of_what_was_named(
@@ -109,6 +113,25 @@ def test_up_starts_the_worker_of_an_onboarded_checkout_again(onboarded, monkeypa
     monkeypatch.setattr("gitops_ctl.cli.commands.up.bring_up", bring_up)
     assert run(["up", "--directory", str(onboarded.path), *options]) == 0
     assert [request.devices for request in requests] == [devices]
+
+
+def test_the_options_of_the_workers_are_remembered_and_need_a_restart(onboarded, monkeypatch, capsys):
+    requests = []
+
+    async def bring_up(request, **_):
+        requests.append((request.network_workers, request.history_sessions))
+        return build_state(request.devices)
+
+    monkeypatch.setattr("gitops_ctl.cli.commands.up.bring_up", bring_up)
+    up = ["up", "--directory", str(onboarded.path)]
+    for options in ([], ["--network-workers=3", "--history-sessions=0"], [], ["--network-workers=auto"], ["--reset"]):
+        assert run([*up, *options]) == 0
+    assert requests == [(0, None), (3, 0), (3, 0), (0, 0), (0, None)]
+
+    with onboarded.lock():
+        onboarded.write_state(build_state("campus"))
+        assert (run(up), run([*up, "--network-workers=2"])) == (0, 1)
+    assert "gitops-ctl down" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(

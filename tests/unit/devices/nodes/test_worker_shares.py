@@ -9,6 +9,7 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import choose_worker
+from gitops_ctl.devices.nodes.workers.count import GROWTH_QUIET_S, plan_worker_count
 from gitops_ctl.devices.nodes.workers.plan import SHARE_LABEL
 from gitops_ctl.kube.resources import PERSISTENT_VOLUME_CLAIM
 from tests.support.api.rollouts import a_rollout, an_upgrade
@@ -76,6 +77,46 @@ def test_each_device_is_bound_to_its_own_worker_and_the_journals_outlive_the_wor
         await harness.clock.sleep(60.0)
         claims: Any = (await harness.admin.list_all(PERSISTENT_VOLUME_CLAIM.path(NAMESPACE))).items
         assert (list_shares(harness), len(claims)) == ([], 3)
+
+    with_device_harness(scenario)
+
+
+@pytest.mark.parametrize(
+    ("devices", "is_growing", "target", "acceptable"),
+    [
+        (0, False, 1, [1]),
+        (150, False, 1, [1]),
+        (200, False, 1, [1, 2]),
+        (201, False, 2, [2]),
+        (201, True, 2, [1, 2]),
+        (401, False, 3, [3]),
+        (5000, False, 3, [3]),
+    ],
+)
+def test_the_number_follows_the_devices_up_to_the_limit(devices, is_growing, target, acceptable) -> None:
+    options = replace(THREE, devices_per_worker=200)
+    count = plan_worker_count(options, NAMESPACE, devices=devices, is_growing=is_growing)
+    assert (count.target, list(count.acceptable)) == (target, acceptable)
+    assert plan_worker_count(THREE, NAMESPACE, devices=devices, is_growing=is_growing) == (3, range(3, 4))
+
+
+@pytest.mark.slow
+def test_a_fleet_that_has_grown_gets_another_worker_once_no_more_devices_come_and_keeps_it_near_the_threshold() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await begin(harness)
+        await restart(harness, replace(THREE, devices_per_worker=3))
+        for number in range(1, 5):
+            await harness.device(f"access-{number}")
+        await harness.clock.sleep(GROWTH_QUIET_S - 60)
+        assert list_shares(harness) == ["1-of-1"]
+
+        await harness.clock.sleep(150.0)
+        assert list_shares(harness) == ["1-of-2", "2-of-2"]
+
+        for name, shares in (("access-4", ["1-of-2", "2-of-2"]), ("access-3", ["1-of-1"])):
+            await harness.admin.delete(f"{DEVICES}/{name}")
+            await harness.clock.sleep(90.0)
+            assert list_shares(harness) == shares
 
     with_device_harness(scenario)
 

@@ -3,7 +3,6 @@
 As within one worker, only the later one of two waits. `activity_record` decides which one that is.
 """
 
-import asyncio
 import itertools
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,7 @@
 """Prepares the network check of one write, waits for the write's turn, and says what the check leaves out."""
 
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, nullcontext
+from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 
 from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkChecks
@@ -128,7 +128,8 @@ class WriteGuard:
         writes = self._device.deps.writes
         workers = self._device.deps.other_workers
         with writes.track(self._write) as own:
-            async with workers.track(self._write) if workers else nullcontext([]) as theirs:
+            async with AsyncExitStack() as stack:
+                theirs = await stack.enter_async_context(workers.track(self._write)) if workers else []
                 await self._wait_for([*own, *theirs])
 
                 writes.start(self._write)
