@@ -130,7 +130,7 @@ def show_plan(session: UpgradeSession, rollout: FrozenRollout, fleet: LiveFleet)
     echo("", f"Plan {rollout.name}", *(f"  {line}" for line in describe_plan(rollout)), "", *table.splitlines())
     if findings := list(describe_findings(rollout, results)):
         echo("", *findings)
-    down = sorted(fleet.list_down() - {target.device_name for target in rollout.targets})
+    down = sorted(fleet.list_down(now=SystemClock().wall()) - {target.device_name for target in rollout.targets})
     if down and not rollout.plan.is_in_waves:
         echo(
             f"warning: no answer from {format_list(down)}. That counts as down, so the upgrade may wait until it is "

@@ -72,7 +72,7 @@ def start_upgrade(session: UpgradeSession, request: UpgradeRequest, *, plan_only
     while name := _request_plan(session, request, checked, down):
         optional = _list_optional(session, request, name)
         fleet = wait_for_checks(session, name, optional=optional)
-        if found := fleet.list_down() & optional:
+        if name in fleet.rollouts and (found := fleet.list_found_down(fleet.rollouts[name]) & optional):
             echo("", f"There is no answer from {format_list(sorted(found))}, so the plan changes.")
             down |= found
             continue
@@ -162,14 +162,16 @@ def _choose_targets(
     down: Set[str],
 ) -> TargetChoice:
     # A version that was read months ago must not keep out a switch that the user names.
+    now = SystemClock().wall()
     last_read = {name: fleet.get_running_version(name) for name in selected}
-    is_recent = partial(fleet.is_recently_read, now=SystemClock().wall())
+    is_recent = partial(fleet.is_recently_read, now=now)
     running = {name: version for name, version in last_read.items() if name not in request.devices or is_recent(name)}
 
     # With review, a second plan costs a second review, so an older sign of a switch that is off is enough.
     silent = fleet.list_silent() if session.policy.requires_review else set()
     policy = session.cluster.run(fetch_policy)
-    facts = FleetFacts(fleet.build_cabling(), {**running, **checked}, {*down, *silent, *fleet.list_down()}, policy)
+    all_down = {*down, *silent, *fleet.list_down(now=now)}
+    facts = FleetFacts(fleet.build_cabling(), {**running, **checked}, all_down, policy)
 
     devices = [fleet.devices[name] for name in selected]
     choice = choose_targets(devices, request.image, named=request.devices, canaries=request.canaries, facts=facts)

@@ -3,14 +3,14 @@
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.waves import read_device_place
 from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.config.plan.cabling import build_cabling
@@ -30,6 +30,8 @@ _POLL_S: Final = 1.0
 _OUTLOOK_S: Final = 60.0
 """How long a checked plan waits to learn which other switches are down."""
 _RECENT: Final = timedelta(minutes=3)
+"""A running node worker reads each device several times in this period."""
+_NEVER: Final = datetime.min.replace(tzinfo=UTC)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,9 +52,7 @@ class LiveFleet:
 
     def is_recently_read(self, name: str, *, now: datetime) -> bool:
         """Return True if a device has answered so recently that it cannot have booted another version since."""
-        ready = get_condition(get_object(self.nodes[name], "status"), "Ready") or EMPTY
-        read_at = get_time(ready, "lastHeartbeatTime")
-        return get_str(ready, "status") == "True" and read_at is not None and now - read_at < _RECENT
+        return self._get_ready(name, since=now - _RECENT) == "True"
 
     def list_preflights(self, rollout: FrozenRollout) -> dict[str, Preflight]:
         """Return the results for exactly this plan, by device."""
@@ -67,30 +67,61 @@ class LiveFleet:
                 unready[name] = get_str(ready, "message") or "it has not been read yet"
         return unready
 
-    def list_down(self) -> set[str]:
-        """Return the devices that do not answer. One server knows that only during an upgrade."""
-        return {name for name in self._list_managed() if self._get_ready(name) == "False"}
+    def list_down(self, *, now: datetime) -> set[str]:
+        """Return the devices that have just given no answer. One server knows that only during an upgrade.
+
+        It stops reading them when the upgrade ends, so an older Node says nothing.
+        """
+        return self._list_down_since(max(now - _RECENT, self._find_end_of_reloads()))
+
+    def list_found_down(self, rollout: JsonObject) -> set[str]:
+        """Return the devices that have given no answer since a rollout was requested."""
+        return self._list_down_since(_get_creation_time(rollout))
 
     def list_silent(self) -> set[str]:
         """Return the devices that gave no answer when their neighbors were last read, which may be a while ago."""
-        samples = {name: device.health.network for name, device in self.devices.items() if device.health}
-        failed = {name: sample for name, sample in samples.items() if sample and not sample.get("complete")}
-        return {name for name, sample in failed.items() if not (sample.get("interfaces") or sample.get("neighbors"))}
+        end_of_reloads = self._find_end_of_reloads()
+        silent = set()
+        for name, device in self.devices.items():
+            sample = (device.health.network if device.health else None) or EMPTY
+            read_at = get_time(sample, "observedAt")
+            has_answered = sample.get("complete") or sample.get("interfaces") or sample.get("neighbors")
+            if has_answered or read_at is None or read_at < end_of_reloads:
+                continue
+            if self._get_ready(name, since=read_at) != "True":
+                silent.add(name)
+        return silent
 
     def is_outlook_complete(self, rollout: FrozenRollout) -> bool:
         """Return True if each device was asked, and the plan's status lists those that are down, or need not."""
         if not rollout.plan.is_in_waves or rollout.approved:
             return True
-        is_asked = all(self._get_ready(name) in ("True", "False") for name in self._list_managed())
-        listed = {name for name in rollout.down_devices if name in self.devices}
-        return is_asked and listed == self.list_down() and "expectedWaves" in get_object(rollout.obj, "status")
+
+        since = _get_creation_time(rollout.obj) - _RECENT
+        managed = self._list_managed()
+        is_asked = all(self._get_ready(name, since=since) in ("True", "False") for name in managed)
+        is_listed = set(rollout.down_devices).intersection(managed) == self._list_down_since(since)
+        return is_asked and is_listed and "expectedWaves" in get_object(rollout.obj, "status")
+
+    def _list_down_since(self, time: datetime) -> set[str]:
+        return {name for name in self._list_managed() if self._get_ready(name, since=time) == "False"}
+
+    def _find_end_of_reloads(self) -> datetime:
+        """Return when the last switch of an upgrade that has stopped was done. Until then, it may have cut others off."""
+        stopped = (obj for obj in self.rollouts.values() if get_str(obj, "status", "phase") in ("Succeeded", "Failed"))
+        targets = (target for obj in stopped for target in get_objects(obj, "status", "targets"))
+        done = (target for target in targets if get_str(target, "phase") in ("Succeeded", "Failed"))
+        return max((get_time(target, "lastTransitionTime") or _NEVER for target in done), default=_NEVER)
 
     def _list_managed(self) -> list[str]:
         in_use = (device for device in self.devices.values() if device.retired is None and not device.handoff)
         return [device.name for device in in_use if device.node_identity is not None]
 
-    def _get_ready(self, name: str) -> str:
-        return get_str(get_condition(get_object(self.nodes.get(name, EMPTY), "status"), "Ready") or EMPTY, "status")
+    def _get_ready(self, name: str, *, since: datetime) -> str:
+        """Return the status of a Node's Ready condition, or "" if its device was not read since that time."""
+        ready = get_condition(get_object(self.nodes.get(name, EMPTY), "status"), "Ready") or EMPTY
+        read_at = get_time(ready, "lastHeartbeatTime")
+        return get_str(ready, "status") if read_at is not None and read_at >= since else ""
 
     def is_outdated(self, obj: JsonObject) -> bool:
         """Return True if a rollout cannot run any more, because the fleet policy or one of its devices has changed."""
@@ -98,6 +129,11 @@ class LiveFleet:
         if rollout is None:
             return False
         return bool(list_changed_targets(rollout, self.devices)) or get_recorded_fence(obj) is not None
+
+
+def _get_creation_time(rollout: JsonObject) -> datetime:
+    """Return a time by the clock of the server, which may differ from the user's."""
+    return get_time(get_object(rollout, "metadata"), "creationTimestamp") or _NEVER + _RECENT
 
 
 async def fetch_fleet(client: KubeClient, namespace: str) -> LiveFleet:
@@ -144,7 +180,7 @@ async def wait_for_preflight(
 
         checked = sum(result.is_approvable or result != earlier.get(name) for name, result in results.items())
         unready = fleet.list_unready(obj).keys()
-        if rollout is None and unready <= fleet.list_down() and not unready.isdisjoint(optional):
+        if obj and rollout is None and unready <= fleet.list_found_down(obj) and not unready.isdisjoint(optional):
             return fleet
         is_checked = rollout is not None and checked == len(rollout.targets)
         if rollout and is_checked and fleet.is_outlook_complete(rollout):
