@@ -126,6 +126,9 @@ ANNOTATION_SSH_PORT: Final = f"{GROUP}/ssh-port"
 ANNOTATION_RENAMED_FROM: Final = f"{GROUP}/renamed-from"
 """On a CiscoDevice: its former name, whose configuration history it continues."""
 
+ANNOTATION_RELEASE_FROM: Final = f"{GROUP}/release-from"
+"""On a CiscoDevice that was erased during its upgrade: the UID of the rollout that is to release it."""
+
 ANNOTATION_REQUESTED_AT: Final = f"{GROUP}/requested-at"
 """Set in the cluster to request an immediate reconcile; any new value triggers one."""
 

@@ -23,6 +23,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_MODEL,
     ANNOTATION_RECREATE,
+    ANNOTATION_RELEASE_FROM,
     ANNOTATION_TAKES_OVER,
     ANNOTATION_TEXT_ONLY,
     CLI_MANAGER,
@@ -435,6 +436,8 @@ class ChassisReplacement:
         # It also releases the switch from an upgrade that it can no longer finish.
         if not self._has_same_serial or self._live.upgrade_name:
             change.annotate(inventory, ANNOTATION_RECREATE, self._live.uid or None)
+        if self._has_same_serial and self._live.upgrade_uid:
+            change.annotate(inventory, ANNOTATION_RELEASE_FROM, self._live.upgrade_uid)
         change.set_field(inventory, ("spec", "address"), endpoint.address)
         change.set_field(inventory, ("spec", "netconfPort"), None if endpoint.port == NETCONF_PORT else endpoint.port)
         change.set_field(inventory, ("spec", "credentialSecretRef", "name"), login)

@@ -121,6 +121,7 @@ _CHECKS: Final[dict[str, ValueCheck]] = {
     names.ANNOTATION_PROPAGATION: one_of(*names.PROPAGATION_POLICIES),
     names.ANNOTATION_RECREATE: _check_uid,
     names.ANNOTATION_ALLOW_PRUNE: _check_allow_prune,
+    names.ANNOTATION_RELEASE_FROM: _check_uid,
     names.ANNOTATION_RENAMED_FROM: _check_name,
     names.ANNOTATION_REQUESTED_AT: _accept_any,
 }

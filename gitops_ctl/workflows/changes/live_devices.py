@@ -59,6 +59,11 @@ class LiveDevice:
         """The name of the software rollout that has locked the device, or ""."""
         return get_str(self.device, "status", "topologyLock", "campaignName")
 
+    @property
+    def upgrade_uid(self) -> str:
+        """The UID of that rollout, or ""."""
+        return get_str(self.device, "status", "topologyLock", "campaignUID")
+
     def describe_release(self) -> Iterator[str]:
         """Say what retiring or replacing the device means for the rollout that has locked it, if any."""
         if self.upgrade_name:

@@ -3,6 +3,8 @@
 The switches are simulated, and the test plays the Sync on the in-memory API server.
 """
 
+from uuid import UUID
+
 import pytest
 
 from gitops_ctl.api import names
@@ -11,6 +13,7 @@ from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
 from gitops_ctl.cli.device import command
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.model.replacement import is_replacement
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
@@ -310,3 +313,14 @@ def test_a_switch_in_an_upgrade_is_not_renamed_but_can_be_retired(network, monke
     patch(DEVICE, "access-2", {"status": {"topologyLock": a_lock()}}, subresource="status")
     refuse(network, "device", "rename", "access-2", "floor-2", "--yes", code=ErrorCode.DEVICE_LOCKED)
     network.run("device", "retire", "access-2", "--yes")
+
+
+def test_an_erased_switch_is_released_from_the_upgrade_that_holds_it(network, values):
+    live = fetch(DEVICE, "access-2")
+    patch(DEVICE, "access-2", {"status": {"topologyLock": a_lock(campaignUID=str(UUID(int=1)))}}, subresource="status")
+    network.replace_chassis("access-2", live["spec"]["physicalIdentity"])
+    network.run(*REPLACE)
+
+    declared = network.read(f"{INVENTORY}/access-2.yaml")
+    assert is_replacement(declared, fetch(DEVICE, "access-2"))
+    assert not is_replacement(declared, {**live, "status": {"topologyLock": a_lock(campaignUID="a-later-one")}})

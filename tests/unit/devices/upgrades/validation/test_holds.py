@@ -228,3 +228,14 @@ def test_the_replacement_of_a_locked_device_only_waits():
 
     new["spec"]["physicalIdentity"] = "SPARE0001"
     assert held(new, old)[0] == "DependencyNotReady"
+
+
+@pytest.mark.parametrize(
+    ("rollout", "reason"), [(a_lock()["campaignUID"], "DependencyNotReady"), ("an-earlier-one", "DeviceLocked")]
+)
+def test_a_new_login_gives_up_an_erased_switch_only_in_the_rollout_that_is_named(rollout, reason):
+    old = locked(a_device(credentialSecretRef={"name": "login"}))
+    new = a_device(credentialSecretRef={"name": "login-2"})
+    consent = {"gitops-ctl.dev/recreate": old["metadata"]["uid"]}
+    new["metadata"]["annotations"] = {**consent, "gitops-ctl.dev/release-from": rollout}
+    assert held(new, old)[0] == reason
