@@ -57,6 +57,9 @@ class UpgradeExecutor:
         Raises:
             GitopsError: the caller should retry.
         """
+        if context.device is None and context.credentials is None:
+            return None  # the upgrades of a retired switch stay until their rollout is removed
+
         access = partial(self._build_access, context)
         return await self._reconciler.reconcile(access, namespace=key.namespace, name=key.name)
 
