@@ -100,6 +100,7 @@ def _build_rollouts(
         list_busy=configs.list_busy_devices,
         is_held_by_writes=configs.is_held_by_writes,
         read_cabling=configs.read_reload_rules,
+        list_missing_outsiders=configs.list_missing_outsiders,
         timing=topology.timing,
     )
     return RolloutController(

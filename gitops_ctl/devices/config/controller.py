@@ -16,10 +16,11 @@ from gitops_ctl.devices.config.cached import CachedConfig, trim_config
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
 from gitops_ctl.devices.config.model import LARGE_CHANGE, ConfigState
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
-from gitops_ctl.devices.config.plan.cabling import build_cabling
+from gitops_ctl.devices.config.plan.cabling import build_cabling, list_missing
 from gitops_ctl.devices.config.plan.reloads import ReloadRules, build_reload_rules
 from gitops_ctl.devices.config.plan.state import holds_disruptive_slot, holds_slot, is_held_by_writes
 from gitops_ctl.devices.config.reconciler import GrantReconciler
+from gitops_ctl.devices.model.policy.evaluate import matches_fleet
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -118,9 +119,20 @@ class ConfigController(ManagedController):
     def read_reload_rules(self) -> ReloadRules:
         """Return what the cabling means for software upgrades. Until the devices are listed, each reloads alone."""
         devices = self._inventory.list_devices() if self._inventory.is_synced else {}
+        return build_reload_rules(build_cabling(devices, self._list_hostnames(), remembers=True))
+
+    def list_missing_outsiders(self) -> set[NamespacedName]:
+        """Return the devices outside the fleet's selector that seem to be down. They have no Node that would tell."""
+        policy = self._inventory.get_policy() if self._inventory.is_synced else None
+        if policy is None:
+            return set()
+        devices = self._inventory.list_devices()
+        outside = {key for key, device in devices.items() if not matches_fleet(policy, device.labels)}
+        return outside & list_missing(devices, self._list_hostnames()) if outside else set()
+
+    def _list_hostnames(self) -> dict[NamespacedName, str]:
         states = (config.state for _, config in self.informer.cache.items())
-        hostnames = {state.device: state.hostname for state in states if state.hostname}
-        return build_reload_rules(build_cabling(devices, hostnames, remembers=True))
+        return {state.device: state.hostname for state in states if state.hostname}
 
     def subscribe_to_secrets(self, callback: Callable[[str], None]) -> None:
         """Call `callback` with a namespace whenever `list_secrets` may have changed for it."""

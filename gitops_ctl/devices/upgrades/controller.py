@@ -7,7 +7,7 @@ watched.
 
 import asyncio
 import secrets
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Set
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -63,7 +63,7 @@ class RolloutOptions:
         evidence_s: evidence updates within this time are coalesced into one reconcile.
         require_leader: raises if the manager lost leadership or a cisco-virtual-kubelet manager is the leader.
         list_busy: see `ListBusy`.
-        is_held_by_writes, read_cabling: see `StepDependencies`.
+        is_held_by_writes, read_cabling, list_missing_outsiders: see `StepDependencies`.
         new_id: returns 32 new lowercase hex characters on each call.
     """
 
@@ -77,6 +77,7 @@ class RolloutOptions:
     list_busy: ListBusy = frozenset
     is_held_by_writes: Callable[[NamespacedName], bool] = lambda _device: False
     read_cabling: Callable[[], ReloadCabling] = UnknownCabling
+    list_missing_outsiders: Callable[[], Set[NamespacedName]] = frozenset
     new_id: Callable[[], str] = lambda: secrets.token_hex(16)
     timing: InformerTiming | None = None
     retry: RetryIntervals = field(default_factory=lambda: RetryIntervals(blocked_s=15.0))
@@ -212,6 +213,7 @@ class RolloutController(ManagedController):
             find_removal_commit=find_removal_commit,
             is_held_by_writes=self._options.is_held_by_writes,
             read_cabling=self._options.read_cabling,
+            list_missing_outsiders=self._options.list_missing_outsiders,
         )
 
     def _build_planning_deps(self) -> PlanningDependencies:

@@ -79,6 +79,15 @@ def build_cabling(
     )
 
 
+def list_missing(
+    devices: Mapping[NamespacedName, DeviceState], hostnames: Mapping[NamespacedName, str]
+) -> set[NamespacedName]:
+    """Return the devices whose neighbors are not read now, and which no other device has as a neighbor."""
+    cabling = build_cabling(devices, hostnames)
+    unread = (key for key, device in devices.items() if device.neighbors is None or device.is_remembered)
+    return {key for key in unread if not cabling.count_neighbors(key)}
+
+
 @lru_cache(maxsize=2)
 def _build_once(places: frozenset[_Place]) -> "Cabling":
     """Build the cabling, or return the last one. A large change is planned once a second, and cables hardly change."""

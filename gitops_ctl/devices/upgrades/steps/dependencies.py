@@ -1,6 +1,6 @@
 """Dependencies of the rollout steps, and uncached reads of a target's inputs."""
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Set
 from dataclasses import dataclass, field
 
 from gitops_ctl.core.clock import Clock
@@ -46,6 +46,7 @@ class StepDependencies:
         get_cached_device: only for display, or for values that are read again before they are acted on.
         is_held_by_writes: returns True while the cabling keeps a device apart from a configuration write.
         read_cabling: returns what the cabling means for reloads.
+        list_missing_outsiders: returns the devices outside the fleet that seem to be down. No budget counts them.
         get_cached_node: the Node of a device, as `get_cached_device`.
         find_removal_commit: returns the accepted commit if it retires or replaces the device with this UID, or "".
         ledger_size: the last observed size of the ledger.
@@ -59,6 +60,7 @@ class StepDependencies:
     get_cached_device: Callable[[NamespacedName], Device | None]
     is_held_by_writes: Callable[[NamespacedName], bool] = lambda _device: False
     read_cabling: Callable[[], ReloadCabling] = UnknownCabling
+    list_missing_outsiders: Callable[[], Set[NamespacedName]] = frozenset
     get_cached_node: Callable[[NamespacedName], DeviceNode | None] = lambda _device: None
     find_removal_commit: Callable[[NamespacedName, str], Awaitable[str]] = _find_no_commit
     ledger_size: LedgerSize = field(default_factory=LedgerSize)

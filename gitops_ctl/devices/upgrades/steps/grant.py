@@ -44,7 +44,13 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_accepted_down, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import (
+    check_partners,
+    check_spacing,
+    list_accepted_down,
+    list_reloading,
+    list_unavailable,
+)
 from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
@@ -275,7 +281,8 @@ class _GrantContext:
             device = NamespacedName(upgrade.namespace, upgrade.device_name)
             if blocker := check_spacing(cabling, device, reloading):
                 return blocker
-            if blocker := check_partners(cabling, device, unavailable, reloading):
+            down = list_unavailable(self.deps, unavailable) if self.rollout.plan.is_in_waves else set()
+            if blocker := check_partners(cabling, device, down, reloading):
                 return blocker
         return await check_unavailable_budget(self.deps, ledger, valid.policy, valid.fleet, checked.upgrade)
 

@@ -1,6 +1,6 @@
 """Picks the next target of a rollout and admits it."""
 
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Mapping, Set
 from dataclasses import replace
 from datetime import datetime
 from typing import Final, NamedTuple
@@ -9,7 +9,6 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import Device
-from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
@@ -26,7 +25,13 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.plan.waves import LAST_WAVE, ReloadCabling, UnknownCabling, compute_wave_size
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners, check_spacing, list_accepted_down, list_reloading
+from gitops_ctl.devices.upgrades.steps.spacing import (
+    check_partners,
+    check_spacing,
+    list_accepted_down,
+    list_reloading,
+    list_unavailable,
+)
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, TargetStepResult, TargetSteps
 
 _ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
@@ -38,7 +43,7 @@ class _Spacing(NamedTuple):
 
     cabling: ReloadCabling
     reloading: set[NamespacedName]
-    unavailable: Sequence[FleetMember]
+    unavailable: Set[NamespacedName]
     applies: bool = True
 
     def check(self, device: NamespacedName) -> Blocker | None:
@@ -175,11 +180,11 @@ async def _read_spacing(steps: TargetSteps, cabling: ReloadCabling) -> _Spacing:
     """Return what the cabling may keep the next target apart from. A copy is kept apart from nothing."""
     plan = steps.rollout.plan
     if not plan.keeps_redundant_apart or (plan.strategy == PREPARE_ONLY and not steps.stage.activations):
-        return _Spacing(cabling, set(), (), applies=False)
+        return _Spacing(cabling, set(), set(), applies=False)
     ledger = await steps.deps.ledger(steps.rollout).read()
     fleet = await steps.deps.read_fleet(steps.rollout) if plan.is_in_waves else None
-    unavailable = [member for member in fleet.members if member.unavailable] if fleet else []
-    accepted = list_accepted_down(steps.rollout, unavailable)
+    unavailable = list_unavailable(steps.deps, fleet.members) if fleet else set()
+    accepted = list_accepted_down(steps.rollout, fleet.members if fleet else ())
     reloading = await list_reloading(steps.deps, ledger.reservations, accepted=accepted)
     return _Spacing(cabling, reloading, unavailable)
 

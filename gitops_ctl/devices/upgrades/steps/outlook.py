@@ -30,19 +30,22 @@ async def build_outlook(
         outlook["returnedDevices"] = [rollout.format_device_name(device) for device in sorted(returned)]
 
     reloading = {uid for uid, progress in before.items() if progress.phase is TargetPhase.RUNNING}
-    down = [member.key for member in fleet.down if member.device_uid not in reloading][:MAX_TARGETS]
-    if rollout.approved and not down:
+    down = [member.key for member in fleet.down if member.device_uid not in reloading]
+    outsiders = sorted(deps.list_missing_outsiders())
+    if rollout.approved and not (down or outsiders):
         return {**outlook, "downDevices": None}
 
     cabling = deps.read_cabling()
-    partners = {key: cabling.list_partners(key, down) for key in map(rollout.get_key, rollout.targets)}
+    partners = {key: cabling.list_partners(key, down + outsiders) for key in map(rollout.get_key, rollout.targets)}
     entries: list[JsonValue] = []
-    for device in down:
+    for device in down + outsiders:
         held_back = [key.name for key in partners if device in partners[key]][:_MAX_HELD_BACK]
+        if device in outsiders and not held_back:
+            continue  # it has no other effect
         name = rollout.format_device_name(device)
         entries.append({"name": name, **({"holdsBack": list(held_back)} if held_back else {})})
 
-    outlook["downDevices"] = entries or None
+    outlook["downDevices"] = entries[:MAX_TARGETS] or None
     if not rollout.approved:
         waves = tuple((rollout.get_key(target), target.wave) for target in rollout.targets)
         outlook["expectedWaves"] = count_waves(waves, cabling, limit=rollout.at_once)

@@ -24,7 +24,7 @@ from gitops_ctl.devices.upgrades.ledger.budgets import (
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.devices.upgrades.steps.spacing import check_partners
+from gitops_ctl.devices.upgrades.steps.spacing import check_partners, list_unavailable
 from gitops_ctl.kube.resources import UPGRADE
 
 
@@ -89,7 +89,8 @@ async def _describe_over_budget(deps: StepDependencies, rollout: FrozenRollout, 
         return upgrade.over_budget
 
     device = NamespacedName(upgrade.namespace, upgrade.device_name)
-    if rollout.plan.is_in_waves and (partner := check_partners(deps.read_cabling(), device, fleet.down)):
+    down = list_unavailable(deps, fleet.down)
+    if rollout.plan.is_in_waves and (partner := check_partners(deps.read_cabling(), device, down)):
         return partner.message
 
     policy = build_rollout_policy(rollout, live.policy, reloads=True)

@@ -44,6 +44,11 @@ def list_accepted_down(rollout: FrozenRollout, members: Iterable[FleetMember]) -
     return {member.key for member in members if member.is_down} & rollout.accepted_down
 
 
+def list_unavailable(deps: StepDependencies, members: Iterable[FleetMember]) -> set[NamespacedName]:
+    """Return the devices that cannot stand in for a partner now, also those outside the fleet."""
+    return {member.key for member in members if member.unavailable}.union(deps.list_missing_outsiders())
+
+
 def check_spacing(cabling: ReloadCabling, device: NamespacedName, reloading: Set[NamespacedName]) -> Blocker | None:
     """Return a blocker if `device` is not among the `reloading` devices and must not join them, else None."""
     if not reloading or device in reloading or cabling.may_reload(device, reloading):
@@ -56,14 +61,13 @@ def check_spacing(cabling: ReloadCabling, device: NamespacedName, reloading: Set
 def check_partners(
     cabling: ReloadCabling,
     device: NamespacedName,
-    members: Iterable[FleetMember],
+    down: Set[NamespacedName],
     reloading: Set[NamespacedName] = frozenset(),
 ) -> Blocker | None:
-    """Return a blocker if a redundant partner of `device` is unavailable, whether or not the approval accepts that.
+    """Return a blocker if a redundant partner of `device` is `down`, whether or not the approval accepts that.
 
     The `reloading` devices count with the unavailable ones, because together they may leave `device` as the last way.
     """
-    down = {member.key for member in members if member.unavailable}
     partners = cabling.list_partners(device, down | reloading) if down else []
     if not partners:
         return None

@@ -1,12 +1,13 @@
 """A plan that goes in waves: its pace, the switches that are down, and the untried core."""
 
 from copy import deepcopy
+from dataclasses import replace
 
 import pytest
 
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_outlook
 from tests.support.devices.upgrades.admission_harness import NODES, ROLLOUTS, granted
-from tests.support.devices.upgrades.cabling import build_rules
+from tests.support.devices.upgrades.cabling import build_rules, key
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 
 PAIR = ("edge-2 edge-3 edge-1 x y", "edge-3 edge-1 x y")
@@ -89,6 +90,21 @@ async def test_a_partner_that_is_down_holds_its_target_back_although_it_is_accep
     await finish_wave(rollout, 60)
     assert rollout.phases() == {"edge-1": "Succeeded", "edge-2": "Blocked"}
     assert rollout.status["downDevices"] == [{"name": "edge-3", "holdsBack": ["edge-2"]}]
+
+
+async def test_a_partner_outside_the_fleet_holds_its_target_back_while_it_is_missing():
+    rollout = build_rollout(2, at_once=3, cables=PAIR, canaries=[{"name": "c9300", "devices": ["edge-1", "edge-2"]}])
+    missing = {key("edge-3"), key("elsewhere")}
+    ports = rollout.harness.ports
+    rollout.harness.ports = lambda client: replace(ports(client), list_missing_outsiders=lambda: missing)
+    await rollout.passes(2)
+    await finish_wave(rollout, 60)
+    assert rollout.phases() == {"edge-1": "Succeeded", "edge-2": "Blocked"}
+    assert rollout.status["downDevices"] == [{"name": "edge-3", "holdsBack": ["edge-2"]}]
+
+    missing.remove(key("edge-3"))
+    await rollout.passes(2)
+    assert rollout.reserved == ["edge-2"]
 
 
 async def test_a_partner_that_goes_down_after_the_grant_holds_the_reload():

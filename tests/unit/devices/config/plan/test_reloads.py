@@ -3,7 +3,8 @@
 import pytest
 
 from gitops_ctl.devices.config.model import DeviceState
-from gitops_ctl.devices.config.plan.cabling import REDUNDANCY_DOMAIN, build_cabling
+from gitops_ctl.devices.config.plan.cabling import REDUNDANCY_DOMAIN, build_cabling, list_missing
+from gitops_ctl.devices.model.neighbors import Announcement
 from gitops_ctl.devices.upgrades.plan.waves import count_waves
 from tests.support.devices.upgrades.cabling import build_rules, key
 
@@ -87,3 +88,14 @@ def test_the_forecast_doubles_the_waves_and_puts_the_core_alone():
     rules = build_rules(f"core {' '.join(access)}")
     targets = ((key("a0"), 0), *((key(name), 1) for name in access[1:]), (key("core"), 2))
     assert count_waves(targets, rules, limit=5) == len([1, 2, 4, 5, 4, 1])
+
+
+def test_a_switch_that_is_not_read_is_missing_unless_another_sees_it():
+    devices = {
+        key("access"): DeviceState(neighbors=frozenset({Announcement("seen")})),
+        key("alone"): DeviceState(neighbors=frozenset()),
+        key("seen"): DeviceState(),
+        key("unseen"): DeviceState(),
+        key("silent"): DeviceState(neighbors=frozenset({Announcement("access")}), is_remembered=True),
+    }
+    assert list_missing(devices, {}) == {key("unseen"), key("silent")}
