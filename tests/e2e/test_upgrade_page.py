@@ -42,12 +42,19 @@ def list_pulls(team, state):
     return team.call(team.peer, "GET", f"/pulls?state={state}")
 
 
+def skip_poll(team):
+    """Do what a webhook would. Waiting for each poll takes two minutes for each pull request."""
+    team.lead.enter("gitops-ctl reconcile gsrc/main")
+
+
 def review_next_pull(team):
     """As the colleague, wait for the one open pull request, approve and merge it. Return its description."""
     (pull,) = block_until(lambda: list_pulls(team, "open"), timeout_s=240, what="a pull request is open")
     team.approve(team.peer, pull["number"])
+    skip_poll(team)
     wait_for(lambda: team.get_state(team.get_head(pull["number"]), "check"), "success")
     team.merge(team.peer, pull["number"])
+    skip_poll(team)
     return pull["body"]
 
 
