@@ -1,9 +1,11 @@
-"""A campus is upgraded over several nights, and then downgraded, with the real commands, manager and workers.
+"""A campus is upgraded over several nights, and then downgraded, with the real commands, Git and manager.
 
-`test_large_nights.py` has the same story at full size. Two switches are off, a canary rolls back, a switch dies, the server
-restarts, and configuration changes go on. The verdicts come from the switches. A failure prints what was typed.
+A reload takes 20 minutes. Two switches are off, a canary rolls back, a switch dies, the server restarts, and
+configuration changes go on. The real workers serve the switches that have a simulator, and scripted ones the others. The
+verdicts come from the switches. A failure prints what was typed.
 """
 
+import contextlib
 import os
 import re
 from functools import partial
@@ -11,22 +13,38 @@ from functools import partial
 import pytest
 
 from tests.support.devices.campus.system import open_campus_system
+from tests.support.devices.nights.network import NEW, OLD
 from tests.support.devices.nights.system import NightsSystem
-from tests.support.devices.nights.team import NEW, NIGHT, OLD, NightsTeam
+from tests.support.devices.nights.team import NightsTeam
 
-pytestmark = [pytest.mark.simulation, pytest.mark.slow]
+pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(1800)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "1"))
+SOAK = ("--soak", "1m")
 
 
-def upgrade_in_three_nights(team):
+@contextlib.contextmanager
+def open_team(home, **campus):
+    with open_campus_system(home, SEED, partial(NightsSystem, **campus)) as system:
+        team = NightsTeam(system, home, SEED)
+        try:
+            team.onboard()
+            yield team
+        except BaseException:
+            print("\n".join(line for line in system.transcript if "    info: " not in line))
+            raise
+
+    assert team.campus.violations == []
+    assert team.list_missing_vlans() == []
+    assert system.errors == []
+    assert [line for line in system.transcript if "    warning: " in line] == []
+
+
+def upgrade_in_three_nights(team, release_dead_switch):
     campus = team.campus
-    for name in team.off:
-        campus.switches[name].set_power(is_on=False)
     campus.dying.add(team.dead)
-
-    team.skip_to(9)
-    plan = team.request(NEW, *NIGHT).text
+    team.begin_day()
+    plan = team.request(NEW, "--at", "22:00", "--until", "04:00", "--repeat", *SOAK)
     assert re.search(r"Expected: \d+ waves in 1 night", plan)
     assert f"Down: {', '.join(sorted(team.off))}." in plan
     canary = re.search(r"^(\S+) +C9500.* canary ", plan, re.MULTILINE)[1]
@@ -37,13 +55,14 @@ def upgrade_in_three_nights(team):
     assert team.spend_night() == "Halted"
     assert (campus.get_version(canary), len({name for _, name in campus.reloads})) in ((OLD, 1), (OLD, 2))
     campus.faulty.clear()
-    team.skip_to(9)
+    team.begin_day()
     team.follow_advice()
     assert team.wait_until_still() == "Scheduled"
 
     # The second night: a switch dies, and the server restarts.
     assert team.spend_night(restarts=True) == "Halted"
-    team.skip_to(9)
+    team.begin_day()
+    release_dead_switch(team)
     team.follow_advice()
     assert team.wait_until_still() == "Scheduled"
     assert team.spend_night() == "Succeeded"
@@ -56,31 +75,44 @@ def upgrade_in_three_nights(team):
 
 
 def downgrade(team):
-    # A switch behind the last one to reload can count as down until it is read again, or its Node is removed.
-    team.system.wait(1500)
-
-    team.request(OLD, "--soak", "1m")
+    """It is requested at once, while a switch behind the last one to reload may still be on record as down."""
+    team.follow_advice("upgrade --approve", text=team.request(OLD, "--plan-only", *SOAK))
     assert team.wait_until_still() == "CanariesPassed"
     team.follow_advice()
     assert team.wait_until_still() == "Succeeded"
     assert team.list_behind(OLD) == []
 
 
-@pytest.mark.timeout(900)
-def test_a_campus_is_upgraded_in_three_nights_and_then_downgraded(tmp_path):
-    with open_campus_system(tmp_path, SEED, partial(NightsSystem, size=9)) as system:
-        team = NightsTeam(system, tmp_path, SEED)
-        try:
-            team.onboard()
-            canary = upgrade_in_three_nights(team)
-            downgrade(team)
-        except BaseException:
-            print("\n".join(line for line in system.transcript if "    info: " not in line))
-            raise
+@pytest.mark.parametrize(
+    ("size", "simulated", "release_dead_switch"),
+    [
+        pytest.param(9, 9, NightsTeam.replace_dead_switch, id="9"),
+        pytest.param(int(os.environ.get("SIZE", 250)), 3, NightsTeam.retire_dead_switch, id="250"),
+    ],
+)
+def test_a_campus_is_upgraded_in_three_nights_and_then_downgraded(tmp_path, size, simulated, release_dead_switch):
+    with open_team(tmp_path, size=size, simulated=simulated) as team:
+        canary = upgrade_in_three_nights(team, release_dead_switch)
+        downgrade(team)
 
     # The abort left the canary's new packages inactive, so the second approved plan adds and activates them anew.
     repeated = {request: count for request, count in team.campus.requests.items() if count > 1}
     assert repeated == {(canary, "install", OLD): 2, (canary, "activate", OLD): 2}
-    assert team.campus.violations == []
-    assert team.list_missing_vlans() == []
-    assert system.errors == []
+
+
+def test_a_window_that_is_too_short_repeats_until_the_work_is_done(tmp_path):
+    with open_team(tmp_path, size=12, simulated=3) as team:
+        team.begin_day()
+        plan = team.request(NEW, "--at", "22:00", "--until", "23:00", "--repeat", *SOAK)
+        expected = int(re.search(r"in (\d+) nights", plan)[1])
+
+        nights = 0
+        standing = team.wait_until_still()
+        while standing == "Scheduled" and nights <= expected:
+            nights += 1
+            standing = team.spend_night()
+
+        assert (standing, team.list_behind(NEW)) == ("Succeeded", [])
+        assert nights > 1
+        assert abs(nights - expected) <= 1
+        assert {time.hour for time, _ in team.campus.reloads} == {22}

@@ -7,7 +7,6 @@ station -- core-1 === core-2           each building has two distribution switch
            access-1-1 -- desk-1        one of them also leads to a switch that has no other uplink
 """
 
-import random
 from collections.abc import Callable
 
 CORES = ("core-1", "core-2")
@@ -53,10 +52,9 @@ class CampusLayout:
     def get_model(self, name: str) -> str:
         return "C9500-48Y4C" if name in self.pairs else "C9300-48P"
 
-    def draw_leaves(self, draw: random.Random, count: int) -> list[str]:
-        """Choose access switches on which no other depends."""
-        leaves = [name for name in self.cables if name.startswith("access") and name not in self.above.values()]
-        return draw.sample(leaves, count)
+    def list_leaves(self) -> list[str]:
+        """Return the access switches on which no other depends."""
+        return [name for name in self.cables if name.startswith("access") and name not in self.above.values()]
 
     def list_violations(self, name: str, is_up: Callable[[str], bool]) -> list[str]:
         """Judge a reload that starts now. The partner must be up, and so must a switch before or behind this one."""

@@ -2,8 +2,10 @@
 
 import asyncio
 import contextlib
+import random
 from collections import Counter
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 from typing import Any
 
 from lxml import etree
@@ -17,15 +19,30 @@ from tests.doubles.netconf import DirectShell
 from tests.support.devices.config.worker import DirectConnection
 from tests.support.devices.nights.layout import CORES, CampusLayout
 
-RELOAD_S = 300.0
+OLD, NEW = "17.15.01", "17.15.04"
+RELOAD_S = 1200.0
 _RELOADS = ("activate", "abort")
 _SCP = "<ip><scp><server><enable/></server></scp></ip>"
+
+
+@dataclass
+class ScriptedSwitch:
+    """A switch without a simulator. `ScriptedWorkers` upgrades it."""
+
+    serial: str
+    version: str = OLD
+    staged: str = ""
+    is_up: bool = True
+
+    def set_power(self, *, is_on: bool) -> None:
+        self.is_up = is_on
 
 
 class SimulatedCampus(CampusLayout):
     """The switches, and what has happened to them.
 
     Attributes:
+        switches, scripted: those with a simulator, and the others. If there are others, the first are all leaves.
         faulty: the release, by switch, with which its first uplink stays down.
         dying: switches that lose power in their next reload.
         requests: how often each switch got each install request, by the version that it ran then.
@@ -33,7 +50,7 @@ class SimulatedCampus(CampusLayout):
         violations: the reloads that a rule forbids.
     """
 
-    def __init__(self, size: int, clock: Any) -> None:
+    def __init__(self, size: int, clock: Any, *, simulated: int, seed: int) -> None:
         super().__init__(size)
         self.faulty: dict[str, str] = {}
         self.dying: set[str] = set()
@@ -42,13 +59,25 @@ class SimulatedCampus(CampusLayout):
         self.violations: list[str] = []
         self._clock = clock
         self.addresses = {name: f"192.0.2.{number}" for number, name in enumerate(self.cables, start=2)}
-        self.switches = {name: self._build_switch(name, number) for number, name in enumerate(self.cables)}
 
-    def _build_switch(self, name: str, number: int) -> SimulatedSwitch:
+        serials = {name: f"FOC{number:08}" for number, name in enumerate(self.cables)}
+        chosen = self.cables if simulated == size else random.Random(seed).sample(self.list_leaves(), simulated)
+        self.switches = {name: self._build_switch(name, serials[name]) for name in chosen}
+        self.scripted = {name: ScriptedSwitch(serials[name]) for name in self.cables if name not in chosen}
+
+    def get_switch(self, name: str) -> Any:
+        return self.switches.get(name) or self.scripted[name]
+
+    def put_spare(self, name: str) -> None:
+        """Put a new chassis with the old version in the place of a switch."""
+        self.switches[name] = self._build_switch(name, "FOC0SPARE01")
+        self.dying.discard(name)
+        for request in [request for request in self.requests if request[0] == name]:
+            del self.requests[request]
+
+    def _build_switch(self, name: str, serial: str) -> SimulatedSwitch:
         management = ManagementPath(address=self.addresses[name])
-        switch = SimulatedSwitch(
-            name, serial=f"FOC{number:08}", management=management, clock=self._clock, release="17.15"
-        )
+        switch = SimulatedSwitch(name, serial=serial, management=management, clock=self._clock, release="17.15")
         switch.edit(_SCP)
         with switch.access() as datastores:
             datastores.startup = datastores.running
@@ -60,23 +89,28 @@ class SimulatedCampus(CampusLayout):
 
     def get_version(self, name: str) -> str:
         """Return the committed version of a switch, such as 17.15.04."""
+        if name in self.scripted:
+            return self.scripted[name].version
         with self.switches[name].change_software() as device:
             return device["committed"][:8]
 
+    def _get_running(self, name: str) -> str:
+        return self.scripted[name].version if name in self.scripted else self.switches[name].operational["running"][:8]
+
     def has_link(self, name: str, other: str) -> bool:
-        return self.switches[other].is_up and not (self._is_dark(name, other) or self._is_dark(other, name))
+        return self.get_switch(other).is_up and not (self._is_dark(name, other) or self._is_dark(other, name))
 
     def _is_dark(self, name: str, other: str) -> bool:
-        is_faulty = name in self.faulty and self.switches[name].operational["running"].startswith(self.faulty[name])
+        is_faulty = name in self.faulty and self._get_running(name) == self.faulty[name]
         return is_faulty and other == self.cables[name][0]
 
     def is_reachable(self, name: str) -> bool:
-        if not (self.switches[name].is_reachable() and self.switches[name].is_up):
+        if not (self.get_switch(name).is_up and (name in self.scripted or self.switches[name].is_reachable())):
             return False
         seen = {name}
         waiting = [name]
         for near in waiting:
-            if near in CORES:
+            if near in CORES or any(far in CORES and self.has_link(near, far) for far in self.cables[near]):
                 return True
             found = [far for far in self.cables[near] if far not in seen and self.has_link(near, far)]
             seen.update(found)
@@ -85,12 +119,12 @@ class SimulatedCampus(CampusLayout):
 
     def note_request(self, name: str, request: str) -> None:
         """Count an install request that a switch is about to get, and judge it if it reloads the switch."""
-        self.requests[name, request, self.switches[name].operational["running"][:8]] += 1
+        self.requests[name, request, self._get_running(name)] += 1
         if request not in _RELOADS:
             return
 
         self.reloads.append((self._clock.wall(), name))
-        self.violations += self.list_violations(name, lambda other: self.switches[other].is_up)
+        self.violations += self.list_violations(name, lambda other: self.get_switch(other).is_up)
 
     @contextlib.asynccontextmanager
     async def open_session(self, endpoint: Any) -> AsyncIterator[NetconfSession]:

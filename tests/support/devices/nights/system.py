@@ -1,7 +1,7 @@
 """The local system of the campus simulation, with both workers, for upgrades that take days.
 
 To keep that cheap, long timers fire together on a coarse grid, routine reads are rarer and timeouts shorter than by
-default, and the hours in which nothing is due are skipped.
+default, and the hours in which nothing is due are skipped. The workers serve only the switches that have a simulator.
 """
 
 import asyncio
@@ -11,6 +11,7 @@ import math
 import subprocess
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -23,19 +24,25 @@ from gitops_ctl.cli.upgrade import image_copy, planning
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.model import health
+from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import decide_standing
 from gitops_ctl.devices.worker.identity import WorkerIdentity
 from gitops_ctl.devices.worker.node.admission_check import NodeAdmissionCheck
+from gitops_ctl.devices.worker.node.worker import NodeTasks
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.device import parse_pod
 from gitops_ctl.workflows.upgrade import live
 from tests.doubles.apiserver import custom
-from tests.support.devices.campus.system import _SERVER, NAMESPACE, CampusSystem, _call, _VirtualClock
+from tests.support.devices.campus import system
+from tests.support.devices.campus.system import _SERVER, NAMESPACE, CampusSystem, CommandResult, _call, _VirtualClock
 from tests.support.devices.nights.network import SimulatedCampus
+from tests.support.devices.nights.scripted import PODS, ScriptedWorkers
+from tests.support.devices.nights.shortcuts import Shortcuts
 from tests.support.devices.nodes.fake_workers import FakeDeviceWorkers
 from tests.support.simulation.loop import VirtualLoop
 
@@ -43,6 +50,7 @@ _ACCOUNTS = {"network": "gitops-ctl-network-management", "node": "gitops-ctl-app
 _GRID_S = 60.0
 _SHORT_S = 4.0
 _EVIDENCE_S = 3600
+_WATCH_S = 30 * 24 * 3600.0
 _IDENTITY: contextvars.ContextVar[WorkerIdentity] = contextvars.ContextVar("identity")
 
 
@@ -61,12 +69,18 @@ class NightsSystem(CampusSystem):
     build_loop = _CoarseLoop
     options = replace(CampusSystem.options, history="", resync_s=300.0)
 
-    def __init__(self, home: Path, checkout: Path, seed: int, monkeypatch: pytest.MonkeyPatch, *, size: int) -> None:
+    def __init__(self, home: Path, checkout: Path, seed: int, monkeypatch: pytest.MonkeyPatch, **campus: int) -> None:
         super().__init__(home, checkout, seed, monkeypatch)
-        self.campus = SimulatedCampus(size, _VirtualClock(self.loop))
+        self.campus = SimulatedCampus(clock=_VirtualClock(self.loop), seed=seed, **campus)
+        self.scripted_workers = ScriptedWorkers(self.campus, self.api.store, _VirtualClock(self.loop))
         self._directory = SystemDirectory(home)
         people = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": PEOPLE_NAMESPACE, "uid": "people"}}
         self.api.store.put(("", "namespaces"), ("", PEOPLE_NAMESPACE), people)
+
+        # Without their owner, the garbage collector would take the workers' Pods, and each soak would begin anew.
+        for name in (f"{account}-1" for account in _ACCOUNTS.values()):
+            owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "metadata": {"name": name, "uid": "rs"}}
+            self.api.store.put(("apps", "replicasets"), (NAMESPACE, name), owner)
 
     @property
     def now(self) -> datetime:
@@ -75,6 +89,10 @@ class NightsSystem(CampusSystem):
     def skip_to(self, time: datetime) -> None:
         """Let the time pass at once, as on a server that was suspended."""
         self.loop.now_s += max(0.0, (time - self.now).total_seconds())
+
+    def run(self, *arguments: str, typed: str = "") -> CommandResult:
+        self.scripted_workers.read_again_if_down()
+        return super().run(*arguments, typed=typed)
 
     def git(self, *arguments: str) -> None:
         subprocess.run(["git", *arguments], cwd=self.checkout, check=True)
@@ -85,9 +103,11 @@ class NightsSystem(CampusSystem):
         return decide_standing(rollout_summary(max(stored, key=lambda obj: obj["metadata"]["creationTimestamp"]), {}))
 
     def restart(self, *, after_s: float) -> None:
-        """End the manager and the workers wherever they are, and start them again."""
+        """End the manager and the workers wherever they are, and start them again, the workers in new Pods."""
         self.note("the server restarts")
         self.loop.run_until_complete(cancel_tasks(*self._processes))
+        for key, _ in self.api.store.all(PODS):
+            self.api.store.remove(PODS, key)
         self.loop.now_s += after_s
         self.loop.run_until_complete(_call(self._start, self._kubeconfig))
 
@@ -102,6 +122,12 @@ class NightsSystem(CampusSystem):
         patch(planning, "list_missing_rollout_rights", lambda _client, **_account: _call(list))
         patch(live, "_POLL_S", 3.0)
 
+        # A watch lasts until its process ends, and gets no bookmarks.
+        lasting = InformerTiming(idle_s=2 * _WATCH_S, stream_s=(_WATCH_S, _WATCH_S), safety_s=(_WATCH_S, _WATCH_S))
+        build = Informer.__init__
+        patch(Informer, "__init__", lambda *arguments, **options: build(*arguments, **options | {"timing": lasting}))
+        patch(system, "Streams", partial(system.Streams, bookmark_s=_WATCH_S))
+
         # The schemas have their own tests, and checking a large rollout at each write would take most of the time.
         patch(custom, "problems", lambda *_arguments, **_options: ())
 
@@ -111,10 +137,27 @@ class NightsSystem(CampusSystem):
             plan: Any = build_plan(*arguments)
             plan["health"]["maxObservationAgeSeconds"] = _EVIDENCE_S
             plan["health"]["comparison"]["convergenceSeconds"] = 120
-            return {**plan, "rebootTimeoutSeconds": 900}
+            return plan
 
         patch(planning, "build_plan", build_cheap_plan)
         patch(health, "DEFAULT_OBSERVATION_AGE_S", _EVIDENCE_S)
+        self._limit_workers()
+        if self.campus.scripted:
+            Shortcuts(self.api, self.campus.scripted, patch).take()
+
+    def _limit_workers(self) -> None:
+        """Keep the workers from the scripted switches. A switch that is down is read as often as by default."""
+        update_status = NodeTasks._update_status
+
+        async def update_simulated(tasks: NodeTasks) -> float | None:
+            name = tasks.context.key.name
+            if name in self.campus.scripted:
+                return None
+            delay_s = await update_status(tasks)
+            return delay_s if delay_s is None or self.campus.is_reachable(name) else _GRID_S
+
+        self._monkeypatch.setattr(NodeTasks, "_update_status", update_simulated)
+        self._monkeypatch.setattr(WorkerShare, "has", lambda _share, name: name not in self.campus.scripted)
 
     def _start(self, kubeconfig: Path) -> None:
         self._kubeconfig = kubeconfig
@@ -125,6 +168,7 @@ class NightsSystem(CampusSystem):
             group.create_task(self._keep_running("network"))
             group.create_task(self._keep_running("node"))
             group.create_task(self._collect_garbage())
+            group.create_task(self.scripted_workers.run())
 
     async def _collect_garbage(self) -> None:
         while True:
