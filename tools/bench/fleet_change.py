@@ -27,11 +27,10 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from gitops_ctl.kube.packed_config import pack_history
-
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_HISTORY_ENTRIES
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CHECKING_RESOLVED_FILES, SYSTEM_NAMESPACE
 from gitops_ctl.devices.model.names import POLICY_KEY
+from gitops_ctl.kube.packed_config import pack_history
 from gitops_ctl.kube.resources import CONFIG_MAP, GIT_SOURCE, IOSXE_CONFIG, SYNC
 from tests.support.cluster.server import NAMESPACE, Server, run_server
 from tests.support.runner.processes import is_running
