@@ -54,6 +54,7 @@ def upgrade_in_three_nights(team, release_dead_switch):
     # The first night: the canary loses a link, and returns to its old version.
     assert team.spend_night() == "Halted"
     assert (campus.get_version(canary), len({name for _, name in campus.reloads})) in ((OLD, 1), (OLD, 2))
+    assert campus.requests[canary, "abort", NEW] == 1
     campus.faulty.clear()
     team.begin_day()
     team.follow_advice()
@@ -61,6 +62,8 @@ def upgrade_in_three_nights(team, release_dead_switch):
 
     # The second night: a switch dies, and the server restarts.
     assert team.spend_night(restarts=True) == "Halted"
+    assert campus.requests[team.dead, "activate", OLD] == 1
+    assert not campus.get_switch(team.dead).is_up
     team.begin_day()
     release_dead_switch(team)
     team.follow_advice()
@@ -68,6 +71,7 @@ def upgrade_in_three_nights(team, release_dead_switch):
     assert team.spend_night() == "Succeeded"
 
     assert team.list_behind(NEW) == []
+    assert [campus.get_version(name) for name in team.off] == [OLD, OLD]
     starts = [time for time, _ in campus.reloads]
     assert all(not 4 <= time.hour < 22 for time in starts)
     assert (max(starts) - min(starts)).days < 3
@@ -87,11 +91,12 @@ def downgrade(team):
     ("size", "simulated", "release_dead_switch"),
     [
         pytest.param(9, 9, NightsTeam.replace_dead_switch, id="9"),
-        pytest.param(int(os.environ.get("SIZE", 250)), 3, NightsTeam.retire_dead_switch, id="250"),
+        pytest.param(250, 3, NightsTeam.retire_dead_switch, id="250"),
     ],
 )
 def test_a_campus_is_upgraded_in_three_nights_and_then_downgraded(tmp_path, size, simulated, release_dead_switch):
     with open_team(tmp_path, size=size, simulated=simulated) as team:
+        assert len(team.campus.cables) == size
         canary = upgrade_in_three_nights(team, release_dead_switch)
         downgrade(team)
 
