@@ -86,6 +86,7 @@ nav:
           - reference/iosxr.md
   - Software upgrades:
       - howto/upgrade-switches.md
+      - howto/upgrade-stops.md
       - howto/fleet-policy.md
       - howto/gnoi-certificate.md
       - reference/upgrade-steps.md
