@@ -5,6 +5,8 @@ from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from typing import Final
 
+import msgspec
+
 from gitops_ctl.api.cisco.network_checks import MAX_PINGS, ChangeGroup, Expectation
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, PACKED_KEY
 from gitops_ctl.api.view import get_json
@@ -20,7 +22,7 @@ from gitops_ctl.devices.config.validation.configuration import (
     find_unresolved,
 )
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
-from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
+from gitops_ctl.devices.yang.tables.repeated import IncrementalValidator
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
@@ -28,8 +30,8 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _INLINE: Final = "/spec/source/inline"
 _SECRET_HINT: Final = f'write "{SECRET_PLACEHOLDER}" instead, and refer to a Secret in spec.secretRefs'
-_VALIDATOR: Final = RepeatedValidator(limit=50_000)
-"""Reuses results between the devices of a commit, which all wait for the last. The limit keeps it to a few MiB."""
+_VALIDATOR: Final = IncrementalValidator(limit=50_000, digest_bytes=8 * 2**20)
+"""Reuses results between commits, and between the devices of a commit, which all wait for the last."""
 
 
 def check_spec(document: Document) -> list[ObjectDiagnostic]:
@@ -136,9 +138,16 @@ def _check_group(group: ChangeGroup | None, name: str) -> Iterator[ObjectDiagnos
         yield ObjectDiagnostic(ErrorCode.RULE, "the group does not list this object", pointer, f"add {name}")
 
 
+def _list_placeholders(configuration: JsonObject) -> list[str]:
+    """Return the pointer of each placeholder. Searching the JSON text of a key is much faster than a walk."""
+    sign = SECRET_PLACEHOLDER.encode()
+    with_sign = {key: value for key, value in configuration.items() if sign in msgspec.json.encode(value)}
+    return [leaf.pointer for leaf in walk_leaves(with_sign) if leaf.value == SECRET_PLACEHOLDER]
+
+
 def _check_secret_refs(pointers: Sequence[str], configuration: JsonObject) -> Iterator[ObjectDiagnostic]:
     """Report each pointer of `secretRefs` without a placeholder in the data, and each placeholder without a pointer."""
-    placeholders = [leaf.pointer for leaf in walk_leaves(configuration) if leaf.value == SECRET_PLACEHOLDER]
+    placeholders = _list_placeholders(configuration)
     for position, pointer in enumerate(pointers):
         if pointer not in placeholders:
             message = f'spec.source.inline does not hold "{SECRET_PLACEHOLDER}" at {pointer}'

@@ -144,8 +144,7 @@ class BranchCache:
         """Return the tree and the errors of `render_keys(configuration)`, without rendering the keys that are kept."""
         kept = []
         new = {}
-        for keys in _group_overlapping(frozenset(configuration), profile):
-            digest = _digest_group(keys, configuration, profile, secrets)
+        for keys, digest in digest_key_groups(configuration, profile, secrets).items():
             if (group := self._groups.find(digest)) is not None:
                 kept.append(group)
             else:
@@ -163,6 +162,14 @@ class BranchCache:
 
         _add_kept_branches(tree, kept)
         return tree
+
+
+def digest_key_groups(
+    configuration: JsonObject, profile: DeviceProfile, secrets: Mapping[str, str | None]
+) -> dict[frozenset[str], str]:
+    """Return each group of overlapping top-level keys with a digest of all that its branches are rendered from."""
+    groups = _group_overlapping(frozenset(configuration), profile)
+    return {keys: _digest_group(keys, configuration, profile, secrets) for keys in groups}
 
 
 @lru_cache(maxsize=256)

@@ -9,12 +9,15 @@ configuration is rendered, so every error comes from the renderer.
 
 import sys
 from collections.abc import Hashable, Iterable
+from functools import partial
 from typing import Any, Literal, TypeAlias
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.sections import SectionCache
+from gitops_ctl.devices.yang.tables.branches import digest_key_groups
 from gitops_ctl.devices.yang.tables.data import read_plain_text
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
@@ -68,6 +71,48 @@ class RepeatedValidator:
             targets = tuple(tuple(copies.get(leaf.pointer, ())) for leaf in walk_leaves(configuration))
             known.setdefault(targets, {})[_select_examined(values, targets)] = values, list(found)
         return found
+
+
+class IncrementalValidator(RepeatedValidator):
+    """Also skips the top-level keys whose data had no error, warning or secret reference in an earlier configuration.
+
+    So a change of one VLAN does not render the ports of a stack again. The data must be JSON. Digests of such keys are
+    kept up to about `digest_bytes`.
+    """
+
+    def __init__(self, limit: int, *, digest_bytes: int) -> None:
+        super().__init__(limit)
+        self._accepted_groups = SectionCache[bool](digest_bytes)
+
+    def validate(
+        self,
+        configuration: JsonObject,
+        profile: DeviceProfile,
+        *,
+        secret_pointers: Iterable[str] = (),
+        mistyped: Literal["error", "warning"] | None = None,
+    ) -> list[MappingDiagnostic]:
+        pointers = tuple(secret_pointers)
+        validate = partial(super().validate, profile=profile, secret_pointers=pointers, mistyped=mistyped)
+        groups = digest_key_groups(configuration, profile, dict.fromkeys(pointers))
+        accepted = [keys for keys, digest in groups.items() if self._accepted_groups.find((digest, mistyped))]
+        skipped = frozenset[str]().union(*accepted)
+
+        found = validate({key: value for key, value in configuration.items() if key not in skipped})
+        if any(diagnostic.severity == "error" for diagnostic in found):
+            return validate(configuration) if skipped else found
+
+        noted = {_get_top_key(pointer) for pointer in (*pointers, *(diagnostic.pointer for diagnostic in found))}
+        # A warning that names no key could come from any of them.
+        if noted <= configuration.keys():
+            for keys, digest in groups.items():
+                if keys.isdisjoint(noted):
+                    self._accepted_groups.keep((digest, mistyped), True)
+        return found
+
+
+def _get_top_key(pointer: str) -> str:
+    return pointer.removeprefix("/").partition("/")[0]
 
 
 def _flatten(container: Any, structure: list[object], values: list[Any]) -> None:

@@ -1,4 +1,7 @@
-"""`RepeatedValidator` returns what rendering returns."""
+"""`RepeatedValidator` and `IncrementalValidator` return what rendering returns."""
+
+from itertools import product
+from random import Random
 
 import pytest
 
@@ -7,7 +10,7 @@ from gitops_ctl.devices.selftest.rows.cases import generate_cases
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.tables import repeated
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
-from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
+from gitops_ctl.devices.yang.tables.repeated import IncrementalValidator, RepeatedValidator
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 
 PROFILE = Profile("17.18")
@@ -62,6 +65,45 @@ def test_two_values_for_one_leaf_are_compared_again():
     validator = RepeatedValidator()
     for configuration in (build(True), build(False)):
         assert validator.validate(configuration, PROFILE) == validate_configuration(configuration, PROFILE)
+
+
+def build_incremental_validator():
+    """It remembers no similar configuration, so each key that it does not skip is rendered."""
+    return IncrementalValidator(0, digest_bytes=2**20)
+
+
+def build_vlans(*numbers):
+    return {"vlan": {"vlans": [{"id": number} for number in numbers]}}
+
+
+def test_a_change_of_one_key_does_not_render_the_others(monkeypatch):
+    validator, rendered = build_incremental_validator(), []
+    assert validator.validate(build_switch() | build_vlans(10), PROFILE) == []
+    monkeypatch.setattr(repeated, "validate_configuration", lambda found, *_, **__: rendered.append(found) or [])
+
+    validator.validate(build_switch() | build_vlans(10, 20), PROFILE)
+    validator.validate(build_switch() | build_vlans(10, 20), Profile("17.15"))
+
+    assert rendered == [build_vlans(10, 20), build_switch() | build_vlans(10, 20)]
+
+
+def test_skipping_keys_changes_no_finding():
+    secret = {"system": {"enable_secret": SECRET_PLACEHOLDER}}
+    mistyped = {"system": {"enable_secret": "plain text", "enable_secret_type": "9"}}
+    ports = [build_switch(), build_switch(mtu=1), build_switch(second="1/0/1"), {}]
+    vlans = [build_vlans(10), build_vlans(10, 5000), {"vlans": []}]
+    systems = [({}, []), (secret, []), (secret, ["/system/enable_secret"]), (mistyped, []), ({}, ["/vlan/x"])]
+    cases = list(product(ports, vlans, systems, (None, "warning", "error"))) * 2
+    Random(1).shuffle(cases)
+
+    validator, severities = build_incremental_validator(), set()
+    for port, vlan, (system, pointers), severity in cases:
+        options = {"secret_pointers": pointers, "mistyped": severity}
+        expected = validate_configuration(port | vlan | system, PROFILE, **options)
+        assert validator.validate(port | vlan | system, PROFILE, **options) == expected
+        severities.add(frozenset(diagnostic.severity for diagnostic in expected))
+
+    assert {frozenset(), frozenset({"warning"}), frozenset({"error"})} <= severities
 
 
 @pytest.mark.slow
