@@ -275,6 +275,15 @@ rules:
 - apiGroups:
   - ''
   resourceNames:
+  - gitops-ctl-worker-activity
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
   - gitops-ctl-failed-logins
   resources:
   - secrets
@@ -387,6 +396,15 @@ rules:
 - apiGroups:
   - ''
   resourceNames:
+  - gitops-ctl-worker-activity
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
   - gitops-ctl-failed-logins
   resources:
   - secrets
@@ -398,15 +416,6 @@ rules:
   resources:
   - iosxesoftwareupgrades/status
   verbs:
-  - patch
-- apiGroups:
-  - ''
-  resourceNames:
-  - gitops-ctl-worker-activity
-  resources:
-  - secrets
-  verbs:
-  - get
   - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
