@@ -15,14 +15,13 @@ from typing import TYPE_CHECKING, Any, Final, Generic, Literal, Self, TypeVar
 
 import msgspec
 
-from gitops_ctl.api.names import MANAGER_ACCOUNT, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import MANAGER_ACCOUNT, PACKED_KEY, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import Conflict, Forbidden, NotFound, Unavailable
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_objects, get_str
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, classify_response
-from gitops_ctl.kube.packed_config import unpack_config, unpack_response
 from gitops_ctl.kube.refused_status import StatusWriteGuard, is_own_status_write
 from gitops_ctl.kube.request import (
     APPLY,
@@ -96,6 +95,7 @@ class _WatchLine(msgspec.Struct):
 
 _LINE_DECODER: Final = msgspec.json.Decoder(_WatchLine)
 _OBJECT_DECODER: Final = msgspec.json.Decoder(dict[str, Any])
+_PACKED_MARKS: Final = (f'"{PACKED_KEY}"'.encode(), b'"earlierHistory"')
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -495,9 +495,19 @@ class KubeClient:
 
     def _decode(self, data: bytes) -> JsonObject:
         try:
-            return unpack_response(_OBJECT_DECODER.decode(data))
+            return _unpack(_OBJECT_DECODER.decode(data), data)
         except (msgspec.MsgspecError, RecursionError) as error:
             raise ProtocolFailed("the response is not a JSON object") from error
+
+
+def _unpack(response: JsonObject, data: bytes) -> JsonObject:
+    """Return a response, which was decoded from `data`, with its device configurations in the plain form."""
+    if not any(mark in data for mark in _PACKED_MARKS):
+        return response
+
+    from gitops_ctl.kube.packed_config import unpack_response  # noqa: PLC0415 - most commands never meet the packed form
+
+    return unpack_response(response)
 
 
 def _encode_body(body: bytes | JsonObject) -> bytes:
@@ -517,7 +527,7 @@ def _parse_event(line: bytes, request: ApiRequest) -> WatchEvent:
         raise ProtocolFailed("a watch line is not a valid event", subject=request.subject) from error
     match event.type:
         case "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" as kind:
-            return WatchEvent(kind, unpack_config(event.object))
+            return WatchEvent(kind, _unpack(event.object, line))
         case "ERROR":
             raise classify_response(get_int(event.object, "code"), _encode(event.object), subject=request.subject)
         case _:
