@@ -56,14 +56,6 @@ def has_packed_history(obj: JsonObject) -> bool:
     return "earlierHistory" in get_object(get_stored(obj), "status")
 
 
-def list_damaged_fields(obj: JsonObject) -> list[str]:
-    """Return the fields of a configuration that are still packed after reading, because their text is unusable."""
-    damaged = ["spec.source.inline"] if PACKED_KEY in get_object(obj, "spec", "source", "inline") else []
-    if "earlierHistory" in get_object(obj, "status"):
-        damaged.append("status.earlierHistory")
-    return damaged
-
-
 def pack_source(inline: JsonObject) -> str:
     """Return the packed text of a source, or "" if it is too large to be unpacked.
 

@@ -36,7 +36,7 @@ MAX_TRANSCRIPTS: Final = 10
 _TRANSCRIPT_WAIT_S: Final = 30
 _TRANSCRIPT_PART: Final = re.compile(r"(?P<xml>(?:^  .*\n?)+)|^.+", re.MULTILINE)
 _MAX_LOG_BYTES: Final = 512 * 1024
-_PACKED_FIELDS: Final = ("ownership", "attempt", "journal", "checkpoint")
+_PACKED_FIELDS: Final = ("ownership", "attempt", "journal", "checkpoint", "earlierHistory")
 _NAMING_KEY: Final = re.compile(r"(?i)(?:name|description|remark|address|host|url|location|contact|banner)$")
 
 
