@@ -111,7 +111,13 @@ async def _run_checks(
             await _check_system(system, report)
 
         async with connect(config) as client, watch_database(client, namespace=target.namespace):
-            await check_cluster(client, namespace=target.namespace, is_local=system is not None, on_result=report.add)
+            await check_cluster(
+                client,
+                namespace=target.namespace,
+                is_local=system is not None,
+                format_local_command=system.format_command if system and not system.is_server else None,
+                on_result=report.add,
+            )
             if bundle is not None:
                 await bundle.read_cluster(client, target.namespace, fetch_transcript)
     except GitopsError as error:

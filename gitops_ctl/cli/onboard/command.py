@@ -18,7 +18,7 @@ from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
 from gitops_ctl.cli.onboard.report import is_compared, write_report
 from gitops_ctl.cli.onboard.setup import SetupRequest
 from gitops_ctl.cli.option_groups import group_options
-from gitops_ctl.cli.output import OutputFormat, output_option
+from gitops_ctl.cli.output import OutputFormat, echo, output_option
 from gitops_ctl.cli.setup.options import git_options
 from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.devices.access.config_text.backups import read_backups
@@ -155,6 +155,7 @@ def onboard(*, directory: Path, output: OutputFormat, options: _OnboardOptions) 
         onboarding = Onboarding(repository, request)
         commit = onboarding.run()
     write_report(onboarding.devices, commit=commit, namespace=onboarding.layout.namespace, form=output)
+    echo(*(f"note: {advice}" for advice in onboarding.advice), err=True)
     return 0 if all(map(is_compared, onboarding.devices)) else 1
 
 

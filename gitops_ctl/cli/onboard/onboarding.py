@@ -92,6 +92,7 @@ class Onboarding:
         # The local system has no workloads that Nodes could disturb.
         self._has_lasting_nodes = request.nodes == "always" if request.nodes else system.local is not None
         self._released: list[str] = []
+        self.advice: list[str] = []
         report = partial(report_problems, base=repository.checkout)
         self._editor = DraftEditor(repository, report, show=lambda lines: echo(*lines, err=True))
         self._in_data = self._editor.list_data_devices()
@@ -257,3 +258,4 @@ class Onboarding:
                 await wait_for_comparisons(
                     client, self._setup.tenant, devices, head=head, limit_s=limit_s, progress=progress
                 )
+            self.advice = await self._setup.system.fetch_advice(client, self.layout.namespace)

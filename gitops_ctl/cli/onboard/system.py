@@ -15,12 +15,13 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.progress import open_progress
+from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.kubeconfig import read_current_context
-from gitops_ctl.kube.resources import ROLE, SECRET
+from gitops_ctl.kube.resources import DEPLOYMENT, ROLE, SECRET
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, take_down
@@ -31,6 +32,9 @@ from gitops_ctl.workflows.bootstrap.install import (
 from gitops_ctl.workflows.bootstrap.update import fetch_existing
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, read_checkout_cluster
 from gitops_ctl.workflows.checkout.scope import is_within
+from gitops_ctl.workflows.doctor.check import CheckedInstallation, find_manager
+from gitops_ctl.workflows.doctor.devices import DEVICE_WORKERS
+from gitops_ctl.workflows.doctor.packing import check_packing
 from gitops_ctl.workflows.onboarding.installation import LiveState
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 
@@ -108,6 +112,17 @@ class TargetSystem:
         with open_progress(sys.stderr) as progress:
             await bring_up(request, progress=progress, clock=SystemClock())
         options.save(self.local)
+
+    async def fetch_advice(self, client: KubeClient, namespace: str) -> list[str]:
+        """Return the advice of `doctor` on packed storage, or why there is none."""
+        format_command = self.local.format_command if self.local else None
+        try:
+            installation = CheckedInstallation(client, namespace, "", await find_manager(client), format_command)
+            workers = await installation.list_objects(DEPLOYMENT, labels=DEVICE_WORKERS)
+            findings = await check_packing(installation, workers)
+        except GitopsError as error:
+            return [f"it is not known whether packed storage would make changes faster: {error.message}"]
+        return [f"{finding.message}: {finding.fix}" for finding in findings if not finding.subject]
 
     async def fetch_state(self, tenant: Tenant) -> LiveState:
         """Read the GitSource, the Sync and the Secrets from the running system, and whether gitops-ctl is installed."""

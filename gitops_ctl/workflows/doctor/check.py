@@ -1,6 +1,7 @@
 """The inputs and the findings that all checks of `doctor` share."""
 
 import enum
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Self
 
@@ -43,12 +44,14 @@ class CheckedInstallation:
         namespace: the namespace of the sources and devices to check; empty for all.
         system_namespace: the manager's namespace.
         deployment: the manager's Deployment. The embedded system has none, because it runs the manager as a process.
+        format_local_command: for a system that `up` has started, returns the command line for some arguments.
     """
 
     client: KubeClient
     namespace: str
     system_namespace: str
     deployment: JsonObject | None
+    format_local_command: Callable[[str], str] | None = None
 
     async def list_objects(self, resource: Resource, *, labels: str | None = None) -> list[JsonObject]:
         """List the objects of a kind in `namespace`. A missing CRD gives none, because another check reports it."""

@@ -33,12 +33,14 @@ async def check_cluster(
     *,
     namespace: str,
     is_local: bool = True,
+    format_local_command: Callable[[str], str] | None = None,
     on_result: Callable[[str, Sequence[DoctorFinding]], None] = lambda _name, _found: None,
 ) -> Findings:
     """Run every `doctor` check that reads the cluster, and return the findings by check name.
 
     A check that the user may not run is reported as unchecked. `is_local` tells that the caller also checks the
     machine; if not, a manager without a Deployment gets a warning. `on_result` is called after each check.
+    `format_local_command` is that of `CheckedInstallation`.
 
     Raises:
         GitopsError: the API server is unreachable, or rejects the credentials.
@@ -56,7 +58,7 @@ async def check_cluster(
             fix = "run `sudo gitops-ctl doctor` on the server, or pass the --directory of `up`"
             findings["manager"].append(DoctorFinding("", message, fix, CheckOutcome.WARNING))
     system_namespace = get_str(deployment or {}, "metadata", "namespace") or SYSTEM_NAMESPACE
-    installation = CheckedInstallation(client, namespace, system_namespace, deployment)
+    installation = CheckedInstallation(client, namespace, system_namespace, deployment, format_local_command)
     for name, check in CLUSTER_CHECKS.items():
         try:
             async for finding in check(installation):

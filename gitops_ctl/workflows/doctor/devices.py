@@ -20,6 +20,7 @@ from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.kube import resources
 from gitops_ctl.network_controllers.names import WORKER_SELECTOR, build_worker_name
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, DoctorFinding, format_subject
+from gitops_ctl.workflows.doctor.packing import check_packing
 from gitops_ctl.workflows.doctor.product import check_deployment
 from gitops_ctl.workflows.doctor.subscriptions import check_subscriptions
 
@@ -50,7 +51,8 @@ async def check_workers(installation: CheckedInstallation) -> AsyncIterator[Doct
         yield DoctorFinding(
             f"Namespace/{namespace}", "it has devices but no worker, so none is compared or written", fix
         )
-    for warning in check_subscriptions(installation, device_workers, devices):
+    warnings = await check_packing(installation, device_workers)
+    for warning in (*check_subscriptions(installation, device_workers, devices), *warnings):
         yield warning
     running = {(get_namespace(worker), get_str(worker, "metadata", "name")) for worker in controller_workers}
     for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
