@@ -77,6 +77,7 @@ class Write:
     """One reconcile of a device that takes each edit, and may change another section while it does.
 
     Attributes:
+        read_back: what the device has after the edit. If None, it is made from the plan.
         results: all that the worker would send, show or store.
         seen: the kinds of cases that it met.
     """
@@ -86,6 +87,7 @@ class Write:
     running: Any
     ownership: str
     seed: float
+    read_back: Any = None
     results: list = field(default_factory=list)
     seen: Counter = field(default_factory=Counter)
 
@@ -101,7 +103,13 @@ class Write:
         executor: Any = None
         planner = ConfigPlanner(store, secrets, mask_key=b"key", executor=executor)
 
-        comparison = await self._compare(planner)
+        try:
+            comparison = await self._compare(planner)
+        except InvalidSpec as error:
+            self.seen["specs refused"] += 1
+            self.results.append(str(error))
+            return
+
         if comparison.changes:
             self.ownership = await self._write(driver, planner, comparison)
             store.status.ownership = self.ownership
@@ -123,11 +131,14 @@ class Write:
 
         plan = prepared.steps._plan
         self.seen["sections never built"] += sum(map(is_deferred, plan.observed.children.values()))
-        before = self.running
-        after = build_xml(plan.edit.build_result(), redact=False)
+        self.seen["writes"] += 1
         rng = random.Random(self.seed)
-        if has_side_effect := rng.random() < 0.5:
-            after = change_section(after, rng, spared={child.node.schema.tag for child in plan.edit.children})
+        has_side_effect = rng.random() < 0.5
+        self.seen["side effects"] += has_side_effect
+        if self.read_back is None:
+            self.read_back = build_read_back(plan, self.seed, has_side_effect=has_side_effect)
+        before = self.running
+        after = self.read_back
 
         # The device ignores what is sent again, so the review goes through all of its verdicts.
         is_applied = prepared.change.is_applied(after)
@@ -144,14 +155,27 @@ class Write:
         return await planner.settle(prepared.steps, after)
 
 
+def build_read_back(plan, seed, *, has_side_effect):
+    after = build_xml(plan.edit.build_result(), redact=False)
+    if not has_side_effect:
+        return after
+    edited = {child.node.schema.tag for child in plan.edit.children}
+    return change_section(after, random.Random(f"side effect {seed}"), spared=edited)
+
+
 def write_both_ways(write):
     """Require the same results from the narrow and the full plan, and return the narrow write."""
     full = replace(write, results=[], seen=Counter())
     with plan_in_full():
         run_virtually(full.run())
+
+    # To make it from the narrow plan would build the very sections that this plan skips.
+    write.read_back = deepcopy(full.read_back)
     with patch.object(diff, "find_settled", wraps=count_into(write.seen, diff.find_settled)):
         run_virtually(write.run())
+
     assert write.results == full.results
+    write.seen["cases"] += 1
     return write
 
 
@@ -190,15 +214,17 @@ def test_the_narrow_and_the_full_plan_agree_for_random_edits_and_side_effects(na
 
         for _ in range(8):
             secrets = {pointer: rng.choice("1112") for pointer in spec.secrets}
-            try:
-                write = write_both_ways(Write(spec, secrets, running, ownership, rng.random()))
-            except InvalidSpec:
-                break
+            write = write_both_ways(Write(spec, secrets, running, ownership, rng.random()))
             seen += write.seen
+            if write.seen["specs refused"]:
+                break
+
             running = change_section(write.running, rng) if rng.random() < 0.3 else write.running
             ownership = write.ownership
             spec = edit(spec, keys, rng)
 
+    print(name, dict(seen))  # shown with `pytest -s`
+    assert seen["writes"] > 2 * devices, seen
     assert seen["sections skipped"] > 20 * devices, seen
     assert seen["sections never built"] > 2 * devices, seen
     assert seen["side effects found"] >= devices // 2, seen
