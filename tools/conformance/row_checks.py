@@ -10,7 +10,7 @@ from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import ALL_VLANS, compu
 from gitops_ctl.devices.drivers.iosxr.config.facts import INTERFACES
 from gitops_ctl.devices.selftest.rows.model import RowCase
 from gitops_ctl.devices.yang.encoding.tree import build_xml
-from gitops_ctl.devices.yang.plan.partial_reads import is_partly_read
+from gitops_ctl.devices.yang.plan.reverse import is_partly_read
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode

@@ -11,13 +11,12 @@ from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock,
 from gitops_ctl.devices.config.worker.value_names import describe_unverified, is_accepted, list_names
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
-from gitops_ctl.devices.yang.plan.diff import get_planning_rules
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.plan.partial_reads import list_overwritten
-from gitops_ctl.devices.yang.plan.reverse import plan_reverse
+from gitops_ctl.devices.yang.plan.reverse import list_overwritten, plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
 from gitops_ctl.devices.yang.plan.temporary import claim_temporary
+from gitops_ctl.devices.yang.plan.tree_planner import get_planning_rules
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, format_path
 

@@ -10,10 +10,11 @@ from gitops_ctl.devices.yang.partial.groups import find_lost_groups, list_lost_d
 from gitops_ctl.devices.yang.partial.modes import CommandModes, is_sequence
 from gitops_ctl.devices.yang.partial.moves import find_edited_moves
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, hide_referenced_keys
-from gitops_ctl.devices.yang.plan.diff import compute_plan, is_change
+from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode, WordLoss
 from gitops_ctl.devices.yang.plan.overlay import Trail, build_path, find_node, find_trail, find_trail_record
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, PartialEntry, find_record, hash_content
+from gitops_ctl.devices.yang.plan.tree_planner import is_change
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.tree import ConfigNode, format_path
 

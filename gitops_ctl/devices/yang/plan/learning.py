@@ -16,7 +16,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from gitops_ctl.devices.yang.plan.diff import get_planning_rules
 from gitops_ctl.devices.yang.plan.forms import hash_sent, hash_shown
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.overlay import (
@@ -30,6 +29,7 @@ from gitops_ctl.devices.yang.plan.overlay import (
     list_unmapped,
 )
 from gitops_ctl.devices.yang.plan.ownership import DeviceForm, NodePath, Ownership
+from gitops_ctl.devices.yang.plan.tree_planner import get_planning_rules
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig

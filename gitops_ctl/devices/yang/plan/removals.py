@@ -9,9 +9,10 @@ from dataclasses import replace
 
 import msgspec
 
-from gitops_ctl.devices.yang.plan.diff import TreePlanner, compute_plan
+from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_owned_id
+from gitops_ctl.devices.yang.plan.tree_planner import TreePlanner
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 

@@ -13,7 +13,7 @@ import gitops_ctl
 from gitops_ctl.devices.drivers import iosxe, registry
 from gitops_ctl.devices.drivers.base import CONFIG
 from gitops_ctl.devices.yang.encoding.tree import ReadingRules
-from gitops_ctl.devices.yang.plan.diff import PlanningRules
+from gitops_ctl.devices.yang.plan.tree_planner import PlanningRules
 from gitops_ctl.devices.yang.schema import NodeRules
 from tests.support.devices.config.worker import build_vlans, run_with_worker
 

@@ -13,8 +13,9 @@ from gitops_ctl.devices.drivers.section_parser import SectionParser, parse_secti
 from gitops_ctl.devices.yang.encoding import sections
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.partial.losses import guard_plan
-from gitops_ctl.devices.yang.plan.diff import TreePlanner, compute_plan, plan_remainder, settle_ownership
+from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, settle_ownership
 from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership
+from gitops_ctl.devices.yang.plan.tree_planner import TreePlanner
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionCache, SectionDigests
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration

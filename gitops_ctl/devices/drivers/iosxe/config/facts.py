@@ -23,11 +23,11 @@ from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
 from gitops_ctl.devices.drivers.iosxe.config.vty_lines import complete_vty_ranges
 from gitops_ctl.devices.yang.encoding.tree import ReadingRules
 from gitops_ctl.devices.yang.facts import YangFacts
-from gitops_ctl.devices.yang.plan.diff import NodePlan, PlanningRules, TreePlanner
 from gitops_ctl.devices.yang.plan.later_words import LaterWords
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.plan.partial_reads import PartialReadRules
+from gitops_ctl.devices.yang.plan.reverse import PartialReadRules
+from gitops_ctl.devices.yang.plan.tree_planner import NodePlan, PlanningRules, TreePlanner
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, NodeRules, YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig

@@ -21,10 +21,10 @@ from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
     is_trunk_vlans,
     list_lines,
 )
-from gitops_ctl.devices.yang.plan.diff import NodePlan, TreePlanner
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import NOT_TOGGLED, UNKNOWN, Ownership, hash_content
+from gitops_ctl.devices.yang.plan.tree_planner import NodePlan, TreePlanner
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _GIVE_LIST: Final = "write the whole list as trunk_allowed_vlans: {vlans: ...}"

@@ -8,10 +8,10 @@ from lxml import etree
 from msgspec.structs import replace
 
 from gitops_ctl.devices.drivers.iosxe.config.converters import MAX_VLAN, format_vlans, parse_vlans
-from gitops_ctl.devices.yang.plan.diff import NodePlan, TreePlanner, is_change
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import NOT_TOGGLED, Ownership
+from gitops_ctl.devices.yang.plan.tree_planner import NodePlan, TreePlanner, is_change
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
 

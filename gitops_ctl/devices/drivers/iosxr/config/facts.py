@@ -13,9 +13,9 @@ from typing import Final
 from gitops_ctl.devices.drivers.iosxr.config.converters import CONVERTERS
 from gitops_ctl.devices.yang.encoding.tree import ReadingRules
 from gitops_ctl.devices.yang.facts import YangFacts
-from gitops_ctl.devices.yang.plan.diff import NodePlan, PlanningRules, TreePlanner, is_change
 from gitops_ctl.devices.yang.plan.overlay import Trail, TreeOverlay
 from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.tree_planner import NodePlan, PlanningRules, TreePlanner, is_change
 from gitops_ctl.devices.yang.schema import NETCONF, NodeId, NodeRules, YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
