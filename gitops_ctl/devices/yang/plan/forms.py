@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from gitops_ctl.devices.yang.plan.changes import format_owned_path
 from gitops_ctl.devices.yang.plan.model import Change
-from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, UnmappedNode, find_node, find_trail
+from gitops_ctl.devices.yang.plan.overlay import Trail, TreeOverlay, UnmappedNode, find_node, find_trail
 from gitops_ctl.devices.yang.plan.ownership import DeviceForm, NodePath, Ownership
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -35,35 +35,65 @@ def apply_forms(desired: DesiredConfig, observed: ConfigNode, forms: Iterable[De
     This keeps it from being sent again. A record in `forms` is dropped if Git or the device has changed at its paths.
     The arguments are not changed.
     """
+    mask = desired.mask
     wanted = TreeOverlay(desired)
     seen = TreeOverlay(observed)
-    mask = desired.mask
     valid = []
     for form in forms:
         if hash_shown(form, wanted.root, observed) != form.shown_hash:
-            continue
+            continue  # the device has changed
+
+        # What the device shows must be a node of its tree even if Git has changed, so that the plan can remove it.
         shown = [find_trail(observed, path, mask) for path in form.shown]
         for trail in shown:
             if isinstance(trail[-1], UnmappedNode):
-                parent = seen.open(trail[:-1])
-                parent.unmapped = {
-                    tag: xml for tag, xml in (parent.unmapped or {}).items() if (tag,) != trail[-1].node_id
-                }
-                parent.children[trail[-1].node_id] = trail[-1]
-        if hash_sent(form, wanted.root if form.is_order else desired) != form.sent_hash:
-            continue
+                _turn_into_child(seen, trail)
+
+        # An order includes the entries that earlier forms have put into the list.
+        declared = wanted.root if form.is_order else desired
+        if hash_sent(form, declared) != form.sent_hash:
+            continue  # Git has changed
+
         valid.append(form)
         if form.is_order:
-            parent = wanted.open(find_trail(wanted.root, form.sent[0][:-1], mask))
-            for node_id in _list_order(form, wanted.root, observed):
-                parent.children[node_id] = parent.children.pop(node_id)
-            continue
-        sent = [trail for path in form.sent if len(trail := find_trail(desired, path, mask)) == len(path)]
-        for trail in sent:
-            wanted.remove(trail)
-        for trail in shown:
-            wanted.put(trail, pointer=sent[0][-1].pointer if sent else f"/{form.key}")
+            _use_shown_order(wanted, form, observed)
+        else:
+            _use_shown_nodes(wanted, form, desired, shown)
     return AppliedForms(wanted.root, seen.root, valid)
+
+
+def _turn_into_child(tree: TreeOverlay[ConfigNode], trail: Trail) -> None:
+    """Move the XML that no table names, at the end of `trail`, from its parent's `unmapped` to its children."""
+    node = trail[-1]
+    parent = tree.open(trail[:-1])
+    unmapped = parent.unmapped or {}
+    parent.unmapped = {tag: xml for tag, xml in unmapped.items() if (tag,) != node.node_id}
+    parent.children[node.node_id] = node
+
+
+def _use_shown_order(wanted: TreeOverlay[DesiredConfig], form: DeviceForm, observed: ConfigNode) -> None:
+    """Put the declared entries of a list into the order that the device shows."""
+    parent_path = form.sent[0][:-1]
+    parent = wanted.open(find_trail(wanted.root, parent_path, wanted.root.mask))
+    for node_id in _list_order(form, wanted.root, observed):
+        parent.children[node_id] = parent.children.pop(node_id)
+
+
+def _use_shown_nodes(
+    wanted: TreeOverlay[DesiredConfig], form: DeviceForm, desired: DesiredConfig, shown: Iterable[Trail]
+) -> None:
+    """Declare the `shown` nodes in place of the sent ones."""
+    sent = []
+    for path in form.sent:
+        trail = find_trail(desired, path, desired.mask)
+        if len(trail) == len(path):
+            sent.append(trail)
+            wanted.remove(trail)
+
+    # A form of a removal has no place in the data but its top-level key.
+    pointer = sent[0][-1].pointer if sent else f"/{form.key}"
+    for trail in shown:
+        wanted.put(trail, pointer=pointer)
 
 
 def hash_sent(form: DeviceForm, desired: DesiredConfig) -> str:
@@ -86,39 +116,68 @@ def hash_shown(form: DeviceForm, desired: DesiredConfig, observed: ConfigNode) -
 def _list_order(form: DeviceForm, desired: DesiredConfig, tree: ConfigNode) -> list[NodeId]:
     """Return the ids of the entries that `desired` declares in the list of `form`, in the order they have in `tree`."""
     *path, (name,) = form.sent[0]
-    declared, parent = (find_node(root, tuple(path), desired.mask) for root in (desired, tree))
+    declared = find_node(desired, tuple(path), desired.mask)
+    parent = find_node(tree, tuple(path), desired.mask)
     if declared is None or parent is None:
         return []
     return [node_id for node_id in parent.children if node_id[0] == name and node_id in declared.children]
 
 
 def _hash_nodes(root: ConfigNode, paths: Sequence[NodePath], mask: SecretMask, *, with_secrets: bool) -> str:
-    def describe(node: ConfigNode | None) -> object:
-        if node is None or isinstance(node, UnmappedNode):
-            return node and node.elements
-        value = normalize_value(node.schema, node.value) if with_secrets or not node.secret else ""
-        return node.absent, value, [(key, describe(node.children[key])) for key in sorted(node.children)]
+    """Return a fingerprint of the nodes at `paths`. It is stored, so the text that it is made from must not change."""
 
-    return mask.fingerprint(repr([describe(find_node(root, path, mask)) for path in paths]))
+    def describe(node: ConfigNode | None) -> object:
+        if node is None:
+            return None
+        if isinstance(node, UnmappedNode):
+            return node.elements
+
+        value = normalize_value(node.schema, node.value) if with_secrets or not node.secret else ""
+        children = [(node_id, describe(node.children[node_id])) for node_id in sorted(node.children)]
+        return node.absent, value, children
+
+    descriptions = [describe(find_node(root, path, mask)) for path in paths]
+    return mask.fingerprint(repr(descriptions))
 
 
 def describe_form(form: DeviceForm, desired: DesiredConfig, observed: ConfigNode, owned: Ownership) -> Change:
     """Describe as a `Change`, for display, how the device shows a written value or order differently from Git."""
+    if form.is_order:
+        return _describe_order(form, desired, owned)
+
     mask = desired.mask
     path = form.sent[0]
-    if form.is_order:
-        parent = find_trail(desired, path[:-1], mask)
-        first = next(node for node in (desired, *parent)[-1].children.values() if node.node_id[:1] == path[-1])
-        steps = (format_owned_path((*parent, first), owned, mask)[1:],)
-        return Change("move", steps, first.pointer, form.key, "in the declared order", "in its own order")
-    declared = find_trail(desired, path, mask)
-    present = find_trail(observed, path, mask)
-    node = find_node(desired, path, mask)
-    kept = find_node(observed, path, mask)
-    steps = (format_owned_path(declared if node else present, owned, mask)[1:],)
-    moved = (format_owned_path(find_trail(observed, shown, mask), owned, mask) for shown in form.shown)
-    shown = kept.format_value(secret=kept.value in mask.values) if kept else next(moved, "")
-    if node is None or not node.exists:
-        return Change("remove", steps, node.pointer if node else "", form.key, observed=shown)
-    pointer = "" if node.restored else node.pointer
-    return Change("update" if shown else "create", steps, pointer, form.key, node.format_value(), shown)
+    declared = find_node(desired, path, mask)
+    shown = _describe_shown(form, observed, owned, mask)
+
+    # The path of a removed node is only in the device's tree.
+    trail = find_trail(desired if declared else observed, path, mask)
+    steps = (format_owned_path(trail, owned, mask).removeprefix("/"),)
+
+    if declared is None:
+        return Change("remove", steps, "", form.key, observed=shown)
+    if not declared.exists:
+        return Change("remove", steps, declared.pointer, form.key, observed=shown)
+
+    pointer = "" if declared.restored else declared.pointer
+    return Change("update" if shown else "create", steps, pointer, form.key, declared.format_value(), shown)
+
+
+def _describe_order(form: DeviceForm, desired: DesiredConfig, owned: Ownership) -> Change:
+    """Describe a list that the device keeps in its own order, as a move of its first entry."""
+    *parent_path, list_id = form.sent[0]
+    parents = find_trail(desired, tuple(parent_path), desired.mask)
+    parent = parents[-1] if parents else desired
+    first = next(node for node in parent.children.values() if node.node_id[:1] == list_id)
+
+    steps = (format_owned_path((*parents, first), owned, desired.mask).removeprefix("/"),)
+    return Change("move", steps, first.pointer, form.key, "in the declared order", "in its own order")
+
+
+def _describe_shown(form: DeviceForm, observed: ConfigNode, owned: Ownership, mask: SecretMask) -> str:
+    """Return the device's value at the sent path, or else the path of what it shows instead. Empty if it has neither."""
+    if node := find_node(observed, form.sent[0], mask):
+        return node.format_value(secret=node.value in mask.values)
+    if form.shown:
+        return format_owned_path(find_trail(observed, form.shown[0], mask), owned, mask)
+    return ""

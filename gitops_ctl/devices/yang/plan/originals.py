@@ -3,6 +3,9 @@
 For example, a port has the description "spare", and Git sets "uplink". When Git drops the key, the port gets "spare"
 again. If the device already had the declared value, the value counts as imported. It has no original, and is deleted
 when it leaves Git.
+
+A plan calls `restore_originals` and `collect_originals`. After the write, `collect_side_effects` saves what the device
+dropped by itself, and `release_restored` ends the ownership of what was written back.
 """
 
 from collections.abc import Collection, Iterable, Iterator
@@ -56,6 +59,19 @@ class RestoredOriginals(NamedTuple):
     released_entries: int
 
 
+class LostNode(NamedTuple):
+    """A node that a write makes the device drop or overwrite, although the edit does not name it.
+
+    Attributes:
+        key: the top-level key of the data that causes this.
+        causes: the paths of the writes that displace the node.
+    """
+
+    trail: Trail
+    key: str
+    causes: tuple[NodePath, ...] = ()
+
+
 def restore_originals(
     desired: DesiredConfig, observed: ConfigNode, owned: Ownership, settled: Collection[NodeId]
 ) -> RestoredOriginals:
@@ -91,11 +107,11 @@ def restore_originals(
             continue
 
         *parents, node = trail
-        if original.is_entry and record is not None:
+        if original.is_entry:
+            if record is None:
+                continue  # the entry is gone from the device
             # A node that was removed from Git while its entry stayed is not brought back.
             node = _keep_owned(node, record, mask)
-        elif original.is_entry:
-            continue
 
         overlay.put((*parents, node), pointer=f"/{original.key}", restored=True)
         if node.keys and record is not None:
@@ -105,7 +121,9 @@ def restore_originals(
 
 def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:
     node = find_node(desired, path, desired.mask)
-    return node is not None and (node.exists or node.absent) and not (node.restored or node.kept)
+    if node is None or node.restored or node.kept:
+        return False
+    return node.exists or node.absent
 
 
 def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
@@ -113,16 +131,18 @@ def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
 
     It does by marking the node or an ancestor as absent, or by declaring another case of a choice on the way.
     """
+    parent = desired
     for node in trail:
-        if node.schema.cases and any(
-            sibling.exists and node.schema.excludes(sibling.schema) for sibling in desired.children.values()
-        ):
+        siblings = parent.children.values()
+        if node.schema.cases and any(other.exists and node.schema.excludes(other.schema) for other in siblings):
             return True
-        if node.node_id not in desired.children:
+
+        declared = parent.children.get(node.node_id)
+        if declared is None:
             return False
-        desired = desired.children[node.node_id]
-        if desired.absent:
+        if declared.absent:
             return True
+        parent = declared
     return False
 
 
@@ -131,20 +151,28 @@ def _is_ours(node: ConfigNode, record: Ownership | None, mask: SecretMask) -> bo
     record = confirm_record(record, node)
     if record is None or record.implicit:
         return False
-    if record.expected != UNKNOWN and node.schema.kind != "container":
+    if record.atomic or (record.expected != UNKNOWN and node.schema.kind != "container"):
         return True
-    return record.atomic or any(
-        _is_ours(child, find_record(child, record, mask)[0], mask) for child in node.children.values()
-    )
+
+    # The record of a container, or of an entry that was there before, proves no write. Its children may.
+    for child in node.children.values():
+        child_record, _ = find_record(child, record, mask)
+        if _is_ours(child, child_record, mask):
+            return True
+    return False
 
 
 def _keep_owned(node: ConfigNode, record: Ownership, mask: SecretMask) -> ConfigNode:
     """Return a saved node with only the descendants that have an ownership record. An atomic node stays whole."""
     if node.atomic or record.atomic:
         return node
-    records = ((child, find_record(child, record, mask)[0]) for child in node.children.values())
-    kept = (_keep_owned(child, below, mask) for child, below in records if below)
-    return replace(node, children={child.node_id: child for child in kept})
+
+    children = {}
+    for child in node.children.values():
+        child_record, _ = find_record(child, record, mask)
+        if child_record is not None:
+            children[child.node_id] = _keep_owned(child, child_record, mask)
+    return replace(node, children=children)
 
 
 def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> ConfigNode | None:
@@ -152,11 +180,17 @@ def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> Conf
 
     `parent` is the ownership record of the node's parent.
     """
-    record = find_record(node, parent, mask)[0]
+    record, _ = find_record(node, parent, mask)
     if record is None or not _is_ours(node, record, mask):
         return node
-    kept = [] if record.atomic else [_keep_foreign(child, record, mask) for child in node.children.values()]
-    return replace(node, children={child.node_id: child for child in kept if child}) if any(kept) else None
+    if record.atomic:
+        return None
+
+    children = {}
+    for child in node.children.values():
+        if foreign := _keep_foreign(child, record, mask):
+            children[child.node_id] = foreign
+    return replace(node, children=children) if children else None
 
 
 def _load_original(original: Original, observed: ConfigNode, present: Trail, mask: SecretMask) -> Trail | None:
@@ -167,25 +201,37 @@ def _load_original(original: Original, observed: ConfigNode, present: Trail, mas
     text = mask.unseal(original.content) if original.is_sealed else original.content
     if not text:
         return None
-    trail = [observed, *present[: len(original.path) - 1]]
-    for step in original.path[len(trail) - 1 : -1]:
-        schema = trail[-1].schema.children.get(step[0])
+
+    # Take the ancestors from the device. A container that it lacks is added, but a list entry is not.
+    parent_path = original.path[:-1]
+    parents = list(present[: len(parent_path)])
+    parent = parents[-1] if parents else observed
+    for node_id in parent_path[len(parents) :]:
+        schema = parent.schema.children.get(node_id[0])
         if schema is None or schema.kind != "container":
             return None
-        trail.append(ConfigNode(schema, step))
-    node = _build_node(msgspec.json.decode(text, type=SavedNode), trail[-1])
-    return None if node is None else (*trail[1:], node)
+        parent = ConfigNode(schema, node_id)
+        parents.append(parent)
+
+    node = _build_node(msgspec.json.decode(text, type=SavedNode), parent)
+    if node is None:
+        return None
+    return (*parents, node)
 
 
 def _build_node(saved: SavedNode, parent: ConfigNode) -> ConfigNode | None:
-    if (schema := parent.schema.children.get(saved.name)) is None or saved.name in parent.schema.missing:
+    """Convert a stored node back to a child of `parent`, or return None if the device's release lacks it."""
+    schema = parent.schema.children.get(saved.name)
+    if schema is None or saved.name in parent.schema.missing:
         return None
-    node = ConfigNode(schema, build_node_id(saved.name, schema, saved.keys), saved.keys, saved.value)
-    node.atomic = saved.atomic
-    node.secret = saved.secret
-    node.unmapped = saved.unmapped
-    children = (_build_node(child, node) for child in saved.children)
-    node.children = {child.node_id: child for child in children if child}
+
+    node_id = build_node_id(saved.name, schema, saved.keys)
+    node = ConfigNode(
+        schema, node_id, saved.keys, saved.value, atomic=saved.atomic, secret=saved.secret, unmapped=saved.unmapped
+    )
+    for saved_child in saved.children:
+        if child := _build_node(saved_child, node):
+            node.children[child.node_id] = child
     return node
 
 
@@ -209,23 +255,38 @@ class _OriginalsCollector:
             observed = child.observed
             if desired is not None and desired.restored:
                 continue
-            for node in child.displaced:
-                if desired and (foreign := _keep_foreign(node, owned, self.mask)):
-                    self.save((*trail, foreign), desired.key)
+
+            self._save_displaced(child, owned, trail)
             if observed is None:
                 is_changed |= _has_comparable(child) or not self.is_first
                 continue
-            record = confirm_record(find_record(observed, owned, self.mask)[0], observed)
-            if record is not None and record.implicit and record.keep:
-                record = None  # a secret that was left alone is still the device's own
+
+            record = self._find_written_record(observed, owned)
             is_changed |= self._collect_existing(child, record, (*trail, observed))
             if desired is not None and record is None and not _has_comparable(child) and not child.children:
                 secrets.append(((*trail, observed), desired))
-        # A secret and its encryption type are one command.
-        if any(build_path(leaf, self.mask) in self.originals for leaf, _ in secrets):
-            for leaf, desired in secrets:
-                self.save(leaf, desired.key, desired)
+
+        # A secret and its encryption type are one command, so both are saved if one is.
+        if any(build_path(secret_trail, self.mask) in self.originals for secret_trail, _ in secrets):
+            for secret_trail, desired in secrets:
+                self.save(secret_trail, desired.key, desired)
         return is_changed
+
+    def _save_displaced(self, edit: EditNode, parent_record: Ownership, parent_trail: Trail) -> None:
+        """Save what others have set in the cases of a choice that the device drops for this edit."""
+        if edit.desired is None:
+            return
+        for node in edit.displaced:
+            if foreign := _keep_foreign(node, parent_record, self.mask):
+                self.save((*parent_trail, foreign), edit.desired.key)
+
+    def _find_written_record(self, observed: ConfigNode, parent_record: Ownership) -> Ownership | None:
+        """Return the record of a device's node, or None if the node still has the device's own value."""
+        record, _ = find_record(observed, parent_record, self.mask)
+        record = confirm_record(record, observed)
+        if record is not None and record.implicit and record.keep:
+            return None  # a secret that was left alone
+        return record
 
     def _collect_existing(self, edit: EditNode, record: Ownership | None, trail: Trail) -> bool:
         """Save the values that an edit replaces in a node that the device has, unless the node is already owned.
@@ -234,17 +295,24 @@ class _OriginalsCollector:
         """
         desired = edit.desired
         observed = trail[-1]
-        is_known = record is not None and record.expected != UNKNOWN
+        is_owned = record is not None and record.expected != UNKNOWN
+
+        # A merge changes only what is below the node. Of an entry, the children that Git declares are saved too.
         if edit.operation == "merge" and observed.schema.kind != "leaf":
             is_changed = self.collect(edit, record or Ownership(), trail)
-            if is_changed and not is_known and desired and desired.exists and observed.schema.kind != "container":
+            is_entry = observed.schema.kind != "container"
+            if is_changed and is_entry and not is_owned and desired is not None and desired.exists:
                 self.save(trail, desired.key, desired, is_entry=True)
             return is_changed or edit.move_last
+
         # A device hashes secrets, so at the first write they differ also if the data was made for this device.
-        is_changed = _has_comparable(edit) or not (self.is_first or (desired and desired.value == observed.value))
-        if desired is not None and not is_known and is_changed:
+        has_same_value = desired is not None and desired.value == observed.value
+        if not _has_comparable(edit) and (self.is_first or has_same_value):
+            return False
+
+        if desired is not None and not is_owned:
             self.save(trail, desired.key, desired)
-        return is_changed
+        return True
 
     def save(
         self,
@@ -262,23 +330,30 @@ class _OriginalsCollector:
         writes that made the device drop the node.
         """
         path = build_path(trail, self.mask)
-        if path in self.originals or (saved := _save_node(trail[-1], desired, is_whole=not is_entry)) is None:
+        if path in self.originals:
             return
-        text = msgspec.json.encode(saved).decode()
+        saved = _build_saved_node(trail[-1], desired, is_whole=not is_entry)
+        if saved is None:
+            return
+
+        content = msgspec.json.encode(saved).decode()
         is_sealed = _holds_secret(saved, self.mask)
-        content = self.mask.seal(text) if is_sealed else text
+        if is_sealed:
+            content = self.mask.seal(content)
         self.originals[path] = Original(path, key, content, is_sealed, is_entry, causes)
 
 
 def _has_comparable(edit: EditNode) -> bool:
     """Return True if an edit changes a value that can be compared with the device, unlike a secret."""
     desired = edit.desired
-    if desired is not None and desired.schema.kind == "container" and edit.operation == "merge":
+    if desired is None:
+        return True
+    if desired.schema.kind == "container" and edit.operation == "merge":
         return any(map(_has_comparable, edit.children))
-    return desired is None or desired.schema.kind != "leaf" or not (desired.secret or desired.write_only)
+    return desired.schema.kind != "leaf" or not (desired.secret or desired.write_only)
 
 
-def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> SavedNode | None:
+def _build_saved_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> SavedNode | None:
     """Convert a device's node to its stored form, or return None if its value is unknown or unreadable.
 
     Unless `is_whole` or `desired` is atomic, only the children that `desired` sets are included.
@@ -286,27 +361,37 @@ def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) 
     if isinstance(node, AssumedNode) or any(map(is_unreadable, (node.value, *node.keys))):
         return None
     is_atomic = desired is not None and desired.atomic
-    is_whole |= is_atomic
+    is_whole = is_whole or is_atomic
     declared = desired.children if desired else {}
-    children = (
-        _save_node(child, declared.get(node_id), is_whole=is_whole)
-        for node_id, child in node.children.items()
-        if is_whole or (node_id in declared and not declared[node_id].kept)
-    )
-    saved = SavedNode(node.node_id[0], node.keys, node.value, tuple(filter(None, children)), is_atomic, node.secret)
-    if node.node_id[0] != node.schema.name and ":" not in node.node_id[0]:
-        saved.name = node.schema.name  # a form that shares its id with another one
-    saved.secret |= desired is not None and desired.secret
-    saved.unmapped = node.unmapped if is_atomic else None
-    return saved
+
+    children = []
+    for node_id, child in node.children.items():
+        declared_child = declared.get(node_id)
+        is_set = declared_child is not None and not declared_child.kept
+        if not (is_whole or is_set):
+            continue
+        if saved_child := _build_saved_node(child, declared_child, is_whole=is_whole):
+            children.append(saved_child)
+
+    # Two forms of a node can share one id. The schema's name says which of them the device had.
+    name = node.node_id[0]
+    if ":" not in name:
+        name = node.schema.name
+
+    is_secret = node.secret or (desired is not None and desired.secret)
+    unmapped = node.unmapped if is_atomic else None
+    return SavedNode(name, node.keys, node.value, tuple(children), is_atomic, is_secret, unmapped)
 
 
 def _holds_secret(saved: SavedNode, mask: SecretMask) -> bool:
+    """Return True if a saved node may hold a secret. Any XML that no table names may."""
+    if saved.secret or saved.unmapped:
+        return True
+
     texts = (saved.value, *saved.keys)
-    is_secret = saved.secret or bool(saved.unmapped) or not mask.values.isdisjoint(texts)
-    return (
-        is_secret or any(map(mask.has_referenced, texts)) or any(_holds_secret(child, mask) for child in saved.children)
-    )
+    if any(text in mask.values or mask.has_referenced(text) for text in texts):
+        return True
+    return any(_holds_secret(child, mask) for child in saved.children)
 
 
 def collect_originals(
@@ -345,29 +430,39 @@ def collect_side_effects(plan: ConfigPlan, owned: Ownership, after: ConfigNode) 
     They are restored when the settings that caused this leave Git. `after` is the device after the write.
     """
     mask = plan.desired.mask
-    found = []
     dropped = list(_list_dropped(plan.observed, after, plan.edit, plan.pending_ownership, mask, ()))
     written = list(_list_written(plan.edit, ())) if dropped else []
+
+    lost = []
     for trail in dropped:
-        place = find_entry(trail) or tuple(node.node_id for node in trail[:-1])
-        causes = [cause for cause in written if tuple(node.node_id for node in cause[: len(place)]) == place]
+        # Only a write in the same list entry, or else in the same container, can be the cause.
+        entry = find_entry(trail)
+        scope = entry or _list_ids(trail[:-1])
+        causes = [cause for cause in written if _list_ids(cause[: len(scope)]) == scope]
+        if not scope or not causes:
+            continue
+
         # A neighboring entry goes only by being merged into a form. Otherwise a person has removed it.
-        is_merged = any(form.sent[0][:-1] == place for form in owned.forms if form.is_verified)
-        if place and causes and (find_entry(trail) or not trail[-1].keys or is_merged):
-            found.append((trail, causes[0][-1].key, tuple(build_path(cause, mask) for cause in causes)))
-    return save_originals(owned, found, mask)
+        is_neighbor = not entry and bool(trail[-1].keys)
+        is_merged = any(form.sent[0][:-1] == scope for form in owned.forms if form.is_verified)
+        if is_neighbor and not is_merged:
+            continue
+
+        key = causes[0][-1].key
+        lost.append(LostNode(trail, key, tuple(build_path(cause, mask) for cause in causes)))
+    return save_originals(owned, lost, mask)
 
 
-def save_originals(
-    owned: Ownership, nodes: Iterable[tuple[Trail, str, tuple[NodePath, ...]]], mask: SecretMask
-) -> Ownership:
-    """Return the ownership record with these device nodes saved as originals, to be restored later.
+def _list_ids(trail: Trail) -> NodePath:
+    return tuple(node.node_id for node in trail)
 
-    Each is given as its trail, its top-level key in the data, and the paths of the writes that displace it.
-    """
-    collector = _OriginalsCollector(mask, False, {original.path: original for original in owned.originals})
-    for trail, key, causes in nodes:
-        collector.save(trail, key, causes=causes)
+
+def save_originals(owned: Ownership, nodes: Iterable[LostNode], mask: SecretMask) -> Ownership:
+    """Return the ownership record with these device nodes saved as originals, to be restored later."""
+    originals = {original.path: original for original in owned.originals}
+    collector = _OriginalsCollector(mask, is_first=False, originals=originals)
+    for node in nodes:
+        collector.save(node.trail, node.key, causes=node.causes)
     return msgspec.structs.replace(owned, originals=tuple(collector.originals.values()))
 
 
@@ -406,7 +501,9 @@ def _list_written(edit: EditNode, trail: Trail) -> Iterator[Trail]:
     for child in edit.children:
         if child.desired is None or child.desired.restored:
             continue
-        if child.operation == "merge" and child.children and (child.observed or child.node.schema.kind == "container"):
+
+        is_new_entry = child.observed is None and child.node.schema.kind != "container"
+        if child.operation == "merge" and child.children and not is_new_entry:
             yield from _list_written(child, (*trail, child.desired))
         else:
             yield (*trail, child.desired)

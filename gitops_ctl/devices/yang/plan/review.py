@@ -6,23 +6,33 @@ sent again, or if no further edit may be sent. What no form explains is sent aga
 that is reported as unverified. At the end, `settle` returns the ownership record to store.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import Final
+from typing import Final, NamedTuple
 
 import msgspec
 
 from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, record_write_effects, settle_ownership
+from gitops_ctl.devices.yang.plan.differences import DifferingNode, list_differences
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
-from gitops_ctl.devices.yang.plan.learning import DifferingNode, WriteResult, list_differences
+from gitops_ctl.devices.yang.plan.learning import WriteResult
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode
-from gitops_ctl.devices.yang.plan.originals import release_restored, save_originals
-from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail, find_trail_record
+from gitops_ctl.devices.yang.plan.originals import LostNode, release_restored, save_originals
+from gitops_ctl.devices.yang.plan.overlay import Trail, TreeOverlay, find_node, find_trail, find_trail_record
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_owned_id
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _MAX_RESENDS: Final = 3
+
+
+class _Remainder(NamedTuple):
+    """What still differs after a write, given the forms that are known so far. `edit` would correct it."""
+
+    result: WriteResult
+    edit: EditNode
+    differences: list[DifferingNode]
 
 
 class WriteReview:
@@ -30,36 +40,45 @@ class WriteReview:
 
     `is_accepted` returns True for a difference that Git allows to stay unverified. `is_repair` says that the write
     sends values that were sent before.
+
+    Attributes:
+        pending_ownership: the record to store before the write.
+        unverified: the values that this write did not bring about, and that Git does not accept as such.
+        destroyed: those of them that the device had before the write.
     """
 
     def __init__(
         self, plan: ConfigPlan, profile: DeviceProfile, is_accepted: Callable[[Change], bool], *, is_repair: bool
     ) -> None:
-        dropped = profile.dialect.list_dropped(plan)
-        overlay = TreeOverlay(plan.declared)
-        for trail, key in dropped:
-            overlay.put(trail, pointer=f"/{key}", restored=True)
-        self._plan = replace(plan, declared=overlay.root)
-        self._before = self._after = plan.observed
-        self.pending_ownership = save_originals(
-            plan.pending_ownership, [(trail, key, ()) for trail, key in dropped], plan.declared.mask
-        )
-        """The record to store before the write. If that is interrupted, the next plan sets what it dropped again."""
         self._profile = profile
         self._is_repair = is_repair
         self._is_accepted = is_accepted
+
+        # The driver knows of settings that this write makes the device drop. They are declared, to be sent again.
+        dropped = [LostNode(trail, key) for trail, key in profile.dialect.list_dropped(plan)]
+        declared = TreeOverlay(plan.declared)
+        for node in dropped:
+            declared.put(node.trail, pointer=f"/{node.key}", restored=True)
+        self._plan = replace(plan, declared=declared.root)
+
+        # They are also saved as originals, so that the next plan sets them again if the write is interrupted.
+        self.pending_ownership = save_originals(plan.pending_ownership, dropped, plan.declared.mask)
+
+        # What the reviews of this write have found so far.
+        self._before = plan.observed
+        self._after = plan.observed
         self._forms = list(plan.ownership.forms)
-        self._pending = plan.pending_ownership
-        self._resent: set[tuple[NodePath, bool]] = set()
+        self._owned = plan.pending_ownership
         self._resends = 0
+        self._resent_locked: set[NodePath] = set()
+        self._resent_unlocked: set[NodePath] = set()
         self.unverified: list[Change] = []
-        """The values that this write did not bring about, and that Git does not accept as such."""
         self.destroyed: list[Change] = []
-        """Those of them that the device had before the write."""
 
     def is_applied(self, observed: ConfigNode) -> bool:
         """Return True if the configuration read from the device has the whole planned change. Secrets are ignored."""
-        return not self._plan_remainder(observed)[1].children
+        plan, seen = self._apply_forms(observed)
+        return not plan_remainder(plan, seen).children
 
     def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
         """Compare a read-back with the plan, and return the edit that must be sent again, or None.
@@ -72,55 +91,82 @@ class WriteReview:
         """
         self._before = before
         self._after = after
+        is_last_try = not may_resend or self._resends >= _MAX_RESENDS
+        resent = self._resent_locked if is_locked else self._resent_unlocked
+
+        # Forget the forms that this read no longer shows.
         self._forms = apply_forms(self._plan.declared, after, self._forms).forms
-        result, places = self._list_differences(before, after)
-        is_final = not may_resend or self._resends >= _MAX_RESENDS
-        for is_trusted in (False, True):
-            eligible = [p for p in places if is_locked or is_final or not is_trusted or (p.ids, False) in self._resent]
-            for form, explained in result.explain(eligible, is_trusted=is_trusted):
-                self._forms.append(form)
-                places = [place for place in places if place not in explained]
-            result, places = self._list_differences(before, after)
+        remainder = self._find_remainder()
+
+        # Strong evidence always counts.
+        self._forms += remainder.result.find_forms(remainder.differences, accept_weak=False)
+        remainder = self._find_remainder()
+
+        # Weak evidence could be someone else's edit. It counts under the lock, after a resend, or on the last try.
+        candidates = remainder.differences
+        if not (is_locked or is_last_try):
+            candidates = [difference for difference in candidates if difference.ids in self._resent_unlocked]
+        self._forms += remainder.result.find_forms(candidates, accept_weak=True)
+        remainder = self._find_remainder()
+
+        # Find the values for which a resend cannot help.
+        for difference in remainder.differences:
+            if not difference.is_move:
+                self._judge(remainder.result, difference, is_final=is_last_try or difference.ids in resent)
+        remainder = self._find_remainder()
+
         # The order of a list can be judged only when all of its entries are accounted for.
-        for is_order in (False, True):
-            for place in [p for p in places if _is_move(p) == is_order]:
-                self._give_up(result, place, is_final=is_final or (place.ids, is_locked) in self._resent)
-            result, places = self._list_differences(before, after)
-            if not all(map(_is_move, places)):
-                break
-        if not places:
+        if all(difference.is_move for difference in remainder.differences):
+            for move in remainder.differences:
+                self._judge(remainder.result, move, is_final=is_last_try or move.ids in resent)
+            remainder = self._find_remainder()
+
+        # Send the rest again.
+        if not remainder.differences:
             return None
         self._resends += 1
-        self._resent |= {(place.ids, is_locked) for place in places}
-        return self._plan_remainder(after)[1]
+        resent.update(difference.ids for difference in remainder.differences)
+        return remainder.edit
 
-    def _give_up(self, result: WriteResult, place: DifferingNode, *, is_final: bool) -> None:
+    def _judge(self, result: WriteResult, difference: DifferingNode, *, is_final: bool) -> None:
         """Stop resending a difference if it is only the device's default, Git accepts it, or `is_final` is set.
 
         In the last case it is added to `unverified`, and to `destroyed` if the device had the value before.
         """
-        if result.is_gone(place):
-            self._pending = _drop_record(self._pending, place.trail, self._plan)
+        if result.is_reset_to_default(difference):
+            self._owned = _drop_record(self._owned, difference.trail, self._plan.declared.mask)
             return
-        form = result.build_unverified(place)
-        change = describe_form(form, result.desired, result.after, self._pending)
-        if (is_final or self._is_accepted(change)) and form not in self._forms:
+
+        form = result.build_unverified(difference)
+        if form in self._forms:
+            return  # the moves in one list have one form
+
+        change = describe_form(form, result.desired, result.after, self._owned)
+        if self._is_accepted(change):
             self._forms.append(form)
-            if not self._is_accepted(change):
-                self.unverified.append(change)
-                self.destroyed += [change] if result.is_destroyed(place) else []
+        elif is_final:
+            self._forms.append(form)
+            self.unverified.append(change)
+            if result.is_destroyed(difference):
+                self.destroyed.append(change)
 
-    def _list_differences(self, before: ConfigNode, after: ConfigNode) -> tuple[WriteResult, list[DifferingNode]]:
-        plan, edit = self._plan_remainder(after)
-        return WriteResult(
-            plan.desired, before, after, self._plan.previous_ownership, self._profile, self._is_repair
-        ), list(list_differences(edit))
+    def _find_remainder(self) -> _Remainder:
+        """Compare the last read-back with the plan, given the forms that are known so far."""
+        plan, seen = self._apply_forms(self._after)
+        edit = plan_remainder(plan, seen)
+        result = WriteResult(
+            plan.desired, self._before, self._after, plan.previous_ownership, self._profile, self._is_repair
+        )
+        return _Remainder(result, edit, list(list_differences(edit)))
 
-    def _plan_remainder(self, after: ConfigNode) -> tuple[ConfigPlan, EditNode]:
-        desired = apply_forms(self._plan.declared, after, self._forms).desired
-        seen = apply_forms(self._plan.declared, after, (*self._pending.forms, *self._forms)).observed
-        plan = replace(self._plan, desired=desired, pending_ownership=self._pending)
-        return plan, plan_remainder(plan, seen)
+    def _apply_forms(self, observed: ConfigNode) -> tuple[ConfigPlan, ConfigNode]:
+        """Return the plan and a read of the device as they are to be compared, given the forms that are known so far."""
+        declared = self._plan.declared
+        desired = apply_forms(declared, observed, self._forms).desired
+
+        # The forms of earlier writes count for the read, so that what the write should have removed is seen.
+        seen = apply_forms(declared, observed, (*self._owned.forms, *self._forms)).observed
+        return replace(self._plan, desired=desired, pending_ownership=self._owned), seen
 
     def settle(self, parse_filtered_read: Callable[[], ConfigNode]) -> Ownership:
         """Return the ownership record to store after the write, including the values that the device has rewritten.
@@ -129,38 +175,43 @@ class WriteReview:
         last read given to `review` is used, because a rewritten value can lie outside of the filter.
         """
         plan = self._plan
-        mask = self._plan.declared.mask
-        after = self._after
-        if tuple(self._forms) == plan.ownership.forms:
+        mask = plan.declared.mask
+        forms = tuple(self._forms)
+        if forms == plan.ownership.forms:
             return settle_ownership(plan, parse_filtered_read())
+
+        # Plan once more with the new forms, so that the nodes which the device shows become owned.
+        written = msgspec.structs.replace(plan.pending_ownership, children=plan.ownership.children, forms=forms)
+        replanned = compute_plan(plan.declared, self._after, record_write_effects(plan, written, self._after))
+
+        # The node of a new form has no record yet, so the second plan drops its original. Take that from the first.
+        originals = {item.path: item for item in (*replanned.ownership.originals, *plan.ownership.originals)}
         owned = msgspec.structs.replace(
-            plan.pending_ownership, children=plan.ownership.children, forms=tuple(self._forms)
+            replanned.ownership, originals=tuple(originals.values()), partial=written.partial
         )
-        overwritten = (
-            (trail, form.key, form.sent)
-            for form in self._forms
-            for path in form.shown
-            if len(trail := find_trail(self._before, path, mask)) == len(path)
-            and trail[-1].value != (find_node(after, path, mask) or trail[-1]).value
-            and find_trail_record(trail, plan.previous_ownership, mask) is None
-        )
-        written = record_write_effects(plan, owned, after)
-        replanned = compute_plan(plan.declared, after, written)
-        # The place of a form that was just written has no record yet, so the second plan would drop its original.
-        kept = {item.path: item for item in (*replanned.ownership.originals, *plan.ownership.originals)}
-        owned = msgspec.structs.replace(replanned.ownership, originals=tuple(kept.values()), partial=owned.partial)
-        return release_restored(save_originals(owned, overwritten, mask), replanned.desired, mask)
+
+        owned = save_originals(owned, self._list_overwritten_by_forms(), mask)
+        return release_restored(owned, replanned.desired, mask)
+
+    def _list_overwritten_by_forms(self) -> Iterator[LostNode]:
+        """Yield the values that were not owned, and that the device has replaced with its form of a sent one."""
+        mask = self._plan.declared.mask
+        for form in self._forms:
+            for path in form.shown:
+                trail = find_trail(self._before, path, mask)
+                new = find_node(self._after, path, mask)
+                if len(trail) != len(path) or new is None or new.value == trail[-1].value:
+                    continue
+                if find_trail_record(trail, self._plan.previous_ownership, mask) is None:
+                    yield LostNode(trail, form.key, form.sent)
 
 
-def _is_move(place: DifferingNode) -> bool:
-    return place.edit is not None and place.edit.move_last and not place.edit.children
-
-
-def _drop_record(owned: Ownership, trail: tuple[ConfigNode, ...], plan: ConfigPlan) -> Ownership:
+def _drop_record(owned: Ownership, trail: Trail, mask: SecretMask) -> Ownership:
+    """Return an ownership record without the last node of `trail`."""
     children = dict(owned.children)
-    owned_id = find_owned_id(trail[0], owned, plan.declared.mask)
-    if trail[1:] and owned_id in children:
-        children[owned_id] = _drop_record(children[owned_id], trail[1:], plan)
+    owned_id = find_owned_id(trail[0], owned, mask)
+    if len(trail) > 1 and owned_id in children:
+        children[owned_id] = _drop_record(children[owned_id], trail[1:], mask)
     else:
         children.pop(owned_id, None)
     return msgspec.structs.replace(owned, children=children)
