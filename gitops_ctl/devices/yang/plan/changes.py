@@ -8,6 +8,7 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_record
+from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 from gitops_ctl.devices.yang.values import normalize_value
@@ -21,24 +22,36 @@ def list_edit_changes(
     `owned` is the node's ownership record before the edit, and `steps` is its path.
     """
     for child in edit.children:
-        for node in child.displaced:
-            yield from _list_removed(node, owned, mask, steps, child.desired)
         desired = child.desired
         observed = child.observed
+
+        # What the device drops from a choice is listed like a removal.
+        for node in child.displaced:
+            yield from _list_removed(node, owned, mask, steps, cause=desired)
         if child.operation == "remove":
-            yield from _list_removed(child.node, owned, mask, steps, desired or edit.desired)
+            yield from _list_removed(child.node, owned, mask, steps, cause=desired or edit.desired)
             continue
-        record, is_hidden = find_record(child.node, owned, mask)
-        path = (*steps, child.node.format_step(secret=is_hidden or bool(desired and desired.secret)))
+
+        record, has_secret_key = find_record(child.node, owned, mask)
+        is_secret = desired is not None and desired.secret
+        path = (*steps, child.node.format_step(secret=has_secret_key or is_secret))
+
         if desired is not None and desired.schema.kind == "leaf":
-            if observed is not None or child.displaced or not desired.is_default or desired.secret:
-                yield _describe_leaf(desired, observed, path, mask, was_secret=bool(record and record.fingerprint))
+            # A default that is only sent along with its parent changes nothing.
+            is_only_default = observed is None and desired.is_default and not child.displaced and not is_secret
+            if not is_only_default:
+                was_secret = record is not None and bool(record.fingerprint)
+                yield _describe_leaf(desired, observed, path, mask, was_secret=was_secret)
             continue
+
+        # An entry has a change of its own only if it is created empty, or moved.
         below = list(list_edit_changes(child, record or Ownership(), mask, path))
-        if desired is not None and observed is None and not below and desired.schema.kind != "container":
-            yield _describe("create", path, desired, "present")
-        elif desired is not None and child.move_last:
-            yield _describe("move", path, desired, "in the declared order", "out of order")
+        if desired is not None:
+            is_new_entry = observed is None and desired.schema.kind != "container"
+            if is_new_entry and not below:
+                yield _describe("create", path, desired, "present")
+            elif child.move_last:
+                yield _describe("move", path, desired, "in the declared order", "out of order")
         yield from below
 
 
@@ -49,8 +62,8 @@ def format_owned_path(nodes: Iterable[ConfigNode], owned: Ownership, mask: Secre
     """
     path = ""
     for node in nodes:
-        record, is_hidden = find_record(node, owned, mask)
-        path += f"/{node.format_step(secret=is_hidden)}"
+        record, has_secret_key = find_record(node, owned, mask)
+        path += f"/{node.format_step(secret=has_secret_key)}"
         owned = record or Ownership()
     return path
 
@@ -61,13 +74,19 @@ def hide_referenced(change: Change, mask: SecretMask) -> Change:
     That covers the observed value, a restored value, and the keys of a path that Git does not declare. Decisions need
     the real names, such as that of the login's user, so they must not use the result.
     """
-    is_declared = change.pointer and change.operation != "remove"
-    return replace(
-        change,
-        steps=change.steps if is_declared else tuple(hide_referenced_keys(step, mask) for step in change.steps),
-        desired=REDACTED if change.restores and mask.has_referenced(change.desired) else change.desired,
-        observed=REDACTED if mask.has_referenced(change.observed) else change.observed,
-    )
+    is_declared = bool(change.pointer) and change.operation != "remove"
+    steps = change.steps
+    if not is_declared:
+        steps = tuple(hide_referenced_keys(step, mask) for step in steps)
+
+    desired = change.desired
+    if change.restores and mask.has_referenced(desired):
+        desired = REDACTED
+
+    observed = change.observed
+    if mask.has_referenced(observed):
+        observed = REDACTED
+    return replace(change, steps=steps, desired=desired, observed=observed)
 
 
 def hide_referenced_keys(path: str, mask: SecretMask) -> str:
@@ -91,32 +110,41 @@ def _describe(
 def _describe_leaf(
     desired: ConfigNode, old: ConfigNode | None, path: tuple[str, ...], mask: SecretMask, *, was_secret: bool = False
 ) -> Change:
+    fingerprint = mask.fingerprint(desired.value) if desired.secret or desired.write_only else ""
+    if old is None:
+        return _describe("create", path, desired, desired.format_value(), fingerprint=fingerprint)
+
     # The record also has a fingerprint for a write-only leaf, whose value is not a secret.
-    is_secret = desired.secret or bool(old and old.secret) or (was_secret and not desired.write_only)
+    is_old_secret = desired.secret or old.secret or (was_secret and not desired.write_only)
     return _describe(
-        "create" if old is None else "update",
-        path,
-        desired,
-        desired.format_value(),
-        "" if old is None else old.format_value(secret=is_secret),
-        mask.fingerprint(desired.value) if desired.secret or desired.write_only else "",
+        "update", path, desired, desired.format_value(), old.format_value(secret=is_old_secret), fingerprint
     )
 
 
 def _list_removed(
     node: ConfigNode, parent: Ownership, mask: SecretMask, steps: tuple[str, ...], cause: ConfigNode | None
 ) -> Iterator[Change]:
-    record, is_hidden = find_record(node, parent, mask)
-    path = (*steps, node.format_step(secret=is_hidden))
-    for child in node.children.values():
-        below = _list_removed(child, record or Ownership(key=parent.key), mask, path, cause)
-        yield from (replace(change, kept_steps=len(steps)) for change in below)
-    if not node.children:
-        key = record.key if record else (cause and cause.key) or parent.key
-        value = node.format_value(secret=bool(record and record.fingerprint))
-        yield Change(
-            "remove", path, cause.pointer if cause and cause.absent else "", key, observed=value, kept_steps=len(steps)
-        )
+    """Yield a removal for each childless node at or below `node`. `cause` is the desired node that leads to it."""
+    record, has_secret_key = find_record(node, parent, mask)
+    path = (*steps, node.format_step(secret=has_secret_key))
+
+    if node.children:
+        for child in node.children.values():
+            for change in _list_removed(child, record or Ownership(key=parent.key), mask, path, cause):
+                yield replace(change, kept_steps=len(steps))
+        return
+
+    if record is not None:
+        key = record.key
+    elif cause is not None and cause.key:
+        key = cause.key
+    else:
+        key = parent.key
+
+    # Only a node that Git requires to be absent has a place in the data.
+    pointer = cause.pointer if cause is not None and cause.absent else ""
+    was_secret = record is not None and bool(record.fingerprint)
+    yield Change("remove", path, pointer, key, observed=node.format_value(secret=was_secret), kept_steps=len(steps))
 
 
 def diff_trees(old: DesiredConfig, new: DesiredConfig) -> tuple[Change, ...]:
@@ -129,18 +157,23 @@ def _diff_children(
 ) -> Iterator[Change]:
     before = old.children if old else {}
     after = new.children if new else {}
-    for node_id in {**after, **before}:
+    for node_id in after | before:
         yield from _diff_node(before.get(node_id), after.get(node_id), steps, mask)
-    ordered = [node_id for node_id, node in after.items() if node_id in before and is_order_significant(node.schema)]
-    previous = [node_id for node_id, node in before.items() if node_id in after and is_order_significant(node.schema)]
-    ordered.sort(key=lambda node_id: node_id[0])
-    previous.sort(key=lambda node_id: node_id[0])
-    for node_id, was in zip(ordered, previous, strict=True):
-        if node_id != was:
-            node = after[node_id]
-            yield Change(
-                "move", (*steps, node.format_step()), node.pointer, node.key, f"in place of {before[was].format_step()}"
-            )
+
+    # An entry has moved if another one had its position among those that both revisions have.
+    new_order = _list_ordered_entries(after, also_in=before)
+    old_order = _list_ordered_entries(before, also_in=after)
+    for new_id, old_id in zip(new_order, old_order, strict=True):
+        if new_id != old_id:
+            node = after[new_id]
+            position = f"in place of {before[old_id].format_step()}"
+            yield Change("move", (*steps, node.format_step()), node.pointer, node.key, position)
+
+
+def _list_ordered_entries(nodes: dict[NodeId, ConfigNode], *, also_in: dict[NodeId, ConfigNode]) -> list[NodeId]:
+    """Return the ids of the entries whose order has an effect, list by list, each list in its own order."""
+    ids = [node_id for node_id, node in nodes.items() if node_id in also_in and is_order_significant(node.schema)]
+    return sorted(ids, key=lambda node_id: node_id[0])
 
 
 def _diff_node(
@@ -148,23 +181,35 @@ def _diff_node(
 ) -> Iterator[Change]:
     node = new or old
     assert node is not None
-    path = (*steps, node.format_step(secret=bool(old and old.secret)))
-    had = bool(old and old.exists)
-    has = bool(new and new.exists)
-    if new is not None and has and node.schema.kind == "leaf":
-        if old is None or not had or normalize_value(old.schema, old.value) != normalize_value(new.schema, new.value):
-            yield _describe_leaf(new, old if had else None, path, mask)
+    path = (*steps, node.format_step(secret=old is not None and old.secret))
+
+    # A node can be in a tree only to mark that it, or something below it, must be absent.
+    before = old if old is not None and old.exists else None
+    after = new if new is not None and new.exists else None
+
+    if after is not None and after.schema.kind == "leaf":
+        if before is None or _normalize(before) != _normalize(after):
+            yield _describe_leaf(after, before, path, mask)
         return
-    below = list(_diff_children(old, new, path, mask)) if node.children or (old and old.children) else []
+
+    # Changes below a node stand for the node itself.
+    has_children = bool(node.children) or (old is not None and bool(old.children))
+    below = list(_diff_children(old, new, path, mask)) if has_children else []
     yield from below
     if below or node.schema.kind == "container":
         return
+
     pointer = new.pointer if new else ""
     key = node.key or (old.key if old else "")
-    if has and not had:
+    was_absent = old is not None and old.absent
+    if before is None and after is not None:
         yield Change("create", path, pointer, key, "present")
-    elif old is not None and had and not has:
-        yield Change("remove", path, pointer, key, observed=old.format_value())
-    elif new is not None and new.absent and not (old and old.absent):
+    elif before is not None and after is None:
+        yield Change("remove", path, pointer, key, observed=before.format_value())
+    elif new is not None and new.absent and not was_absent:
         # `false` for a node that was not managed removes it from a device that has it.
         yield Change("remove", path, pointer, key)
+
+
+def _normalize(leaf: ConfigNode) -> str:
+    return normalize_value(leaf.schema, leaf.value)

@@ -62,6 +62,7 @@ class LaterWords:
         paths = {}
         for name, child in schema.children.items():
             first = self._first_words.get(f"{schema.name}/{child.name}")
+            # A node that the file lacks is no command, but there may be some below it.
             below = self._find_words(child) if first is None else _subtract_words(child, first)
             if below:
                 paths[name] = below
@@ -82,14 +83,17 @@ def _subtract_words(schema: YangNode, first: _Tree) -> _Tree:
 def _set_aside(
     observed: ConfigNode, desired: ConfigNode | None, owned: Ownership, paths: _Tree, mask: SecretMask
 ) -> ConfigNode:
+    """Return `observed`, or a copy of it in which the later words at `paths` have become unmapped XML."""
     result = observed
     for node_id, child in observed.children.items():
-        if (below := paths.get(node_id[0])) is None:
+        below = paths.get(node_id[0])
+        if below is None:
             continue
         declared = desired.children.get(node_id) if desired else None
-        record = find_record(child, owned, mask)[0]
+        record, _ = find_record(child, owned, mask)
 
         if below:
+            # Once the data has had every word of a command, a further one is drift. Only comments are still left alone.
             if record is not None and record.whole:
                 below = {name: below[name] for name in below.keys() & _COMMENTS}
             shortened = _set_aside(child, declared, record or _NOT_OWNED, below, mask)
@@ -97,12 +101,14 @@ def _set_aside(
                 result = _copy_once(result, observed)
                 result.children[node_id] = shortened
         elif declared is None and record is None and not child.is_default:
+            # The path ends here, so the child is a later word.
             result = _copy_once(result, observed)
             _move_to_unmapped(child, result)
     return result
 
 
 def _copy_once(node: ConfigNode, original: ConfigNode) -> ConfigNode:
+    """Return a copy of `original` that may be changed: `node` if it is that copy already."""
     if node is not original:
         return node
     copied = replace(node, children=dict(node.children))

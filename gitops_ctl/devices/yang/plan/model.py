@@ -16,6 +16,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 MASS_REMOVAL_ENTRIES: Final = 5
 MASS_REMOVAL_SHARE: Final = 0.25
 _STEP: Final = re.compile(r"/(?:[\w.-]+:)?([\w.-]+)((?:\[[^\]]*\])*)")
+_REQUEST_STEPS: Final = ("rpc", "edit-config", "config")
 _KEY_VALUE: Final = re.compile(r"\[[^=\]]*=\s*['\"]?([^\]]*?)['\"]?\s*\]")
 
 
@@ -60,7 +61,7 @@ class Change:
     @property
     def is_unchanged_type(self) -> bool:
         """True for an encryption type that is sent only because its secret is."""
-        return self.is_secret and self.desired == self.observed != REDACTED
+        return self.is_secret and self.desired != REDACTED and self.desired == self.observed
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,10 +101,12 @@ def split_path(path: str, root: str) -> tuple[PathStep, ...]:
     Prefixes are dropped, and so are leading `rpc`, `edit-config` and `config` steps and the schema's `root`.
     """
     steps = tuple(PathStep(name, tuple(_KEY_VALUE.findall(keys))) for name, keys in _STEP.findall(path))
-    start = next((index for index, step in enumerate(steps) if step.name not in ("rpc", "edit-config", "config")), 0)
+    start = next((index for index, step in enumerate(steps) if step.name not in _REQUEST_STEPS), 0)
     if root == "config":  # the schema has several roots
         return steps[start:]
-    return steps[start + 1 :] if steps and steps[start].name == root else steps
+    if steps and steps[start].name == root:
+        return steps[start + 1 :]
+    return steps
 
 
 @dataclass(slots=True, eq=False, repr=False)
@@ -134,17 +137,27 @@ class EditNode:
 
     def build_result(self) -> ConfigNode:
         """Return the node as the device should have it after this edit, with the children that a merge keeps."""
-        observed = self.observed
-        if self.desired and (observed is None or self.operation == "replace" or observed.schema.kind == "leaf"):
+        is_sent_whole = self.observed is None or self.operation == "replace" or self.observed.schema.kind == "leaf"
+        if self.desired is not None and is_sent_whole:
             return self.desired
+
         children = dict(self.node.children)
         for child in self.children:
-            for node in (*child.displaced, *([child.node] if child.operation == "remove" or child.move_last else [])):
+            node_id = child.node.node_id
+            for node in child.displaced:
                 del children[node.node_id]
-            if child.operation != "remove":
-                result = children[child.node.node_id] = child.build_result()
-                if result.schema.kind == "container" and not (result.children or result.unmapped):
-                    del children[child.node.node_id]
+            if child.operation == "remove":
+                del children[node_id]
+                continue
+            if child.move_last:
+                del children[node_id]
+
+            # A device does not show an empty container.
+            result = child.build_result()
+            if result.schema.kind == "container" and not result.children and not result.unmapped:
+                children.pop(node_id, None)
+            else:
+                children[node_id] = result
         return replace(self.node, children=children)
 
 
@@ -237,7 +250,11 @@ class ConfigPlan:
 
 def digest_changes(changes: Iterable[Change], losses: Iterable[WordLoss] = ()) -> str:
     """Return the digest of a plan with these changes."""
-    rows = sorted((c.steps, c.operation, c.desired, c.observed, c.fingerprint) for c in changes)
+    rows = sorted(
+        (change.steps, change.operation, change.desired, change.observed, change.fingerprint) for change in changes
+    )
+
     # A word that appears between the comparison and the write makes it another plan.
-    rows += (((loss.path,), "remove", "", loss.words, "") for loss in losses)
+    for loss in losses:
+        rows.append(((loss.path,), "remove", "", loss.words, ""))
     return f"sha256:{hashlib.sha256(msgspec.json.encode(rows)).hexdigest()}"

@@ -13,6 +13,7 @@ Trail: TypeAlias = tuple[ConfigNode, ...]
 """The nodes from below the root down to a node."""
 
 _HIDDEN: Final = "\t"
+"""In a stored path, it says that a fingerprint follows in place of the keys."""
 Root = TypeVar("Root", bound=ConfigNode)
 Node = TypeVar("Node", bound=ConfigNode)
 
@@ -40,9 +41,13 @@ def list_unmapped(parent: ConfigNode) -> Iterator[UnmappedNode]:
 
 def build_path(trail: Sequence[ConfigNode], mask: SecretMask) -> NodePath:
     """Return the storable path of the last node of `trail`: the ids of its nodes, with secret keys fingerprinted."""
-    return tuple(
-        _hide_keys(node, mask) if node.keys and _has_secret_key(node, mask) else node.node_id for node in trail
-    )
+    path = []
+    for node in trail:
+        if node.keys and _has_secret_key(node, mask):
+            path.append(_hide_keys(node, mask))
+        else:
+            path.append(node.node_id)
+    return tuple(path)
 
 
 def _has_secret_key(node: ConfigNode, mask: SecretMask) -> bool:
@@ -55,19 +60,25 @@ def _hide_keys(node: ConfigNode, mask: SecretMask) -> NodeId:
 
 def find_trail(root: ConfigNode, path: NodePath, mask: SecretMask) -> Trail:
     """Return the nodes on a path, as far as the tree has them."""
-    trail = [root]
+    trail = []
+    parent = root
     for step in path:
-        parent = trail[-1]
-        child = parent.children.get(step)
-        if child is None and step[1:2] == (_HIDDEN,):
-            siblings = (node for node in parent.children.values() if node.node_id[0] == step[0])
-            child = next((node for node in siblings if _hide_keys(node, mask) == step), None)
-        elif child is None and step[0].startswith("{"):
-            child = next((node for node in list_unmapped(parent) if node.node_id == step), None)
+        child = parent.children.get(step) or _find_child_without_id(parent, step, mask)
         if child is None:
             break
         trail.append(child)
-    return tuple(trail[1:])
+        parent = child
+    return tuple(trail)
+
+
+def _find_child_without_id(parent: ConfigNode, step: NodeId, mask: SecretMask) -> ConfigNode | None:
+    """Return the child that a step names by the fingerprint of its keys, or by an XML tag that no table names."""
+    if step[1:2] == (_HIDDEN,):
+        entries = (node for node in parent.children.values() if node.node_id[0] == step[0])
+        return next((entry for entry in entries if _hide_keys(entry, mask) == step), None)
+    if step[0].startswith("{"):
+        return next((node for node in list_unmapped(parent) if node.node_id == step), None)
+    return None
 
 
 def find_node(root: ConfigNode, path: NodePath, mask: SecretMask) -> ConfigNode | None:
@@ -78,9 +89,12 @@ def find_node(root: ConfigNode, path: NodePath, mask: SecretMask) -> ConfigNode 
 
 def find_trail_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership | None:
     """Return the ownership record of the last node of a trail, or None. `owned` is the record of the root."""
-    record: Ownership | None = owned
+    record = owned
     for node in trail:
-        record = find_record(node, record, mask)[0] if record else None
+        child_record, _ = find_record(node, record, mask)
+        if child_record is None:
+            return None
+        record = child_record
     return record
 
 
@@ -109,7 +123,9 @@ class TreeOverlay(Generic[Root]):
             child = parent.children.get(node.node_id)
             if child is None:
                 child = ConfigNode(node.schema, node.node_id, node.keys, secret=node.secret, exists=False)
-            child = parent.children[node.node_id] = self._copy(child)
+            child = self._copy(child)
+            parent.children[node.node_id] = child
+
             if pointer and not child.exists:
                 child.exists = True
                 child.pointer = pointer
@@ -138,15 +154,20 @@ class TreeOverlay(Generic[Root]):
 
 
 def _declare(node: ConfigNode, old: ConfigNode | None, pointer: str, *, restored: bool) -> ConfigNode:
+    """Return a copy of `node` and all below it as a desired node, to take the place of `old`."""
     if old is not None and old.absent:
         return old
+
     declared = copy(node)
     declared.declared = True
     declared.pointer = pointer
     declared.restored = restored
     declared.atomic |= isinstance(node, UnmappedNode)
-    absences = {key: child for key, child in old.children.items() if not child.exists} if old else {}
-    declared.children = absences | {
-        key: _declare(child, absences.get(key), pointer, restored=restored) for key, child in node.children.items()
-    }
+
+    # What Git requires to be absent below the node stays so.
+    old_children = old.children if old else {}
+    absences = {node_id: child for node_id, child in old_children.items() if not child.exists}
+    declared.children = dict(absences)
+    for node_id, child in node.children.items():
+        declared.children[node_id] = _declare(child, absences.get(node_id), pointer, restored=restored)
     return declared

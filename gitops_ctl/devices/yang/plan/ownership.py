@@ -19,8 +19,10 @@ from gitops_ctl.devices.yang.values import normalize_value
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
 
 UNKNOWN: Final = "?"
+"""In `Ownership.fingerprint` and `expected`: no value of the device proves that the node was written."""
 NOT_TOGGLED: Final = ("", "")
 _HIDDEN: Final = "\t\t"
+"""In the id of a record, it says that a fingerprint follows in place of the keys."""
 
 NodePath: TypeAlias = tuple[NodeId, ...]
 """The ids of the nodes from below the root down to a node. A secret key is replaced by its fingerprint."""
@@ -150,12 +152,19 @@ def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:
     It is the node's name and list keys joined by tabs, with a fingerprint in place of secret keys.
     """
     plain = "\t".join(node.node_id)
-    # A device's entry is secret by its leaf, also where the data has a plain value: the user of an SNMP host.
-    if not node.keys or (plain in parent.children and not (node.secret and node.pointer)):
+    if not node.keys:
         return plain
+
+    # A device's entry is secret by its leaf, also where the data has a plain value: the user of an SNMP host.
+    is_declared_secret = node.secret and node.pointer
+    if plain in parent.children and not is_declared_secret:
+        return plain
+
     # A key can come from a Secret although its leaf is not a secret one, so an observed entry is looked up both ways.
     hidden = f"{node.node_id[0]}{_HIDDEN}{mask.fingerprint(plain)}"
-    return hidden if node.secret or hidden in parent.children else plain
+    if node.secret or hidden in parent.children:
+        return hidden
+    return plain
 
 
 def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[Ownership | None, bool]:
@@ -175,24 +184,28 @@ def list_tag_records(observed: ConfigNode, owned: Ownership) -> Iterator[tuple[s
 
 def hash_content(node: ConfigNode) -> str:
     """Return a short hash of a leaf's value, or of the settings below a node, without secrets and defaults below it."""
-    content = (
-        normalize_value(node.schema, node.value) if node.schema.kind == "leaf" else repr(sorted(_list_settings(node)))
-    )
+    if node.schema.kind == "leaf":
+        content = normalize_value(node.schema, node.value)
+    else:
+        content = repr(sorted(_list_settings(node)))
     return hashlib.sha256(content.encode()).hexdigest()[:6]
 
 
 def _list_settings(node: ConfigNode, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
     for node_id, child in node.children.items():
-        if child.exists and not child.secret and not child.is_default:
-            if child.schema.kind != "container":
-                yield (*path, *node_id, normalize_value(child.schema, child.value))
-            if child.children:
-                yield from _list_settings(child, (*path, *node_id))
+        if not child.exists or child.secret or child.is_default:
+            continue
+        if child.schema.kind != "container":
+            yield (*path, *node_id, normalize_value(child.schema, child.value))
+        if child.children:
+            yield from _list_settings(child, (*path, *node_id))
 
 
 def is_written(observed: ConfigNode, record: Ownership) -> bool:
     """Return True if a node's ownership record is unconditional, or the device has the content that it expects."""
-    return not record.expected or (record.expected != UNKNOWN and record.expected == hash_content(observed))
+    if not record.expected:
+        return True
+    return record.expected != UNKNOWN and record.expected == hash_content(observed)
 
 
 def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Ownership | None:
@@ -201,22 +214,30 @@ def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Own
     Return None if the device lacks the expected content. Otherwise return the record, without its condition unless it
     is implicit. A record with nothing to check is returned as is.
     """
-    if record is None or not record.expected or (record.expected == UNKNOWN and not record.atomic):
+    if record is None or not record.expected:
         return record
+    if record.expected == UNKNOWN and not record.atomic:
+        return record  # only what is below can be ours, and each child is checked by itself
+
     if observed is None or not is_written(observed, record):
         return None
-    return record if record.implicit else replace(record, expected="")
+    if record.implicit:
+        return record
+    return replace(record, expected="")
 
 
 def release_keys(ownership: Ownership, keys: Collection[str]) -> Ownership:
     """Return the ownership record without what these top-level keys declared, so that it stays on the device."""
     if not keys:
         return ownership
+
+    # A node of a released key stays owned while another key declares something below it.
     children = {}
     for node_id, child in ownership.children.items():
         remaining = release_keys(child, keys)
         if child.key not in keys or any(not below.implicit for below in remaining.children.values()):
             children[node_id] = remaining
+
     originals = tuple(original for original in ownership.originals if original.key not in keys)
     forms = tuple(form for form in ownership.forms if form.key not in keys)
     return replace(ownership, children=children, originals=originals, forms=forms)

@@ -19,7 +19,9 @@ from gitops_ctl.devices.yang.tables.table import TableGroup, TableRow, choose_fo
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 _TOP: Final = "0"
+"""The number of the uppermost node of an original; see `_move_saved`."""
 _SavedNodes: TypeAlias = dict[str, tuple[NodeId, SavedNode]]
+"""The nodes of one original with their ids, by their number."""
 _ENTRY: Final = parse_template("{.}", Vocabulary())
 """The value of a leaf-list entry, which is its key."""
 
@@ -39,17 +41,23 @@ def _move_original(original: Original, old: DeviceProfile, desired: DesiredConfi
     Git no longer declares the old path, so an original that stayed there would be restored at once.
     """
     mask = desired.mask
-    if not (text := mask.unseal(original.content) if original.is_sealed else original.content):
+    text = mask.unseal(original.content) if original.is_sealed else original.content
+    if not text:
         yield original
         return
-    causes = tuple(
-        path for cause in original.causes for path, _ in _move_saved(cause, SavedNode(""), original.key, old, desired)
-    )
-    for path, saved in _move_saved(
-        original.path, msgspec.json.decode(text, type=SavedNode), original.key, old, desired
-    ):
-        text = msgspec.json.encode(saved).decode()
-        yield replace(original, path=path, content=mask.seal(text) if original.is_sealed else text, causes=causes)
+
+    # A cause is only a path, so it is moved as an empty node.
+    causes = []
+    for cause in original.causes:
+        for path, _ in _move_saved(cause, SavedNode(""), original.key, old, desired):
+            causes.append(path)
+
+    saved = msgspec.json.decode(text, type=SavedNode)
+    for path, moved in _move_saved(original.path, saved, original.key, old, desired):
+        content = msgspec.json.encode(moved).decode()
+        if original.is_sealed:
+            content = mask.seal(content)
+        yield replace(original, path=path, content=content, causes=tuple(causes))
 
 
 def _move_saved(
@@ -64,20 +72,27 @@ def _move_saved(
     root = _build_record(path[-1], top, nodes)
     for node_id in reversed(path):
         root = Ownership({"\t".join(node_id): root})
-    return _find_tops(_move_records(root, old, desired, key=key), (), nodes)
+
+    moved = _move_records(root, old, desired, key=key)
+    return _find_tops(moved, (), nodes)
 
 
 def _build_record(node_id: NodeId, saved: SavedNode, nodes: _SavedNodes) -> Ownership:
-    record = Ownership(fingerprint=str(len(nodes)))
-    nodes[record.fingerprint] = node_id, saved
+    """Return a temporary ownership record with the shape of a saved node, and add each of its nodes to `nodes`."""
+    number = str(len(nodes))
+    nodes[number] = node_id, saved
+
+    record = Ownership(fingerprint=number)
     for child in saved.children:
-        record.children["\t".join((child.name, *child.keys))] = _build_record((child.name, *child.keys), child, nodes)
+        child_id = (child.name, *child.keys)
+        record.children["\t".join(child_id)] = _build_record(child_id, child, nodes)
     return record
 
 
 def _find_tops(parent: Ownership, above: NodePath, nodes: _SavedNodes) -> Iterator[tuple[NodePath, SavedNode]]:
+    """Yield the path and content of each copy of the uppermost saved node in a moved record."""
     for owned_id, record in parent.children.items():
-        node_id = _split(owned_id)
+        node_id = _split_owned_id(owned_id)
         if record.fingerprint != _TOP:
             yield from _find_tops(record, (*above, node_id), nodes)
         elif saved := _build_saved(node_id, record, nodes):
@@ -89,17 +104,21 @@ def _build_saved(node_id: NodeId, record: Ownership, nodes: _SavedNodes) -> Save
 
     `nodes` has the saved nodes by the record's fingerprint. Return None for what the move left at the old path.
     """
-    below = (_build_saved(_split(owned_id), child, nodes) for owned_id, child in record.children.items())
-    children = tuple(filter(None, below))
+    children = []
+    for owned_id, child in record.children.items():
+        if saved_child := _build_saved(_split_owned_id(owned_id), child, nodes):
+            children.append(saved_child)
     if record.implicit or (record.keep and not children):
         return None
-    known_id, saved = nodes.get(record.fingerprint, ((), SavedNode("")))
-    if known_id != node_id:
+
+    # A node that was moved, or added on the way, takes its name and keys from its new id.
+    old_id, saved = nodes.get(record.fingerprint, ((), SavedNode("")))
+    if old_id != node_id:
         saved = replace(saved, name=node_id[0], keys=node_id[1:])
-    return replace(saved, children=children)
+    return replace(saved, children=tuple(children))
 
 
-def _split(owned_id: str) -> NodeId:
+def _split_owned_id(owned_id: str) -> NodeId:
     """Split a tab-joined key of an ownership record into a node id. Secret keys become a tab and their fingerprint."""
     name, is_hidden, fingerprint = owned_id.partition("\t\t\t")
     return (name, "\t", fingerprint) if is_hidden else tuple(owned_id.split("\t"))
@@ -143,32 +162,59 @@ def _move_records(ownership: Ownership, old: DeviceProfile, desired: ConfigNode,
 
 
 def _move_variants(variants: Sequence[TableRow | TableGroup], base: _Trail, *, has_values: bool) -> None:
+    """Move the records that these rows and groups of a table match, in place. Their paths start at `base`."""
     for variant in variants:
-        if variant.forms and choose_form(variant.forms, [step.old for step in base]) is not variant.path:
+        new_path = _choose_new_path(variant, base)
+        if new_path is None:
             continue
-        path = choose_form(variant.forms, [step.new for step in base]) if variant.forms else variant.path
-        if isinstance(variant, TableRow) and path is variant.path:
+        has_new_path = new_path is not variant.path
+        if isinstance(variant, TableRow) and not has_new_path:
             continue
-        for trail, texts in list(_match(variant.path.steps, _find_start(variant.path, base), {})):
-            ids, node = _fill_path(path, _find_start(path, base), texts)
+
+        # The matches are listed first, because a move changes the records.
+        matches = list(_match(variant.path.steps, _find_start(variant.path, base), {}))
+        for trail, texts in matches:
+            new_ids, new_node = _fill_path(new_path, _find_start(new_path, base), texts)
             last = trail[-1]
-            is_moved = path is not variant.path and not last.record.implicit
-            for children in (*variant.children.values(), variant.also) if isinstance(variant, TableGroup) else ():
-                _move_variants(
-                    children, (*trail[:-1], last._replace(new=node)) if is_moved else trail, has_values=has_values
-                )
-            if is_moved and last.desired and last.desired.exists:
+            is_moved = has_new_path and not last.record.implicit
+
+            # The rows of a group move before the group itself.
+            if isinstance(variant, TableGroup):
+                group_trail = (*trail[:-1], last._replace(new=new_node)) if is_moved else trail
+                for children in (*variant.children.values(), variant.also):
+                    _move_variants(children, group_trail, has_values=has_values)
+            if not is_moved:
+                continue
+
+            if last.desired is not None and last.desired.exists:
                 # A key such as `trunk_allowed_vlans_legacy` goes on writing the old form, and the device adds the new.
-                parent = trail[0].record
-                for owned_id in ids:
-                    parent = parent.children.setdefault(owned_id, Ownership(key=last.record.key, implicit=True))
-            elif is_moved:
-                _move(trail, ids if not has_values or _has_same_values(variant, path, variants) else [])
+                _add_implicit_path(trail[0].record, new_ids, last.record.key)
+            elif has_values and not _has_same_values(variant, new_path, variants):
+                _move(trail, [])
+            else:
+                _move(trail, new_ids)
+
+
+def _choose_new_path(variant: TableRow | TableGroup, base: _Trail) -> PathTemplate | None:
+    """Return the path that the new release uses for a row or group, or None if the old release did not use this form."""
+    if not variant.forms:
+        return variant.path
+    if choose_form(variant.forms, [step.old for step in base]) is not variant.path:
+        return None
+    return choose_form(variant.forms, [step.new for step in base])
+
+
+def _add_implicit_path(root: Ownership, ids: list[str], key: str) -> None:
+    """Add an implicit record for each node on the path `ids` that has no record, in place."""
+    parent = root
+    for owned_id in ids:
+        parent = parent.children.setdefault(owned_id, Ownership(key=key, implicit=True))
 
 
 def _has_same_values(
     variant: TableRow | TableGroup, path: PathTemplate, variants: Sequence[TableRow | TableGroup]
 ) -> bool:
+    """Return True if the form at `path` writes the same value as `variant` does for the same data."""
     other = next(other for other in variants if other.path is path and other.forms is variant.forms)
     if isinstance(variant, TableRow) and isinstance(other, TableRow):
         return (variant.value, variant.converter) == (other.value, other.converter)
@@ -176,6 +222,7 @@ def _has_same_values(
 
 
 def _find_start(path: PathTemplate, base: _Trail) -> _Trail:
+    """Return the trail at which a table's path starts: the root, `base`, or an ancestor of it."""
     return base[:1] if path.absolute else base[: len(base) - path.up]
 
 
@@ -189,6 +236,7 @@ def _match(steps: tuple[StepTemplate, ...], trail: _Trail, texts: _Texts) -> Ite
     if not steps:
         yield trail, texts
         return
+
     step = steps[0]
     parent = trail[-1]
     for owned_id, record in parent.record.children.items():
@@ -196,17 +244,32 @@ def _match(steps: tuple[StepTemplate, ...], trail: _Trail, texts: _Texts) -> Ite
         if step.name.match(name) is None:
             continue
         old = _find_node(parent.old, name)
-        new = _find_node(parent.new, name)
-        if old and step.keys.keys() == set(old.schema.keys):
-            templates = [step.keys[key] for key in old.schema.keys] or [_ENTRY] * len(keys)
-            # The id of an entry with a secret key is a fingerprint, which says nothing of the keys.
-            known = dict(zip(templates, keys, strict=True)) if len(keys) == len(templates) and all(keys) else {}
-            if all(template.placeholders or template.text == key for template, key in known.items()):
-                found = {step.name.text: name} | {template.text: key for template, key in known.items()}
-                desired = parent.desired.children.get((name, *keys)) if parent.desired else None
-                yield from _match(
-                    steps[1:], (*trail, _RecordStep(owned_id, record, old, new or old, desired)), texts | found
-                )
+        if old is None:
+            continue
+        key_texts = _match_keys(step, old.schema, keys)
+        if key_texts is None:
+            continue
+
+        new = _find_node(parent.new, name) or old
+        desired = parent.desired.children.get((name, *keys)) if parent.desired else None
+        matched = _RecordStep(owned_id, record, old, new, desired)
+        yield from _match(steps[1:], (*trail, matched), texts | {step.name.text: name} | key_texts)
+
+
+def _match_keys(step: StepTemplate, schema: YangNode, keys: list[str]) -> _Texts | None:
+    """Return what the key templates of a step stand for in an entry with these `keys`, or None if they do not match."""
+    if step.keys.keys() != set(schema.keys):
+        return None
+    templates = [step.keys[name] for name in schema.keys] or [_ENTRY] * len(keys)
+
+    # The id of an entry with a secret key is a fingerprint, which says nothing of the keys.
+    if len(keys) != len(templates) or not all(keys):
+        return {}
+
+    key_by_template = dict(zip(templates, keys, strict=True))
+    if any(not template.placeholders and template.text != key for template, key in key_by_template.items()):
+        return None
+    return {template.text: key for template, key in key_by_template.items()}
 
 
 def _fill_path(path: PathTemplate, start: _Trail, texts: _Texts) -> tuple[list[str], ConfigNode]:
@@ -218,9 +281,13 @@ def _fill_path(path: PathTemplate, start: _Trail, texts: _Texts) -> tuple[list[s
     node = start[-1].new
     for step in path.steps:
         name = _fill(step.name, texts)
-        if name is None or (child := _find_node(node, name)) is None:
+        if name is None:
+            return [], node
+        child = _find_node(node, name)
+        if child is None:
             return [], node
         node = child
+
         templates = [_ENTRY] if node.schema.kind == "leaf-list" else [step.keys[key] for key in node.schema.keys]
         keys = [key for template in templates if (key := _fill(template, texts)) is not None]
         if len(keys) < len(templates):
@@ -238,25 +305,43 @@ def _move(trail: _Trail, ids: list[str]) -> None:
 
     If `ids` is empty, nothing is copied, and the next comparison with the device adopts the node.
     """
-    pairs = list(zip(trail[1:], ids, strict=False))
-    shared = next((index for index, (step, owned_id) in enumerate(pairs) if step.owned_id != owned_id), len(pairs))
-    old = trail[shared + 1 :] if ids else trail[-1:]
+    moved = trail[-1].record
+    shared = _count_shared_steps(trail, ids)
+    old_steps = trail[shared + 1 :] if ids else trail[-1:]
+    new_ids = ids[shared:]
+
+    # Build the new path from where the two part. A record that is there already wins, unless it is implicit.
     parent = trail[shared].record
-    for index, owned_id in enumerate(ids[shared:]):
+    for index, owned_id in enumerate(new_ids):
         existing = parent.children.get(owned_id)
-        if shared + index == len(ids) - 1:
-            record = _copy(trail[-1].record)
-        else:
+        children = existing.children if existing else {}
+        if index == len(new_ids) - 1:
+            record = _copy(moved)
+        elif index == 0 and len(old_steps) > 1:
             # The uppermost nodes of both forms have one role, such as holding the VLANs of a trunk as one set.
-            model = old[0].record if index == 0 and len(old) > 1 else Ownership(key=trail[-1].record.key)
-            record = replace(model, children=existing.children if existing else {})
+            record = replace(old_steps[0].record, children=children)
+        else:
+            record = Ownership(children, moved.key)
+
         if existing is None or existing.implicit:
             parent.children[owned_id] = record
         parent = parent.children[owned_id]
-    for step in old[:-1]:
+
+    # Nothing on the old path may be removed, because the device may still show the setting there.
+    for step in old_steps[:-1]:
         step.record.atomic = False
         step.record.keep = True
-    trail[-2].record.children[trail[-1].owned_id] = _make_implicit(trail[-1].record)
+    trail[-2].record.children[trail[-1].owned_id] = _make_implicit(moved)
+
+
+def _count_shared_steps(trail: _Trail, ids: list[str]) -> int:
+    """Return how many steps below the root the old `trail` and the new path `ids` have in common."""
+    count = 0
+    for step, owned_id in zip(trail[1:], ids, strict=False):
+        if step.owned_id != owned_id:
+            break
+        count += 1
+    return count
 
 
 def _copy(record: Ownership) -> Ownership:

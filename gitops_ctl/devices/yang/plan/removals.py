@@ -37,8 +37,11 @@ def _drop_differing(owned: Ownership, edits: Sequence[EditNode], mask: SecretMas
         record = children.pop(owned_id, None)
         if record is None or edit.observed is None or edit.node.schema.kind == "leaf":
             continue
+
+        # A command that differs anywhere is not claimed at all, unless only its position differs.
         is_one_command = record.atomic or any(record.toggled)
-        if not is_one_command or (edit.move_last and not edit.children):
+        is_only_moved = edit.move_last and not edit.children
+        if not is_one_command or is_only_moved:
             children[owned_id] = _drop_differing(record, edit.children, mask)
     return msgspec.structs.replace(owned, children=children)
 
@@ -51,7 +54,9 @@ def add_claims(owned: Ownership, claims: Ownership) -> Ownership:
         if record is None:
             children[owned_id] = claim
         elif record.expected or record.implicit:
-            children[owned_id] = add_claims(msgspec.structs.replace(claim, children=record.children), claim)
+            # The claim replaces a record that is not sure, and keeps what that has below it.
+            replaced = msgspec.structs.replace(claim, children=record.children)
+            children[owned_id] = add_claims(replaced, claim)
         else:
             children[owned_id] = add_claims(record, claim)
     return msgspec.structs.replace(owned, children=children)
@@ -60,7 +65,9 @@ def add_claims(owned: Ownership, claims: Ownership) -> Ownership:
 def include_earlier(owned: Ownership, earlier: Iterable[DesiredConfig]) -> Ownership:
     """Return a record with every node of the `earlier` trees, for the filter of the read that `claim_earlier` needs."""
     for tree in earlier:
-        owned = add_claims(owned, Ownership(TreePlanner(tree.mask).plan_children(tree, None, Ownership(), ()).owned))
+        # A plan for an empty device owns all that the tree declares.
+        plans = TreePlanner(tree.mask).plan_children(tree, None, Ownership(), ())
+        owned = add_claims(owned, Ownership(plans.owned))
     return owned
 
 
@@ -77,13 +84,14 @@ def plan_with_claims(desired: DesiredConfig, observed: ConfigNode, owned: Owners
     # With claims, a first write looks like a later one, which would save the secrets of imported entries.
     saved = {original.path for original in (*plain.ownership.originals, *owned.originals)}
 
-    def drop_surplus(record: Ownership) -> Ownership:
-        return msgspec.structs.replace(record, originals=tuple(item for item in record.originals if item.path in saved))
+    def drop_extra_originals(record: Ownership) -> Ownership:
+        originals = tuple(original for original in record.originals if original.path in saved)
+        return msgspec.structs.replace(record, originals=originals)
 
     return replace(
         plan,
-        ownership=drop_surplus(plan.ownership),
-        pending_ownership=drop_surplus(plan.pending_ownership),
+        ownership=drop_extra_originals(plan.ownership),
+        pending_ownership=drop_extra_originals(plan.pending_ownership),
         # A mass removal is measured against all that the data has, and not only against the few claimed entries.
         owned_entries=max(plan.owned_entries, plan.removed_entries + count_shared_entries(desired, observed)),
     )
@@ -102,6 +110,7 @@ def count_shared_entries(desired: ConfigNode, observed: ConfigNode) -> int:
     """Count the declared list entries that the device has."""
     count = 0
     for node_id, child in desired.children.items():
-        if child.exists and (present := observed.children.get(node_id)) is not None:
+        present = observed.children.get(node_id)
+        if child.exists and present is not None:
             count += bool(child.keys) + count_shared_entries(child, present)
     return count

@@ -37,13 +37,18 @@ class ResendLister:
         elif desired is None or desired.schema.kind != "leaf":
             self._visit(child, trail)
         elif child.observed is None and desired.is_default and self._format(trail) not in self.changed:
-            self._add("WholeEntry", trail)
+            self._add("WholeEntry", trail)  # a default that is sent with its parent
 
     def _add_entry(self, trail: Trail) -> None:
         """Add an entry that is sent whole to `found`, if it has unchanged values. Unchanged secrets are added too."""
         unchanged = list(self._list_unchanged(trail))
-        for sent in [trail, *(leaf for leaf in unchanged if leaf[-1].secret)] if unchanged else ():
-            self._add("WholeEntry", sent)
+        if not unchanged:
+            return
+
+        self._add("WholeEntry", trail)
+        for leaf_trail in unchanged:
+            if leaf_trail[-1].secret:
+                self._add("WholeEntry", leaf_trail)
 
     def _list_unchanged(self, trail: Trail) -> Iterator[Trail]:
         children = [child for child in trail[-1].children.values() if child.exists]
@@ -53,10 +58,14 @@ class ResendLister:
             yield trail
 
     def _add(self, cause: ResendCause, trail: Trail) -> None:
-        declared = find_node(self.plan.desired, tuple(node.node_id for node in trail), self.plan.desired.mask)
+        # The desired node knows the place in the data, also where the trail is from the device.
+        path = tuple(node.node_id for node in trail)
+        declared = find_node(self.plan.desired, path, self.plan.desired.mask)
         node = declared if declared is not None and declared.exists else trail[-1]
+
+        steps = (self._format(trail).removeprefix("/"),)
         pointer = "" if node.restored else node.pointer
-        self.found.append((cause, Change("update", (self._format(trail)[1:],), pointer, node.key, node.format_value())))
+        self.found.append((cause, Change("update", steps, pointer, node.key, node.format_value())))
 
     def _format(self, trail: Trail) -> str:
         """Return a trail's YANG path as the plan's changes spell it: with the device's keys, and secret ones hidden."""

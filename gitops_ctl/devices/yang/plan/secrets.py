@@ -12,14 +12,14 @@ record therefore notes how the device shows the secret:
 
 import dataclasses
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from msgspec.structs import replace
 
 from gitops_ctl.devices.access.secret_forms import decrypt_type_7, has_form
 from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail
-from gitops_ctl.devices.yang.plan.ownership import Ownership, find_owned_id
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_owned_id
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic, describe_pointer
 from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig, is_deferred
@@ -34,17 +34,30 @@ _TYPE_6: Final = re.compile(r"[A-Z\[\\\]^_`a-i]{12,}")
 
 def list_ignored_types(old: DesiredConfig, new: DesiredConfig) -> Iterator[MappingDiagnostic]:
     """Yield a warning for each encryption type that has changed beside a secret that stays on the device."""
-    parents = {tuple(node.node_id for node in cursor): cursor[-2] for cursor in old.secret_leaves if cursor[-1].kept}
-    for cursor in new.secret_leaves:
-        if not cursor[-1].kept or (before := parents.get(tuple(node.node_id for node in cursor))) is None:
+    old_parents = {_list_ids(trail): trail[-2] for trail in old.secret_leaves if trail[-1].kept}
+    for trail in new.secret_leaves:
+        *_, parent, secret = trail
+        old_parent = old_parents.get(_list_ids(trail))
+        if not secret.kept or old_parent is None:
             continue
-        for node_id, leaf in cursor[-2].children.items():
-            was = before.children.get(node_id)
-            if leaf.kept and not leaf.secret and (was is None or was.value != leaf.value):
-                secret = describe_pointer(cursor[-1].pointer)
-                message = f"the new {describe_pointer(leaf.pointer)} is not sent, because {secret} is {KEPT_SECRET}"
-                hint = f"to change the type, replace {KEPT_SECRET} with !env KEY, and store a value of that type"
-                yield MappingDiagnostic(leaf.pointer, message, hint, "warning")
+
+        for node_id, leaf in parent.children.items():
+            is_type = leaf.kept and not leaf.secret
+            old_leaf = old_parent.children.get(node_id)
+            if is_type and (old_leaf is None or old_leaf.value != leaf.value):
+                yield _report_ignored_type(leaf, secret)
+
+
+def _report_ignored_type(encryption_type: ConfigNode, secret: ConfigNode) -> MappingDiagnostic:
+    type_name = describe_pointer(encryption_type.pointer)
+    secret_name = describe_pointer(secret.pointer)
+    message = f"the new {type_name} is not sent, because {secret_name} is {KEPT_SECRET}"
+    hint = f"to change the type, replace {KEPT_SECRET} with !env KEY, and store a value of that type"
+    return MappingDiagnostic(encryption_type.pointer, message, hint, "warning")
+
+
+def _list_ids(trail: Iterable[ConfigNode]) -> NodePath:
+    return tuple(node.node_id for node in trail)
 
 
 def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[DesiredConfig, tuple[str, ...]]:
@@ -55,23 +68,30 @@ def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[Des
     """
     overlay = TreeOverlay(desired)
     missing = []
-    for _, *trail in (cursor for cursor in desired.secret_leaves if cursor[-1].kept):
-        *path, secret_id = (node.node_id for node in trail)
-        parent = overlay.open(find_trail(desired, tuple(path), desired.mask))
-        kept = [leaf for leaf in parent.children.values() if leaf.kept]
-        present = find_node(observed, tuple(path), desired.mask)
-        values = present.children if present and not isinstance(present, AssumedNode) else {}
-        # An original that is written back has taken the place of the secret, and brings its own type.
-        is_restored = parent.children[secret_id].restored
-        if not is_restored and secret_id not in values:
-            missing.append(trail[-1].pointer)
-            parent.children |= {leaf.node_id: dataclasses.replace(leaf, kept=False) for leaf in kept}
+    for _root, *parents, secret in desired.secret_leaves:
+        if not secret.kept:
             continue
-        for leaf in kept:
-            if is_restored or leaf.node_id not in values:
+
+        # Find the secret with its type in the desired tree, and what the device has beside them.
+        parent_path = _list_ids(parents)
+        parent = overlay.open(find_trail(desired, parent_path, desired.mask))
+        kept_leaves = [leaf for leaf in parent.children.values() if leaf.kept]
+        present = find_node(observed, parent_path, desired.mask)
+        shown = {} if present is None or isinstance(present, AssumedNode) else present.children
+
+        # An original that is written back has taken the place of the secret, and brings its own type.
+        is_restored = parent.children[secret.node_id].restored
+        if not is_restored and secret.node_id not in shown:
+            missing.append(secret.pointer)
+            for leaf in kept_leaves:
+                parent.children[leaf.node_id] = dataclasses.replace(leaf, kept=False)
+            continue
+
+        for leaf in kept_leaves:
+            if is_restored or leaf.node_id not in shown:
                 del parent.children[leaf.node_id]
             else:
-                parent.children[leaf.node_id] = dataclasses.replace(leaf, value=values[leaf.node_id].value)
+                parent.children[leaf.node_id] = dataclasses.replace(leaf, value=shown[leaf.node_id].value)
     return overlay.root, tuple(missing)
 
 
@@ -83,9 +103,12 @@ def is_changed_by_hand(desired: ConfigNode, observed: ConfigNode, record: Owners
     """
     if not desired.secret or isinstance(observed, AssumedNode) or _is_as_sent(desired, observed):
         return False
+
     shown = observed.value.strip()
     if record.shown == _AS_SENT:
-        return bool(_HASH.fullmatch(desired.value)) or not (_HASH.fullmatch(shown) or _TYPE_6.fullmatch(shown))
+        # A device may hash or encrypt a secret later, but not one that is a hash already.
+        looks_encrypted = _HASH.fullmatch(shown) or _TYPE_6.fullmatch(shown)
+        return not looks_encrypted or bool(_HASH.fullmatch(desired.value))
     if record.shown:
         return record.shown != mask.fingerprint(shown)
     return _are_hashes_of_one_type(desired, observed)  # the record of an earlier version has no note
@@ -119,15 +142,21 @@ def note_shown_secrets(owned: Ownership, desired: ConfigNode, observed: ConfigNo
 
 
 def _build_note(desired: ConfigNode, observed: ConfigNode, mask: SecretMask) -> str:
+    """Return the value for `Ownership.shown`, as the module's docstring lists them."""
     if _is_as_sent(desired, observed) or _are_hashes_of_one_type(desired, observed):
         return _AS_SENT
-    return mask.fingerprint(observed.value.strip()) if _HASH.fullmatch(observed.value.strip()) else ""
+
+    shown = observed.value.strip()
+    if _HASH.fullmatch(shown):
+        return mask.fingerprint(shown)
+    return ""
 
 
 def _are_hashes_of_one_type(desired: ConfigNode, observed: ConfigNode) -> bool:
     """Return True if both values are hashes of the same type. A device never turns one such into another."""
-    sent, kept = (_HASH.fullmatch(leaf.value.strip()) for leaf in (desired, observed))
-    return bool(sent and kept and sent[1] == kept[1])
+    sent = _HASH.fullmatch(desired.value.strip())
+    shown = _HASH.fullmatch(observed.value.strip())
+    return sent is not None and shown is not None and sent[1] == shown[1]
 
 
 def _is_as_sent(desired: ConfigNode, observed: ConfigNode) -> bool:

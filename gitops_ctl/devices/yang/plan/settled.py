@@ -1,6 +1,6 @@
 """Remembers the sections that need no planning, so that the cost of a plan follows the change.
 
-A section is settled if its plan has no edit and no remark, and leaves its ownership record and its originals as they
+A section is settled if its plan has no edit, reports nothing, and leaves its ownership record and its originals as they
 are. That is remembered under a digest of all that the section is planned from: its data and secrets, the release, the
 bytes that the device has sent, the record and the originals. After any difference in those, it is planned in full.
 No edit ever comes from here.
@@ -58,12 +58,18 @@ def group_originals(originals: Iterable[Original]) -> defaultdict[NodeId, list[O
 
 def find_settled(keys: dict[NodeId, bytes]) -> SettledSections:
     """Return the sections that an earlier plan found settled with these inputs."""
-    return {node_id: entries for node_id, key in keys.items() if (entries := _SETTLED.find(key)) is not None}
+    settled = {}
+    for node_id, key in keys.items():
+        entries = _SETTLED.find(key)
+        if entries is not None:
+            settled[node_id] = entries
+    return settled
 
 
 def remember_settled(unchanged: SettledSections, keys: dict[NodeId, bytes], *versions: Iterable[Original]) -> None:
     """Remember the `unchanged` sections as settled, unless a plan's `versions` of the originals differ in them."""
-    if not (candidates := unchanged.keys() & keys.keys()):
+    candidates = unchanged.keys() & keys.keys()
+    if not candidates:
         return
 
     first, *others = map(group_originals, versions)

@@ -17,9 +17,12 @@ def claim_temporary(pending: Ownership, trails: Iterable[Trail], mask: SecretMas
 
 
 def _claim(owned: Ownership, trail: Trail, key: str, mask: SecretMask) -> Ownership:
-    owned_id = find_owned_id(trail[0], owned, mask)
-    if trail[1:]:
-        record = _claim(owned.children.get(owned_id, Ownership(key=key, keep=True)), trail[1:], key, mask)
+    node, *below = trail
+    owned_id = find_owned_id(node, owned, mask)
+    if below:
+        # An ancestor that is not owned only leads to the entry, and must not be removed with it.
+        ancestor = owned.children.get(owned_id, Ownership(key=key, keep=True))
+        record = _claim(ancestor, tuple(below), key, mask)
     else:
-        record = Ownership(key=key, atomic=True, expected=hash_content(trail[0]))
+        record = Ownership(key=key, atomic=True, expected=hash_content(node))
     return replace(owned, children=owned.children | {owned_id: record})

@@ -62,7 +62,7 @@ class TreePlanner:
     Attributes:
         verifying: skip what cannot be checked right after a write: secrets, and what the device adds to an entry.
         settled: the sections that are not planned again, each with its number of owned list entries.
-        unchanged: the same for the other sections that turned out to need no edit, no new record and no remark.
+        unchanged: the same for the other sections that turned out to need no edit, no new record and no report.
         owned_entries, removed_entries: how many list entries were owned, and how many of them the plan removes.
         retained: the entries that have left Git, and stay because they hold configuration that others made.
         partly_read: the declared values of which the device shows too little to verify them.
@@ -141,13 +141,13 @@ class TreePlanner:
             return no_change
 
         entries_before = self.owned_entries
-        remarks_before = self._count_remarks()
+        findings_before = self._count_findings()
         plan = self._plan_node(desired, observed, owned, root, ())
-        if plan == no_change and self._count_remarks() == remarks_before:
+        if plan == no_change and self._count_findings() == findings_before:
             self.unchanged[desired.node_id] = self.owned_entries - entries_before
         return plan
 
-    def _count_remarks(self) -> int:
+    def _count_findings(self) -> int:
         """Count what a plan reports besides its edit. A section that adds to this must be planned each time."""
         return self.removed_entries + len(self.retained) + len(self.partly_read)
 
