@@ -1,13 +1,17 @@
-"""Compares the device configurations of two revisions. No result holds a secret or CLI text."""
+"""Compares the device configurations of two revisions. No result holds a secret or CLI text.
+
+`compare_specs` renders two versions of one configuration into YANG trees, compares those, and names the changes in the
+keys of the data. `compare_fleets` pairs the configurations of two revisions, and does that for each pair.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import Final
+from typing import Final, TypeAlias
 
 import msgspec
 
-from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.core.canonical import is_same_json
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.redact import REDACTED
@@ -33,7 +37,7 @@ UNKNOWN_WRITE_NOTE: Final = (
 LEFT_NOTE: Final = "values that were deleted from the data while Git did not own them are left on the device"
 DOUBTFUL_NOTE: Final = "if the device has it"
 REMOVED_NOTE: Final = "values that were deleted from the data while Git did not own them are removed (spec.removals)"
-_NOTHING: Final = read_device_spec({})
+_EMPTY_SPEC: Final = read_device_spec({})
 _POLICY_EFFECTS: Final = {
     "revert": "the configuration is written to the device",
     "report": "nothing is written to the device",
@@ -48,6 +52,9 @@ _PAIRING_KEYS: Final[tuple[Callable[[DeclaredSpec], object], ...]] = (
 _INLINE: Final = "/spec/source/inline"
 _DEVICES_PER_PROCESS: Final = 100
 _REMEMBERED_VALUES: Final = 200_000
+
+_SpecPair: TypeAlias = tuple[DeclaredSpec | None, DeclaredSpec | None]
+"""The old and the new version of one configuration. None stands for a version that does not exist."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,40 +124,51 @@ def compare_fleets(
             then use several cores.
     """
 
-    def compare(pairs: Sequence[tuple[DeclaredSpec | None, DeclaredSpec | None]]) -> list[DeviceDiff]:
+    def compare(pairs: Sequence[_SpecPair]) -> list[DeviceDiff]:
         comparer = _FleetComparer(valid_files, with_trees)
         return [_compare_objects(old, new, comparer.compare) for old, new in pairs]
 
-    paired = list(_pair_specs(before, after))
-    processes = 1 if with_trees else count_processes(len(paired) // _DEVICES_PER_PROCESS)
-    diffs = map_slices(compare, paired, processes=processes)
-    return sorted(
-        (diff for diff in diffs if not diff.is_empty),
-        key=lambda diff: (diff.namespace, diff.name),
-    )
+    pairs = _pair_specs(before, after)
+    processes = 1 if with_trees else count_processes(len(pairs) // _DEVICES_PER_PROCESS)
+    diffs = map_slices(compare, pairs, processes=processes)
+
+    changed = [diff for diff in diffs if not diff.is_empty]
+    return sorted(changed, key=lambda diff: (diff.namespace, diff.name))
 
 
-def _pair_specs(
-    before: Sequence[DeclaredSpec], after: Sequence[DeclaredSpec]
-) -> Iterator[tuple[DeclaredSpec | None, DeclaredSpec | None]]:
+def _pair_specs(before: Sequence[DeclaredSpec], after: Sequence[DeclaredSpec]) -> list[_SpecPair]:
+    """Return each configuration of either revision once, together with its version in the other."""
+    # Pair by the strictest key first, and try the next key on what is left.
+    pairs: list[_SpecPair] = []
     for find_key in _PAIRING_KEYS:
-        waiting: dict[object, list[DeclaredSpec]] = {}
+        old_by_key: dict[object, list[DeclaredSpec]] = {}
         for old in before:
-            waiting.setdefault((old.id.kind, find_key(old)), []).append(old)
+            old_by_key.setdefault((old.id.kind, find_key(old)), []).append(old)
+
         unpaired = []
         for new in after:
-            candidates = waiting.get((new.id.kind, find_key(new)))
-            if candidates and (candidates[0].id == new.id or not (candidates[0].file and new.file)):
-                yield candidates.pop(0), new
+            candidates = old_by_key.get((new.id.kind, find_key(new)))
+            if candidates and _may_pair(candidates[0], new):
+                pairs.append((candidates.pop(0), new))
             else:
                 unpaired.append(new)
-        before = [old for candidates in waiting.values() for old in candidates]
+
+        before = [old for candidates in old_by_key.values() for old in candidates]
         after = unpaired
-    renamed = {new.id._replace(name=new.former_name): new for new in after if new.former_name}
-    pairs = [(old, renamed.pop(old.id, None)) for old in before]
-    yield from pairs
-    paired = {id(new) for _, new in pairs}
-    yield from ((None, new) for new in after if id(new) not in paired)
+
+    # An old configuration that is left was renamed or removed.
+    by_former_id = {new.id._replace(name=new.former_name): new for new in after if new.former_name}
+    renamed_or_removed = [(old, by_former_id.pop(old.id, None)) for old in before]
+
+    # A new one that is still left was added.
+    renamed = {id(new) for _, new in renamed_or_removed}
+    added = [(None, new) for new in after if id(new) not in renamed]
+    return [*pairs, *renamed_or_removed, *added]
+
+
+def _may_pair(old: DeclaredSpec, new: DeclaredSpec) -> bool:
+    """Return True if both have the same identity, or one is raw data, which has no file and no namespace."""
+    return old.id == new.id or not old.file or not new.file
 
 
 def compare_specs(old: DeclaredSpec | None, new: DeclaredSpec | None) -> DeviceDiff:
@@ -163,20 +181,38 @@ def _compare_objects(
     new: DeclaredSpec | None,
     compare_content: Callable[[DeclaredSpec, DeclaredSpec], _ContentDiff],
 ) -> DeviceDiff:
-    spec = new or old
-    assert spec is not None
-    names = spec.id.namespace, spec.id.name, spec.device
     if new is None:
-        return DeviceDiff(*names, ("it is no longer managed; the device keeps its configuration",))
-    diff = DeviceDiff(*names, (*_describe_settings(old, new), *_describe_cli(old or _NOTHING, new)))
-    # Of a new object, everything is listed anyway.
-    if old is not None and new.settings["driftPolicy"] == "revert" != old.settings["driftPolicy"]:
-        diff = replace(diff, notes=(*diff.notes, UNKNOWN_WRITE_NOTE), enforced=(old.content_digest, new.content_digest))
-    found = compare_content(old or _NOTHING, new)
-    notes = (*diff.notes, *found.notes)
-    if old is not None and found.data.changes:
-        notes += tuple(new.profile.dialect.describe_effects(old.configuration, new.configuration))
-    return replace(diff, notes=notes, changes=found.changes, error=found.error, data=found.data)
+        assert old is not None
+        note = "it is no longer managed; the device keeps its configuration"
+        return DeviceDiff(old.id.namespace, old.id.name, old.device, (note,))
+
+    notes = [*_describe_settings(old, new), *_describe_cli(old or _EMPTY_SPEC, new)]
+
+    # To start enforcing also writes the drift. Of a new object, everything is listed anyway.
+    enforced: tuple[str, ...] = ()
+    if old is not None and not _is_enforced(old) and _is_enforced(new):
+        notes.append(UNKNOWN_WRITE_NOTE)
+        enforced = (old.content_digest, new.content_digest)
+
+    content = compare_content(old or _EMPTY_SPEC, new)
+    notes += content.notes
+    if old is not None and content.data.changes:
+        notes += new.profile.dialect.describe_effects(old.configuration, new.configuration)
+
+    return DeviceDiff(
+        new.id.namespace,
+        new.id.name,
+        new.device,
+        notes=tuple(notes),
+        changes=content.changes,
+        error=content.error,
+        data=content.data,
+        enforced=enforced,
+    )
+
+
+def _is_enforced(spec: DeclaredSpec) -> bool:
+    return spec.settings["driftPolicy"] == "revert"
 
 
 def _compare_content(old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
@@ -184,15 +220,24 @@ def _compare_content(old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
         trees = _render_both(old, new)
     except Refused as error:
         return _ContentDiff(error=error.message)
-    return _ContentDiff() if trees is None else _compare_trees(old, new, trees)
+
+    if trees is None:
+        return _ContentDiff()
+    return _compare_trees(old, new, trees)
 
 
 def _compare_trees(old: DeclaredSpec, new: DeclaredSpec, trees: Sequence[DesiredConfig]) -> _ContentDiff:
-    ignored = {found.pointer: f"{found.message}; {found.hint}" for found in list_ignored_types(*trees)}
-    diff = _ContentDiff(tuple(dict.fromkeys(ignored.values())))
-    if not (changes := tuple(change for change in diff_trees(*trees) if change.pointer not in ignored)):
-        return diff
-    return replace(diff, changes=changes, data=_describe_data(old, new, changes, diff_trees(*reversed(trees))))
+    old_tree, new_tree = trees
+
+    # A new encryption type beside a secret that stays on the device is not sent. It gets a note in place of a change.
+    ignored = {found.pointer: f"{found.message}; {found.hint}" for found in list_ignored_types(old_tree, new_tree)}
+    notes = tuple(dict.fromkeys(ignored.values()))
+    changes = tuple(change for change in diff_trees(old_tree, new_tree) if change.pointer not in ignored)
+    if not changes:
+        return _ContentDiff(notes)
+
+    reverse_changes = diff_trees(new_tree, old_tree)
+    return _ContentDiff(notes, changes, data=_describe_data(old, new, changes, reverse_changes))
 
 
 @dataclass(slots=True)
@@ -209,41 +254,60 @@ class _FleetComparer:
 
     def compare(self, old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
         """Return how two configurations differ, and reuse the result of an earlier pair with the same change."""
+        # The comparison of the whole configurations reports an error, or finds another way to render them.
         with suppress(Refused):
-            if parts := self._narrow(old, new):
-                inputs = new.profile, msgspec.json.encode([(part.configuration, part.secrets) for part in parts])
-                if inputs not in self._known:
-                    self._known[inputs] = self._trim(_compare_trees(*parts, _render_for(*parts, new.profile)))
-                return self._known[inputs]
-        return self._trim(_compare_content(old, new))
+            narrowed = self._narrow(old, new)
+            if narrowed is not None:
+                return self._compare_once(*narrowed)
+        return self._drop_unwanted_trees(_compare_content(old, new))
+
+    def _compare_once(self, old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
+        inputs = msgspec.json.encode([(spec.configuration, spec.secrets) for spec in (old, new)])
+        key = (new.profile, inputs)
+        if key not in self._known:
+            trees = _render_for(old, new, new.profile)
+            self._known[key] = self._drop_unwanted_trees(_compare_trees(old, new, trees))
+        return self._known[key]
 
     def _narrow(self, old: DeclaredSpec, new: DeclaredSpec) -> tuple[DeclaredSpec, DeclaredSpec] | None:
         """Return both specs with only the top-level keys that affect their diff.
 
         Return None if the whole configurations must be compared, for example because another key has an error.
         """
-        before = old.configuration
-        after = new.configuration
-        keys = before.keys() | after.keys()
-        changed = {key for key in keys if canonical_json(before.get(key)) != canonical_json(after.get(key))}
-        if not changed or (old.driver, old.declared_profile) != (new.driver, new.declared_profile):
+        if old.driver != new.driver or old.declared_profile != new.declared_profile:
             return None
+
+        keys = old.configuration.keys() | new.configuration.keys()
+        changed = {key for key in keys if not is_same_json(old.configuration.get(key), new.configuration.get(key))}
+        if not changed:
+            return None
+
         # Each secret has a part in how all of them are rendered; see `_render_for`.
         changed |= {pointer[1:].partition("/")[0] for pointer in (*old.secrets, *new.secrets)}
+
+        # An unknown key, or an error in a key that would be left out, must still be reported.
         if not (keys | changed).issubset(new.profile.dialect.tables.keys):
             return None
-        if new.file not in self.valid_files:
-            others = {key: value for key, value in after.items() if key not in changed}
-            if any(found.severity == "error" for found in self._validator.validate(others, new.profile)):
-                return None
-        kept = select_overlapping(keys, changed, new.profile)
-        return (
-            replace(old, configuration={key: value for key, value in before.items() if key in kept}),
-            replace(new, configuration={key: value for key, value in after.items() if key in kept}),
-        )
+        if new.file not in self.valid_files and self._has_errors(_select_keys(new, keys - changed)):
+            return None
 
-    def _trim(self, diff: _ContentDiff) -> _ContentDiff:
-        return diff if self.with_trees else replace(diff, data=DataDiff(changes=diff.data.changes))
+        # Keys that write to the same YANG nodes are rendered together.
+        needed = select_overlapping(keys, changed, new.profile)
+        return _select_keys(old, needed), _select_keys(new, needed)
+
+    def _has_errors(self, spec: DeclaredSpec) -> bool:
+        diagnostics = self._validator.validate(spec.configuration, spec.profile)
+        return any(diagnostic.severity == "error" for diagnostic in diagnostics)
+
+    def _drop_unwanted_trees(self, diff: _ContentDiff) -> _ContentDiff:
+        if self.with_trees:
+            return diff
+        return replace(diff, data=DataDiff(changes=diff.data.changes))
+
+
+def _select_keys(spec: DeclaredSpec, keys: Collection[str]) -> DeclaredSpec:
+    """Return a spec with only these top-level keys of its configuration."""
+    return replace(spec, configuration={key: value for key, value in spec.configuration.items() if key in keys})
 
 
 def find_ignored_types(old: DeclaredSpec, new: DeclaredSpec) -> list[MappingDiagnostic]:
@@ -259,28 +323,31 @@ def find_ignored_types(old: DeclaredSpec, new: DeclaredSpec) -> list[MappingDiag
 
 
 def _describe_data(
-    old: DeclaredSpec, new: DeclaredSpec, changes: Sequence[Change], undone: Sequence[Change]
+    old: DeclaredSpec, new: DeclaredSpec, changes: Sequence[Change], reverse_changes: Sequence[Change]
 ) -> DataDiff:
     """Return the YANG `changes` between two configurations as a diff of their Network as Code data.
 
-    `undone` is the reverse YANG diff, from `new` to `old`, which has the pointers into the old data.
+    `reverse_changes` lead from `new` to `old`, and so have the pointers into the old data.
     """
-    names = {change.key for change in (*changes, *undone)}
     dialect = new.profile.dialect
-    before, after = (
-        build_data_tree(
-            dialect.tables, {name: value for name, value in spec.configuration.items() if name in names}, spec.secrets
-        )
-        for spec in (old, new)
-    )
-    lost, gained = ({change.pointer for change in side} for side in (undone, changes))
-    found = list(diff_data(before, after, lost=lost, gained=gained))
-    listed = {change.steps for change in found}
-    for change in (change for change in changes if change.operation == "move"):
-        if (key := after.find_by_pointer(change.pointer).key) not in listed:
-            found.append(DataChange("move", key, note="moves within its list"))
-            listed.add(key)
-    return DataDiff(before, after, tuple(found), dialect)
+    keys = {change.key for change in (*changes, *reverse_changes)}
+    before = build_data_tree(dialect.tables, _select_keys(old, keys).configuration, old.secrets)
+    after = build_data_tree(dialect.tables, _select_keys(new, keys).configuration, new.secrets)
+
+    lost = {change.pointer for change in reverse_changes}
+    gained = {change.pointer for change in changes}
+    data_changes = list(diff_data(before, after, lost=lost, gained=gained))
+
+    # An entry that only moves has the same values, so the diff of the data lacks it.
+    listed = {change.steps for change in data_changes}
+    for change in changes:
+        if change.operation != "move":
+            continue
+        steps = after.find_by_pointer(change.pointer).key
+        if steps not in listed:
+            data_changes.append(DataChange("move", steps, note="moves within its list"))
+            listed.add(steps)
+    return DataDiff(before, after, tuple(data_changes), dialect)
 
 
 def _render_both(old: DeclaredSpec, new: DeclaredSpec) -> list[DesiredConfig] | None:
@@ -291,19 +358,22 @@ def _render_both(old: DeclaredSpec, new: DeclaredSpec) -> list[DesiredConfig] | 
     Raises:
         InvalidConfiguration: one of the two cannot be mapped.
     """
-    # Compared as JSON, because for Python `true` equals 1.
-    is_same = old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration)
-    if is_same and old.declared_profile == new.declared_profile:
+    is_same_data = old.secrets == new.secrets and is_same_json(old.configuration, new.configuration)
+    if is_same_data and old.declared_profile == new.declared_profile:
         return None
+
     try:
         return _render_for(old, new, new.profile)
     except InvalidConfiguration:
+        # This raises if the error is in the new configuration.
         render_configuration(new.configuration, new.profile, secret_pointers=new.secrets)
-        # The change may be the one that removes what this release does not take.
+
+        # The change may be the one that removes what this release does not take. So render for no particular release.
         return _render_for(old, new, build_profile(new.driver))
 
 
 def _render_for(old: DeclaredSpec, new: DeclaredSpec, profile: DeviceProfile) -> list[DesiredConfig]:
+    """Render both configurations, with the name of each Secret and key in place of its value if that is possible."""
     try:
         return [render_configuration(spec.configuration, profile, secrets=spec.secrets) for spec in (old, new)]
     except InvalidConfiguration:
@@ -312,22 +382,28 @@ def _render_for(old: DeclaredSpec, new: DeclaredSpec, profile: DeviceProfile) ->
 
 
 def _describe_settings(old: DeclaredSpec | None, new: DeclaredSpec) -> Iterator[str]:
+    """Yield a note for each change of the spec outside its data and CLI blocks."""
     policy = new.settings["driftPolicy"]
     effect = _POLICY_EFFECTS.get(policy, "this is not a valid policy")
     if old is None:
         yield f"the configuration is new, with driftPolicy {policy}: {effect}"
     elif old.settings["driftPolicy"] != policy:
         yield f"driftPolicy: {old.settings['driftPolicy']} -> {policy}: {effect}"
-    before = {"deviceRef": new.device} if old is None else old.settings
-    for name in sorted({*before, *new.settings} - {"driftPolicy"}):
-        if before.get(name) != new.settings.get(name):
+
+    # The device of a new configuration is in its heading, and needs no note.
+    old_settings = {"deviceRef": new.device} if old is None else old.settings
+    for name in sorted({*old_settings, *new.settings} - {"driftPolicy"}):
+        if old_settings.get(name) != new.settings.get(name):
             label = "device" if name == "deviceRef" else name
-            yield f"{label}: {before.get(name, '(not set)')} -> {new.settings.get(name, '(not set)')}"
+            yield f"{label}: {old_settings.get(name, '(not set)')} -> {new.settings.get(name, '(not set)')}"
+
     if old is not None and old.profile != new.profile:
         yield f"yangProfile: {old.profile} -> {new.profile}"
-    if any(removal not in (old or _NOTHING).removals for removal in new.removals):
+
+    earlier = old or _EMPTY_SPEC
+    if any(removal not in earlier.removals for removal in new.removals):
         yield REMOVED_NOTE
-    for secret in sorted(set(new.secrets.values()) - set((old or _NOTHING).secrets.values())):
+    for secret in sorted(set(new.secrets.values()) - set(earlier.secrets.values())):
         name, _, key = secret.partition("/")
         yield f"a value is read from the stored secret {name}/{key}"
 
@@ -349,17 +425,34 @@ def list_spec_differences(live: JsonObject, desired: JsonObject) -> Iterator[tup
     """
     old = read_device_spec(live)
     new = read_device_spec(desired)
-    if canonical_json(old.configuration) != canonical_json(new.configuration):
-        changes = fold_entries(compare_specs(old, new).data.changes)
-        for change in changes:
-            before = None if change.operation == "create" else change.old or "present"
-            after = None if change.operation == "remove" else change.new or change.note or "present"
-            yield f"{_INLINE}/{change.key}", before, after
-        if not changes:
-            yield _INLINE, REDACTED, REDACTED
+    if not is_same_json(old.configuration, new.configuration):
+        yield from _list_data_differences(old, new)
+    yield from _list_cli_differences(old, new)
+
+
+def _list_data_differences(old: DeclaredSpec, new: DeclaredSpec) -> Iterator[tuple[str, JsonValue, JsonValue]]:
+    changes = fold_entries(compare_specs(old, new).data.changes)
+    if not changes:
+        # The data differs in a way that the tables do not explain, so any part of it may be a secret.
+        yield _INLINE, REDACTED, REDACTED
+
+    for change in changes:
+        before = None
+        if change.operation != "create":
+            before = change.old or "present"
+        after = None
+        if change.operation != "remove":
+            after = change.new or change.note or "present"
+        yield f"{_INLINE}/{change.key}", before, after
+
+
+def _list_cli_differences(old: DeclaredSpec, new: DeclaredSpec) -> Iterator[tuple[str, JsonValue, JsonValue]]:
     for name in {**old.cli, **new.cli}:
         if old.cli.get(name) != new.cli.get(name):
-            path = format_pointer(("spec", "cli", f"name={name}"))
-            yield path, REDACTED if name in old.cli else None, REDACTED if name in new.cli else None
+            before = REDACTED if name in old.cli else None
+            after = REDACTED if name in new.cli else None
+            yield format_pointer(("spec", "cli", f"name={name}")), before, after
+
+    # The same blocks in another order.
     if old.cli.keys() == new.cli.keys() and list(old.cli) != list(new.cli):
         yield "/spec/cli", list(old.cli), list(new.cli)
