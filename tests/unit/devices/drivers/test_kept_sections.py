@@ -14,7 +14,8 @@ from gitops_ctl.devices.yang.encoding import sections
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.partial.losses import guard_plan
 from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, settle_ownership
-from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership
+from gitops_ctl.devices.yang.plan.ownership import DeviceForm, Original, Ownership, encode_ownership
+from gitops_ctl.devices.yang.plan.settled import build_section_keys
 from gitops_ctl.devices.yang.plan.tree_planner import TreePlanner
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionCache, SectionDigests
@@ -26,6 +27,8 @@ from tests.support.devices.config.worker import build_vlans, run_with_worker
 
 SWITCH = build_profile("XE", "17.18")
 DRIVER = load_driver("XE")
+IN_VLANS = (("vlan",), ("vlan-list", "20"))
+IN_BANNER = (("banner",), ("motd",))
 
 
 @pytest.fixture(autouse=True)
@@ -133,6 +136,36 @@ def test_each_input_of_a_section_is_in_its_key():
     ]
     assert len(set(keys) - {None}) == len(keys)
     assert build_key() == keys[0]
+
+
+def build_vlan_key(**record):
+    """Return the key under which the VLANs of a device with this ownership record are settled, or None."""
+    digests = SectionDigests()
+    desired = render_configuration(build_vlans(10), SWITCH, mask=SecretMask(b"key"), digests=digests)
+    observed = SectionParser(DRIVER, desired.mask, digests).parse(vlans(vlan(10)), SWITCH)
+    return build_section_keys(desired, observed, Ownership(**record)).get(("vlan",))
+
+
+def test_a_section_is_planned_again_when_one_of_its_originals_changes():
+    keys = [
+        build_vlan_key(),
+        build_vlan_key(originals=(Original(IN_VLANS, "vlan", "one"),)),
+        build_vlan_key(originals=(Original(IN_VLANS, "vlan", "two"),)),
+    ]
+    assert len(set(keys) - {None}) == len(keys)
+    assert build_vlan_key(originals=(Original(IN_BANNER, "banner", "one"),)) == keys[0]
+
+
+@pytest.mark.parametrize(
+    "record",
+    [
+        {"originals": (Original(IN_VLANS, "banner", "one", causes=(IN_BANNER,)),)},
+        {"forms": (DeviceForm((IN_VLANS,), (IN_BANNER,), "vlan"),)},
+        {"forms": (DeviceForm((IN_BANNER,), (IN_VLANS,), "banner"),)},
+    ],
+)
+def test_a_section_whose_plan_depends_on_another_is_never_settled(record):
+    assert build_vlan_key(**record) is None
 
 
 @pytest.mark.ci
