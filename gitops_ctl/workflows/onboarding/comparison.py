@@ -6,7 +6,7 @@ only once it repeats the token of that request.
 """
 
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -27,8 +27,13 @@ from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC
 from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER, Tenant
 
 _POLL_S: Final = 0.25
+_UNFINISHED_READS: Final = 5
+"""How many unfinished configurations one poll reads. Reading all would slow the API server that the worker needs."""
 _SETTLE_S: Final = 20.0
 """How long a stalled source or Sync is awaited. New permissions take a moment to apply."""
+
+_WaitingDevices: TypeAlias = dict[str, tuple[OnboardedDevice, bool]]
+"""Devices by the API path of their configuration, each with True if it was asked for a new comparison."""
 
 
 class _ListedConfig(NamedTuple):
@@ -64,14 +69,35 @@ async def wait_for_comparisons(
         return
     waiting = await _request_comparisons(client, tenant.namespace, devices, request)
     deadline_s = clock.boot_s() + limit_s
-    while waiting and clock.boot_s() < deadline_s:
+    while waiting:
         progress.update("comparing devices with Git", done=len(devices) - len(waiting), total=len(devices))
-        await clock.sleep(_POLL_S * (1 + len(waiting) / 25))
-        for path, (device, asked) in list(waiting.items()):
-            device.comparison, is_final = _read_comparison(parse_config(await client.get(path)), token if asked else "")
-            if is_final:
-                del waiting[path]
-                deadline_s = clock.boot_s() + limit_s
+        await clock.sleep(_POLL_S * (1 + min(len(waiting), _UNFINISHED_READS) / _UNFINISHED_READS))
+        is_late = clock.boot_s() >= deadline_s
+        # The last poll reads all, so that each device has its own reason.
+        unfinished_limit = len(waiting) if is_late else _UNFINISHED_READS
+        if await _poll_comparisons(client, waiting, token, unfinished_limit=unfinished_limit):
+            deadline_s = clock.boot_s() + limit_s
+        elif is_late:
+            return
+
+
+async def _poll_comparisons(client: KubeClient, waiting: _WaitingDevices, token: str, *, unfinished_limit: int) -> bool:
+    """Read configurations in turn, until that many were unfinished. Return True if any comparison is final.
+
+    A device with a final comparison leaves `waiting`, and another that was read goes to its end.
+    """
+    count_before = len(waiting)
+    unfinished = 0
+    for path in list(waiting):
+        device, is_asked = waiting.pop(path)
+        config = parse_config(await client.get(path))
+        device.comparison, is_final = _read_comparison(config, token if is_asked else "")
+        if not is_final:
+            waiting[path] = device, is_asked
+            unfinished += 1
+        if unfinished == unfinished_limit:
+            break
+    return len(waiting) < count_before
 
 
 async def wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limit_s: float) -> str:
@@ -95,12 +121,11 @@ async def wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limi
 
 async def _request_comparisons(
     client: KubeClient, namespace: str, devices: Sequence[OnboardedDevice], request: JsonObject
-) -> dict[str, tuple[OnboardedDevice, bool]]:
+) -> _WaitingDevices:
     """Ask for a new comparison of each device in report mode that has an earlier result, by patching in `request`.
 
-    Return the devices to wait for by the API path of their configuration, each with True if it got the request. An
-    enforced device gets none, since that would also retry a failed write. A device without a configuration gets a
-    problem as its `comparison` instead.
+    Return the devices to wait for. An enforced device gets no request, since that would also retry a failed write. A
+    device without a configuration gets a problem as its `comparison` instead.
     """
     drivers = {device.facts.driver if device.facts else DEFAULT_DRIVER for device in devices}
     configs: dict[str, tuple[str, bool]] = {}
