@@ -132,5 +132,6 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
     topology.caches.list_config_secrets = lambda namespace: (
         controller.list_secrets(namespace) if controller.informer.is_settled else None
     )
+    topology.caches.find_undoable_commit = controller.find_undoable_commit
     controller.subscribe_to_secrets(topology.enqueue_workers)
     return controller

@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.devices.config.plan.cabling import build_cabling, list_missing
 from gitops_ctl.devices.config.plan.reloads import ReloadRules, build_reload_rules
 from gitops_ctl.devices.config.plan.state import holds_disruptive_slot, holds_slot, is_held_by_writes
+from gitops_ctl.devices.config.plan.undo import find_undoable_commit
 from gitops_ctl.devices.config.reconciler import GrantReconciler
 from gitops_ctl.devices.model.policy.evaluate import matches_fleet
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -94,6 +95,10 @@ class ConfigController(ManagedController):
             return None
         configs = (config for key, config in self.informer.cache.items() if key.namespace == namespace)
         return frozenset(name for config in configs for name in _get_secrets(config))
+
+    def find_undoable_commit(self, namespace: str) -> str:
+        """Return a commit that devices of a namespace may be about to take back, or ""."""
+        return find_undoable_commit((config.state for _, config in self.informer.cache.items()), namespace)
 
     def list_busy_devices(self) -> frozenset[NamespacedName] | None:
         """Return the devices that hold, or are about to get, permission for a configuration write.

@@ -107,6 +107,8 @@ class TopologyCaches:
         self.secrets: dict[str, Informer[str]] = {}
         self.list_config_secrets: Callable[[str], Iterable[str] | None] = lambda _namespace: ()
         """Returns the Secrets that a namespace's IOSXEConfigs may use, or None while unknown; set by the manager."""
+        self.find_undoable_commit: Callable[[str], str] = lambda _namespace: ""
+        """Returns a commit that a namespace's devices may be about to take back, or ""; set by the manager."""
         self._secret_handlers: list[Callable[[CacheChange[str]], None]] = []
 
     @property

@@ -28,6 +28,18 @@ _NOT_STARTED: Final = GrantDecision(
     GrantReason.UNDO_NOT_STARTED,
     "the commit broke the network elsewhere, and the worker did not get to take it back here; commit a revert",
 )
+_OPEN_REASONS: Final = frozenset(
+    {
+        GrantReason.CANARY,
+        GrantReason.CANARY_PENDING,
+        GrantReason.ADMITTED,
+        GrantReason.BUDGET_EXHAUSTED,
+        GrantReason.RETRY,
+        GrantReason.UNDO,
+        GrantReason.UNDO_PENDING,
+    }
+)
+"""Reasons of a grant while its commit goes out in waves, or is taken back."""
 
 
 class FleetUndo:
@@ -91,6 +103,21 @@ class FleetUndo:
         if not is_waiting:
             self.ready.append((config, granted))
         return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device goes back when it is its turn")
+
+
+def find_undoable_commit(configs: Iterable[ConfigState], namespace: str) -> str:
+    """Return a commit that is going out or being taken back, and that a device of the namespace could undo, or ""."""
+    open_commits: set[str] = set()
+    undoable_commits: set[str] = set()
+    for config in configs:
+        grant = config.current_grant
+        if grant is None or not grant.commit:
+            continue
+        if grant.reason in _OPEN_REASONS:
+            open_commits.add(grant.commit)
+        if config.key.namespace == namespace and config.changed_at and config.undo is None:
+            undoable_commits.add(grant.commit)
+    return min(open_commits & undoable_commits, default="")
 
 
 def _list_changed(configs: Iterable[ConfigState], halt: Halt) -> list[ConfigState]:

@@ -38,8 +38,8 @@ class MutationFence:
     async def acquire(self, tenant: WorkerNamespace, *, moves_devices: bool) -> str:
         """Take the mutation Leases of a namespace's devices, except retired ones. Return "", or what is still busy.
 
-        With `moves_devices`, which means that devices get other workers, open rollouts and prepared upgrades block it
-        too.
+        With `moves_devices`, which means that devices get other workers, open rollouts, prepared upgrades and a commit
+        that may be taken back block it too.
 
         Raises:
             Conflict: a worker took a Lease first.
@@ -47,6 +47,9 @@ class MutationFence:
         # Once the first Lease is taken, only Leases count. An upgrade that is admitted now waits for its Lease, and
         # must not undo the fence while a revocation may be under way.
         has_begun = any(get_holder(lease) == HOLDER_ROTATION for lease in await self._list_leases(tenant))
+        if not has_begun and moves_devices and tenant.undoable_commit:
+            # No Lease is held between its waves, and the records for its undo are on the present workers' volumes.
+            return f"commit {tenant.undoable_commit[:12]} may still be taken back"
         upgrades = await self._client.collect(UPGRADE.path(tenant.namespace), keep=find_upgrade_blocker)
         if not has_begun and (blocker := _get_first(upgrades.items)):
             return blocker

@@ -85,6 +85,7 @@ class WorkerNamespace:
         network_workers: the number of network workers that run now, which may not be the configured one yet.
         device_count: its devices that the workers serve.
         is_growing: a device was added a short time ago.
+        undoable_commit: a commit that its devices may be about to take back.
         needs_node_worker: False while a node worker that runs on demand has nothing to do.
     """
 
@@ -98,6 +99,7 @@ class WorkerNamespace:
     network_workers: int = 1
     device_count: int = 0
     is_growing: bool = False
+    undoable_commit: str = ""
     needs_node_worker: bool = True
 
     @property

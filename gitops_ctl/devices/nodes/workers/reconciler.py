@@ -70,6 +70,7 @@ class WorkersReconciler:
             epoch=deps.epoch(),
             device_count=len(devices),
             is_growing=self._is_growing(devices),
+            undoable_commit=deps.caches.find_undoable_commit(key.namespace),
             needs_node_worker=self._needs_node_worker(tenant),
         )
         if devices:

@@ -134,6 +134,7 @@ class IdentitySimulation(RolloutSimulation):
         caches = SimpleNamespace(
             usable=True,
             list_config_secrets=lambda _: (),
+            find_undoable_commit=lambda _: "",
             source_secrets=lambda _: ("login",),
             devices=SimpleNamespace(cache={key: trim_device(self.stored(DEVICES, DEVICE))}),
             deployments=SimpleNamespace(cache={NamespacedName(*at): obj for at, obj in store.all(DEPLOYMENTS)}),

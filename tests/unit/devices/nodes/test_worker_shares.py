@@ -158,6 +158,25 @@ def test_the_old_workers_stay_while_a_device_may_change(operation: Any, named: s
 
 
 @pytest.mark.slow
+def test_the_old_workers_stay_until_a_commit_can_no_longer_be_taken_back() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await begin(harness)
+        await harness.stop()
+        harness.workers.most_shares = 2
+        caches = (await harness.start(TWO)).caches
+        caches.find_undoable_commit = lambda _namespace: "c0ffee"
+        await harness.clock.sleep(90.0)
+        assert list_shares(harness) == ["1-of-1"]
+        assert "c0ffee" in list_notes(harness, ErrorCode.ROTATION_PENDING)
+
+        caches.find_undoable_commit = lambda _namespace: ""
+        await harness.clock.sleep(90.0)
+        assert list_shares(harness) == ["1-of-2", "2-of-2"]
+
+    with_device_harness(scenario)
+
+
+@pytest.mark.slow
 def test_workers_of_two_numbers_never_run_together_although_the_manager_dies_after_each_write() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         def die(call: Any, side: str) -> None:

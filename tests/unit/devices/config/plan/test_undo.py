@@ -9,6 +9,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.model import WriteWindow
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT
+from gitops_ctl.devices.config.plan.undo import find_undoable_commit
 from tests.support.devices.config.configs import a_config
 from tests.support.devices.config.fleet import FIRST, SECOND, Fleet, a_plan, a_policy, key
 
@@ -80,6 +81,29 @@ def test_a_device_whose_worker_does_not_start_gives_its_slot_up():
     for _ in range(2):
         assert fleet.reconcile()[:3] == ["UndoPending", "UndoNotStarted", "Undo"]
         fleet.now += timedelta(seconds=1)
+
+
+def find_undoable(fleet, namespace="campus"):
+    fleet.reconcile()
+    return find_undoable_commit(fleet.configs.values(), namespace)
+
+
+def test_a_commit_may_be_taken_back_from_its_first_device_until_its_last():
+    fleet = Fleet("abc")
+    found = [find_undoable(fleet)]
+    for name in "abc":
+        apply(fleet, name)
+        found.append(find_undoable(fleet))
+    assert found == ["", FIRST, FIRST, ""]
+
+
+def test_a_harmful_commit_may_be_taken_back_until_the_last_undo_has_ended():
+    fleet = a_harmed_fleet()
+    assert find_undoable(fleet, "other") == ""
+    for name in "bca":
+        assert find_undoable(fleet) == FIRST
+        answer(fleet, name)
+    assert find_undoable(fleet) == ""
 
 
 def test_a_write_under_way_ends_first_and_is_the_first_to_go_back():
