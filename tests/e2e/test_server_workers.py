@@ -1,6 +1,5 @@
 """A server that is in use goes from one network worker to two, and back."""
 
-import itertools
 from dataclasses import replace
 from urllib.request import urlopen
 
@@ -16,24 +15,26 @@ from gitops_ctl.server.options import SystemOptions
 from tests.support.cluster.server import NAMESPACE, run_server
 from tests.support.cluster.site import Site
 from tests.support.cluster.unattended import CountingAaaServer
-from tests.support.cluster.watched_site import WatchedSite, build_watched_switches
+from tests.support.cluster.watched_site import WatchedSite, WatchedSwitch
 from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
 USER = "operator"
 TWO = ["worker-network", "worker-network-2"]
+WORKER_OF = {"sw6": 1, "sw7": 2, "sw8": 2, "sw9": 2}
 ROUTING = "iosxe: {{devices: [{{name: {}, configuration: {{system: {{ip_routing: true}}}}}}]}}\n"
 
 
 @pytest.fixture
 def site(tmp_path):
+    assert {name: choose_worker(name, total=2) for name in WORKER_OF} == WORKER_OF
     aaa = CountingAaaServer({USER: "first-password"})
     address = f"127.0.0.1:{pick_ports(1)[0]}"
     options = (f"--metrics-address={address}", "--history-sessions=1")
     with SwitchServer(aaa=aaa) as network, run_server(tmp_path, options=options) as server:
         plain = Site(server, network)
-        devices = [plain.add_switch(switch) for switch in build_watched_switches(4)]
+        devices = [plain.add_switch(WatchedSwitch(name)) for name in WORKER_OF]
         server.onboard(devices, username=USER, password=aaa.passwords[USER])
 
         site = WatchedSite(plain)
@@ -117,11 +118,7 @@ def test_neighbor_checks_and_login_counts_hold_across_two_workers(site):
     block_until(lambda: list_workers(site) == TWO, timeout_s=180)
 
     # A change cuts off a switch of the other worker.
-    changed, other = next(
-        pair
-        for pair in itertools.permutations(site.switches, 2)
-        if [choose_worker(switch.name, total=2) for switch in pair] == [2, 1]
-    )
+    other, changed = site.switches[:2]
     other.is_reachable = lambda: "routing" not in str(changed.peek_running()["native"].get("ip"))
     file = site.server.checkout / "data/routing.nac.yaml"
     file.write_text(ROUTING.format(changed.name))
