@@ -209,7 +209,8 @@ class NetworkPlane:
         deps = worker.deps
         key = MaskKeyFile(volume)
         self.worker = worker
-        self._other_workers = OtherWorkers(deps.client, deps.namespace, deps.share) if deps.share.total > 1 else None
+        takes_turns = deps.share.total > 1 and not deps.read_only
+        self._other_workers = OtherWorkers(deps.client, deps.namespace, deps.share) if takes_turns else None
         check_turns = self._other_workers.take_login_turn if self._other_workers else None
         self._sessions = DeviceSessions(netconf, deps.clock, check_turns)
         self._key_copy = MaskKeyCopy(key, deps.client, deps.namespace)

@@ -275,15 +275,6 @@ rules:
 - apiGroups:
   - ''
   resourceNames:
-  - gitops-ctl-worker-activity
-  resources:
-  - secrets
-  verbs:
-  - get
-  - patch
-- apiGroups:
-  - ''
-  resourceNames:
   - gitops-ctl-failed-logins
   resources:
   - secrets
@@ -396,15 +387,6 @@ rules:
 - apiGroups:
   - ''
   resourceNames:
-  - gitops-ctl-worker-activity
-  resources:
-  - secrets
-  verbs:
-  - get
-  - patch
-- apiGroups:
-  - ''
-  resourceNames:
   - gitops-ctl-failed-logins
   resources:
   - secrets
@@ -416,6 +398,15 @@ rules:
   resources:
   - iosxesoftwareupgrades/status
   verbs:
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-worker-activity
+  resources:
+  - secrets
+  verbs:
+  - get
   - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -53,7 +53,6 @@ rules:
   (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxetelemetries/status") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create" "patch"))
   (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-key") "verbs" (list "get" "patch"))
-  (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-activity") "verbs" (list "get" "patch"))
   $logins
 }}
 {{- $workers := dict
@@ -65,8 +64,9 @@ rules:
   "app-hosting-device-read" (list (merge (dict "verbs" (list "list" "watch")) $devices) $logins)
   "network-management-global-read" (list $nodes $syncs (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list")))
   "network-management-read-only" $seen
-  "network-management-read-write" (append $seen
-    (dict "apiGroups" (list "ops.cisco.vk") "resources" (list "iosxesoftwareupgrades/status") "verbs" (list "patch")))
+  "network-management-read-write" (concat $seen (list
+    (dict "apiGroups" (list "ops.cisco.vk") "resources" (list "iosxesoftwareupgrades/status") "verbs" (list "patch"))
+    (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-activity") "verbs" (list "get" "patch"))))
   "network-management-lease-read-only" (list (dict
     "apiGroups" (list "coordination.k8s.io") "resources" (list "leases") "verbs" (list "get" "list")))
   "network-management-lease-read-write" (list (dict

@@ -13,6 +13,7 @@ import yaml
 
 from gitops_ctl.api.cisco.device_status import WORKER_FIELDS
 from gitops_ctl.api.cisco.upgrade import MANAGER_FIELDS
+from gitops_ctl.api.names import ACTIVITY_SECRET
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX, Plane, WorkerNamespace, desired_objects
@@ -114,6 +115,12 @@ def test_a_role_of_a_worker_gives_no_more_than_it_uses(name: str) -> None:
     assert rights(the("ClusterRole", f"{ROLE_PREFIX}{name}")) == WORKERS[name]
     assert check_role(the("ClusterRole", f"{ROLE_PREFIX}{name}"), name) == ""
     assert WORKERS.keys() == WORKER_PERMISSIONS.keys()
+
+
+def test_only_a_worker_that_writes_may_announce_writes() -> None:
+    rules = {name: the("ClusterRole", f"{ROLE_PREFIX}{name}")["rules"] for name in WORKERS}
+    allowed = [name for name in WORKERS for rule in rules[name] if ACTIVITY_SECRET in rule.get("resourceNames", ())]
+    assert allowed == ["network-management-read-write"]
 
 
 def test_every_role_that_the_manager_binds_is_shipped_and_may_be_bound() -> None:

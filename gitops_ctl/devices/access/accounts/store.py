@@ -90,8 +90,9 @@ class AccountStore:
             self._read_s = -math.inf
             return False
         except (GitopsError, TimeoutError) as error:
-            # An earlier chart has neither the Secret nor the permission.
-            is_missing = isinstance(error, Forbidden | NotFound)
+            # An earlier chart has neither the Secret nor the permission. A permission that this process had before
+            # is only denied for a moment, by an API server that has just started.
+            is_missing = isinstance(error, NotFound) or (isinstance(error, Forbidden) and not self._version)
             self.is_loaded |= is_missing
             self._retry_at_s = clock.boot_s() + (_MISSING_RETRY_S if is_missing else _RETRY_S)
             log_device_event("failed logins are counted in this process only", device="", cause=describe_cause(error))

@@ -108,7 +108,7 @@ class ConfigWorkerDependencies:
         fetch_origins: returns what a device, given its name, takes from Secrets; raises GitopsError or ConfigBlocked.
         copy_mask_key: is awaited before each use of the key, to keep it in a Secret.
         observe_write: is called with the trigger, the result and the seconds of each transaction.
-        other_workers: None if the namespace has only this network worker.
+        other_workers: None if the namespace has only this network worker, or if its workers only read.
     """
 
     devices: DeviceRegistry

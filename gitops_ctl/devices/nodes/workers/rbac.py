@@ -61,7 +61,7 @@ _LOGIN_RULE: Final = {**_KEY_RULE, "resourceNames": [LOGIN_RECORD_SECRET]}
 _ACTIVITY_RULE: Final = {**_KEY_RULE, "resourceNames": [ACTIVITY_SECRET]}
 """For the turns between several network workers, and optional too."""
 _NAMED_RULES: Final = {
-    "network-management-read-only": (_KEY_RULE, _LOGIN_RULE, _ACTIVITY_RULE),
+    "network-management-read-only": (_KEY_RULE, _LOGIN_RULE),
     "network-management-read-write": (_KEY_RULE, _LOGIN_RULE, _ACTIVITY_RULE),
     "app-hosting-device-read": (_LOGIN_RULE,),
 }

@@ -4,7 +4,7 @@ import asyncio
 from contextlib import asynccontextmanager
 
 from gitops_ctl.api.names import LOGIN_RECORD_SECRET
-from gitops_ctl.core.errors import GitopsError, Unavailable
+from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.accounts.model import LoginAnswer
 from gitops_ctl.devices.access.accounts.turns import take_turn
@@ -47,6 +47,7 @@ class SharedAccount:
         self.sent = []
         self.verbs = []
         self.is_api_down = False
+        self.is_forbidden = False
 
     @asynccontextmanager
     async def install(self):
@@ -92,5 +93,7 @@ class SharedAccount:
     def _reach(self, call, side):
         if self.is_api_down:
             raise Unavailable("the API server is down")
+        if self.is_forbidden:
+            raise Forbidden("forbidden")
         if side == "before":
             self.verbs.append(call.verb)

@@ -248,6 +248,24 @@ def test_logins_go_on_without_the_api_server_and_their_failures_are_stored_later
     run(scenario)
 
 
+def test_processes_count_together_again_soon_after_a_denied_request():
+    async def scenario(site):
+        endpoints = [site.start([number])[0] for number in range(4)]
+        await site.log_in(endpoints)
+        await asyncio.sleep(5)
+        site.is_forbidden = True
+        await site.log_in(endpoints)
+        site.is_forbidden = False
+
+        await asyncio.sleep(15)
+        site.aaa.passwords["ops"] = "new"
+        for endpoint in endpoints:
+            await site.log_in([endpoint])
+        assert site.aaa.failures["ops"] == 2
+
+    run(scenario)
+
+
 def test_without_the_secret_of_the_chart_a_process_counts_for_itself():
     async def scenario(site):
         await site.client.delete(SECRET.path("net", LOGIN_RECORD_SECRET))

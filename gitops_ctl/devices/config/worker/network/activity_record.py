@@ -53,6 +53,8 @@ class WorkerActivity(msgspec.Struct, frozen=True):
 
 
 class _Announcement(msgspec.Struct, frozen=True):
+    """`renewed_at` only makes each renewal differ. The reader may have another clock, so it measures the age itself."""
+
     activity: WorkerActivity
     renewed_at: float
 
@@ -61,7 +63,8 @@ class ActivityRecord:
     """Exchanges the activity of this worker for that of the others, one request at a time, while `run` is running.
 
     Attributes:
-        exists: False while the Secret is missing or forbidden, as with an earlier chart. The others then seem idle.
+        exists: False while the Secret is missing or has always been forbidden, as with an earlier chart. The others
+            then seem idle.
     """
 
     def __init__(self, client: KubeClient, namespace: str, share: WorkerShare) -> None:
@@ -73,6 +76,9 @@ class ActivityRecord:
         self._stored_s = -math.inf
         self._failed_s = -math.inf
         self._last_failure = ""
+        self._was_allowed = False
+        self._first_seen: dict[int, tuple[str, float]] = {}
+        """For each other worker, its present value in the Secret and when this worker first read that."""
         self._due = asyncio.Event()
         self._next: asyncio.Future[WorkerActivity | GitopsError] = asyncio.get_running_loop().create_future()
 
@@ -119,15 +125,16 @@ class ActivityRecord:
         clock = self._client.clock
         try:
             secret = await run_with_timeout(self._send(own), seconds=_REQUEST_S, clock=clock)
-        except (Forbidden, NotFound) as error:
-            self._note_failure(error)
-            self.exists = False
-            return WorkerActivity()
         except (GitopsError, TimeoutError) as error:
             self._note_failure(error)
+            # An API server that has just started forbids everything for a moment.
+            if isinstance(error, NotFound) or (isinstance(error, Forbidden) and not self._was_allowed):
+                self.exists = False
+                return WorkerActivity()
             return error if isinstance(error, GitopsError) else Unavailable("the API server did not answer in time")
 
         self.exists = True
+        self._was_allowed = True
         self._last_failure = ""
         return self._read_others(secret)
 
@@ -153,17 +160,24 @@ class ActivityRecord:
         return secret
 
     def _read_others(self, secret: JsonObject) -> WorkerActivity:
-        clock = self._client.clock
         # While the API server was away, the others could not renew either.
-        may_expire = clock.boot_s() - self._failed_s > 2 * RENEW_S
+        may_expire = self._client.clock.boot_s() - self._failed_s > 2 * RENEW_S
 
         others = WorkerActivity()
         for number in set(range(1, self._share.total + 1)) - {self._share.number}:
-            found = _decode(get_str(secret, "data", _format_key(number)))
-            if found and not (may_expire and clock.wall().timestamp() - found.renewed_at > EXPIRY_S):
+            value = get_str(secret, "data", _format_key(number))
+            is_expired = self._measure_age_s(number, value) > EXPIRY_S and may_expire
+            if not is_expired and (found := _decode(value)):
                 others.writes.update(found.activity.writes)
                 others.logins.update(found.activity.logins)
         return others
+
+    def _measure_age_s(self, number: int, value: str) -> float:
+        """Return for how long this worker has seen the same value of another."""
+        now_s = self._client.clock.boot_s()
+        if number not in self._first_seen or self._first_seen[number][0] != value:
+            self._first_seen[number] = (value, now_s)
+        return now_s - self._first_seen[number][1]
 
 
 def _format_key(number: int) -> str:

@@ -50,6 +50,7 @@ class WriteGuard:
             return
 
         if not check.impact.is_harmless:
+            await self._retry_other_workers()
             check.neighbors = ManagedNeighbors(self._device.deps, self._write, self._gaps)
         check.on_wait = self._show_wait
 
@@ -108,6 +109,12 @@ class WriteGuard:
         if settings.mode == "report":
             self._gaps.add("ModeReport")
         return check
+
+    async def _retry_other_workers(self) -> None:
+        """Ask again for the other workers if they are unknown, so that an earlier refusal leaves no device out."""
+        workers = self._device.deps.other_workers
+        if workers is not None and not workers.are_known:
+            await workers.refresh()
 
     async def _start_postponed(self, check: NetworkCheck) -> None:
         """Read the network for a check that only reports. If that fails, the write goes on without it."""

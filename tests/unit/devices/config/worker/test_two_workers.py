@@ -3,16 +3,22 @@
 import asyncio
 from collections import Counter
 from contextlib import asynccontextmanager
+from datetime import timedelta
 
 import pytest
 
 from gitops_ctl.api.names import ACTIVITY_SECRET
-from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.errors import Forbidden, Unavailable
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.config.worker.network.activity_record import EXPIRY_S
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
 from gitops_ctl.devices.model import identity
 from gitops_ctl.lab.simulators.logins import AaaServer
+from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.access.accounts import RECORD, send_password
-from tests.support.devices.config.worker import DEVICE, SECRETS, ConfigRig, build_vlans, run_with_worker
+from tests.support.devices.config.worker import DEVICE, NAMESPACE, SECRETS, ConfigRig, build_vlans, run_with_worker
+from tests.support.simulation.loop import LoopClock
 from tests.unit.devices.config.worker import test_check_gaps as one_worker
 from tests.unit.devices.config.worker.test_check_gaps import APPLIED, UNDONE, cable, cut_off, declare, finish, read_gaps
 
@@ -101,6 +107,86 @@ def test_nothing_is_written_while_the_writes_of_the_other_worker_are_unknown(tmp
 
         rig.on_point = lambda _point: None
         assert await finish(rig) == APPLIED
+
+    run_with_worker(tmp_path, scenario)
+
+
+@asynccontextmanager
+async def write_as_other_worker(rig, name, *, clock_offset_s=0):
+    """Announce a write of the second worker, from a machine with its own clock. It dies at the end of the block."""
+
+    class OtherClock(LoopClock):
+        def wall(self):
+            return super().wall() + timedelta(seconds=clock_offset_s)
+
+    await rig.stop_other_workers()
+    client = direct_client(rig.api, component="worker", clock=OtherClock())
+    workers = OtherWorkers(client, NAMESPACE, identity.WorkerShare(2, 2))
+    running = asyncio.create_task(workers.run())
+    async with client, workers.track(LiveWrite(name)):
+        try:
+            yield
+        finally:
+            await cancel_tasks(running)
+
+
+def refuse_activity(rig, monkeypatch):
+    """Deny the Secret to the workers, as an API server does until it has read the roles after its start."""
+    reach = rig._reach_cluster
+
+    def refuse(call, side):
+        if ACTIVITY_SECRET in call.path:
+            raise Forbidden("forbidden")
+        reach(call, side)
+
+    monkeypatch.setattr(rig, "_reach_cluster", refuse)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("clock_offset_s", [-3600, 3600])
+def test_a_turn_lasts_as_long_as_its_worker_whatever_the_clock_of_that_says(tmp_path, clock_offset_s):
+    async def scenario(rig):
+        switches = await cable(rig, (DEVICE, "a"))
+        async with write_as_other_worker(rig, "a", clock_offset_s=clock_offset_s):
+            await declare(rig, DEVICE)
+            await rig.clock.sleep(2 * EXPIRY_S)
+            assert "lock" not in switches[DEVICE].requests
+
+        await rig.clock.sleep(EXPIRY_S + 5)
+        assert "lock" in switches[DEVICE].requests
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.ci
+def test_a_denied_request_does_not_end_the_turn_of_the_other_worker(tmp_path, monkeypatch):
+    async def scenario(rig):
+        switches = await cable(rig, (DEVICE, "a"))
+        async with write_as_other_worker(rig, "a"):
+            await declare(rig, DEVICE)
+            await rig.wait_for_reason("NeighborChanging")
+            with monkeypatch.context() as patches:
+                refuse_activity(rig, patches)
+                await rig.clock.sleep(2)
+
+            await rig.clock.sleep(30)
+            assert "lock" not in switches[DEVICE].requests
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.ci
+def test_a_request_that_was_denied_at_the_start_leaves_no_neighbor_out_of_the_next_check(tmp_path, monkeypatch):
+    async def scenario(rig):
+        switches = await cable(rig, (DEVICE, "a"))
+        with monkeypatch.context() as patches:
+            refuse_activity(rig, patches)
+            await rig.restart()
+            await rig.clock.sleep(2)
+
+        cut_off(switches["a"], by=rig.switch)
+        await declare(rig, DEVICE)
+        assert await finish(rig) == UNDONE
 
     run_with_worker(tmp_path, scenario)
 
