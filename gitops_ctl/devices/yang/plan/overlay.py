@@ -12,7 +12,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 Trail: TypeAlias = tuple[ConfigNode, ...]
 """The nodes from below the root down to a node."""
 
-_HIDDEN: Final = "\t"
+HIDDEN_KEYS: Final = "\t"
 """In a stored path, it says that a fingerprint follows in place of the keys."""
 Root = TypeVar("Root", bound=ConfigNode)
 Node = TypeVar("Node", bound=ConfigNode)
@@ -55,7 +55,7 @@ def _has_secret_key(node: ConfigNode, mask: SecretMask) -> bool:
 
 
 def _hide_keys(node: ConfigNode, mask: SecretMask) -> NodeId:
-    return node.node_id[0], _HIDDEN, mask.fingerprint("\t".join(node.node_id))
+    return node.node_id[0], HIDDEN_KEYS, mask.fingerprint("\t".join(node.node_id))
 
 
 def find_trail(root: ConfigNode, path: NodePath, mask: SecretMask) -> Trail:
@@ -73,7 +73,7 @@ def find_trail(root: ConfigNode, path: NodePath, mask: SecretMask) -> Trail:
 
 def _find_child_without_id(parent: ConfigNode, step: NodeId, mask: SecretMask) -> ConfigNode | None:
     """Return the child that a step names by the fingerprint of its keys, or by an XML tag that no table names."""
-    if step[1:2] == (_HIDDEN,):
+    if step[1:2] == (HIDDEN_KEYS,):
         entries = (node for node in parent.children.values() if node.node_id[0] == step[0])
         return next((entry for entry in entries if _hide_keys(entry, mask) == step), None)
     if step[0].startswith("{"):

@@ -9,12 +9,15 @@ No edit ever comes from here.
 import hashlib
 from collections import defaultdict
 from collections.abc import Iterable
+from itertools import chain
 from typing import Final, TypeAlias
 
 import msgspec
 
+from gitops_ctl.devices.yang.plan.overlay import HIDDEN_KEYS
 from gitops_ctl.devices.yang.plan.ownership import Original, Ownership, find_record
 from gitops_ctl.devices.yang.schema import NodeId
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionCache
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
@@ -27,14 +30,14 @@ _SETTLED: Final = SectionCache[int](6 * 2**20)
 
 def build_section_keys(desired: DesiredConfig, observed: ConfigNode, owned: Ownership) -> dict[NodeId, bytes]:
     """Return the digest of the inputs of each section that can be settled."""
-    linked = _list_linked_sections(owned)
+    excluded = _list_linked_sections(owned) | _list_sections_with_secret_paths(owned, desired.mask)
     originals = group_originals(owned.originals)
 
     keys = {}
     for node_id, section in desired.children.items():
         record, _ = find_record(section, owned, desired.mask)
         key = desired.digests.build_key(section, observed.children.get(node_id), record)
-        if key is not None and node_id not in linked:
+        if key is not None and node_id not in excluded:
             keys[node_id] = hashlib.sha256(key + msgspec.msgpack.encode(originals[node_id])).digest()
     return keys
 
@@ -46,6 +49,19 @@ def _list_linked_sections(owned: Ownership) -> set[NodeId]:
         if original.causes and any(cause[0] != original.path[0] for cause in original.causes):
             linked.add(original.path[0])
     return linked
+
+
+def _list_sections_with_secret_paths(owned: Ownership, mask: SecretMask) -> set[NodeId]:
+    """Return the sections with an original under a list key that is, or was, equal to a secret.
+
+    A stored path hides such a key. So it depends on the secrets of all other sections, which the digest lacks.
+    """
+    secret_words = {HIDDEN_KEYS, *mask.values}
+    return {
+        original.path[0]
+        for original in owned.originals
+        if not secret_words.isdisjoint(chain.from_iterable(original.path))
+    }
 
 
 def group_originals(originals: Iterable[Original]) -> defaultdict[NodeId, list[Original]]:

@@ -138,11 +138,12 @@ def test_each_input_of_a_section_is_in_its_key():
     assert build_key() == keys[0]
 
 
-def build_vlan_key(**record):
+def build_vlan_key(secret="", **record):
     """Return the key under which the VLANs of a device with this ownership record are settled, or None."""
     digests = SectionDigests()
     desired = render_configuration(build_vlans(10), SWITCH, mask=SecretMask(b"key"), digests=digests)
     observed = SectionParser(DRIVER, desired.mask, digests).parse(vlans(vlan(10)), SWITCH)
+    desired.mask.remember(secret)
     return build_section_keys(desired, observed, Ownership(**record)).get(("vlan",))
 
 
@@ -166,6 +167,15 @@ def test_a_section_is_planned_again_when_one_of_its_originals_changes():
 )
 def test_a_section_whose_plan_depends_on_another_is_never_settled(record):
     assert build_vlan_key(**record) is None
+
+
+def test_a_section_is_not_settled_while_a_secret_elsewhere_decides_how_its_paths_are_stored():
+    plain = (Original(IN_VLANS, "vlan"),)
+    assert build_vlan_key(secret="other", originals=plain) is not None
+    assert build_vlan_key(secret="20", originals=plain) is None
+
+    hidden = (Original((("vlan",), ("vlan-list", "\t", "fingerprint")), "vlan"),)
+    assert build_vlan_key(originals=hidden) is None
 
 
 @pytest.mark.ci

@@ -52,7 +52,16 @@ def plan_in_full():
         yield
 
 
-def change_section(running, rng, spared=()):
+def is_list_key(element, schema):
+    *ancestors, _root = element.iterancestors()
+    for ancestor in reversed(ancestors):
+        if ancestor.tag not in schema.names_by_tag:
+            return False
+        schema = schema.children[schema.names_by_tag[ancestor.tag]]
+    return schema.names_by_tag.get(element.tag) in schema.keys
+
+
+def change_section(running, schema, rng, spared=()):
     """Return a configuration in which one section, other than the `spared` tags, has changed by itself."""
     running = deepcopy(running)
     others = [section for section in running if section.tag not in spared]
@@ -61,9 +70,8 @@ def change_section(running, rng, spared=()):
 
     element = rng.choice(list(rng.choice(others).iter()))
     parent = element.getparent()
-    is_key = parent is not running and element is parent[0] and not len(element)
     action = rng.choice(["remove", "remove", "alter", "add"])
-    if action == "add" or is_key:
+    if action == "add" or is_list_key(element, schema):  # no device shows an entry without its keys
         etree.SubElement(element if len(element) else parent, "{urn:example}unknown").text = "word"
     elif action == "alter" and element.text:
         element.text = {"true": "false", "false": "true"}.get(element.text, f"{element.text}1")
@@ -160,7 +168,7 @@ def build_read_back(plan, seed, *, has_side_effect):
     if not has_side_effect:
         return after
     edited = {child.node.schema.tag for child in plan.edit.children}
-    return change_section(after, random.Random(f"side effect {seed}"), spared=edited)
+    return change_section(after, plan.desired.schema, random.Random(f"side effect {seed}"), spared=edited)
 
 
 def write_both_ways(write):
@@ -219,7 +227,9 @@ def test_the_narrow_and_the_full_plan_agree_for_random_edits_and_side_effects(na
             if write.seen["specs refused"]:
                 break
 
-            running = change_section(write.running, rng) if rng.random() < 0.3 else write.running
+            running = write.running
+            if rng.random() < 0.3:
+                running = change_section(running, spec.profile.schema, rng)
             ownership = write.ownership
             spec = edit(spec, keys, rng)
 
