@@ -68,6 +68,7 @@ from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
 from gitops_ctl.devices.upgrades.steps.readiness import check_readiness
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
 from gitops_ctl.devices.upgrades.steps.removed_devices import release_removed_devices
+from gitops_ctl.devices.upgrades.steps.settlement import RETIRED
 from gitops_ctl.devices.upgrades.steps.target import TargetStepResult, TargetSteps
 from gitops_ctl.kube.resources import UPGRADE
 
@@ -238,6 +239,8 @@ class RolloutPipeline:
             return TargetStepResult(build_target_progress(target, phase, "CancelledBeforeAdmission", unfenced or ""))
         if upgrade.is_released:
             reason = "CancelledAfterOutcome" if upgrade.claims else "CancelledBeforeMutation"
+            if upgrade.is_device_removed:
+                reason = RETIRED  # its upgrade keeps the phase in which the device died
             return TargetStepResult(build_target_progress(target, TargetPhase.CANCELLED, reason, upgrade=upgrade))
 
         step = await steps.settle_cancelled(target, upgrade)

@@ -85,7 +85,8 @@ def _decide_pause(summary: JsonObject) -> RolloutStanding:
 def describe_next_step(summary: JsonObject) -> str:
     """Return what a person does next about a rollout, or "" if it needs nobody."""
     step = _NEXT_STEPS.get(decide_standing(summary), "").format(name=get_str(summary, "name"))
-    silent = (item for item in get_objects(summary, "devices") if get_str(item, "step") == "RebootTimeout")
+    held = (item for item in get_objects(summary, "devices") if get_str(item, "reason") != "DeviceRetired")
+    silent = (item for item in held if get_str(item, "step") == "RebootTimeout")
     if step and (name := get_str(next(silent, {}), "device")):
         step += f"; if {name} is dead, `gitops-ctl device replace {name}` or `gitops-ctl device retire {name}` frees it"
     url = get_str(summary, "pullRequest")

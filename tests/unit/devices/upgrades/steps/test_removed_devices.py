@@ -7,7 +7,9 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.model.node import decode_node
-from tests.support.devices.upgrades.admission_harness import DEVICES, NODES
+from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
+from gitops_ctl.devices.upgrades.explain.standing import describe_next_step
+from tests.support.devices.upgrades.admission_harness import DEVICES, NODES, ROLLOUTS, UPGRADES
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 from tests.support.kube.crash import Crash
 
@@ -43,6 +45,10 @@ class Site(PipelineHarness):
         down = [{"type": "Ready", "status": "False", "reason": "DeviceUnreachable"}]
         self.harness.change(NODES, "edge-1", "status", "conditions", to=down, namespace="")
 
+    def read_next_step(self):
+        upgrades = {name: obj for (_, name), obj in self.harness.api.store.all(UPGRADES)}
+        return describe_next_step(rollout_summary(self.harness.get_object(ROLLOUTS, "spring"), upgrades))
+
     @property
     def is_released(self):
         return (self.harness.lock(), self.reserved, self.harness.admission()["state"]) == (None, [], "Settled")
@@ -62,8 +68,21 @@ async def test_a_switch_that_died_at_any_step_is_released_by_its_removal(step, c
 
     assert site.is_released
     assert site.status["phase"] == phase
-    assert site.phases()["edge-1"] == phase
+    assert (site.phases()["edge-1"], site.reason("edge-1")) == (phase, "DeviceRetired")
     assert "retired" not in site.harness.get_object(DEVICES, "edge-1")["status"]
+
+
+async def test_the_next_step_offers_to_free_a_dead_switch_only_until_it_is_released():
+    site = Site()
+    await site.reach("RebootTimeout")
+    site.cut_power()
+    await site.passes(3)
+    assert "gitops-ctl device retire edge-1" in site.read_next_step()
+
+    site.removed.add("edge-1")
+    await site.passes(3)
+    assert "gitops-ctl upgrade IMAGE" in site.read_next_step()
+    assert "gitops-ctl device retire" not in site.read_next_step()
 
 
 async def test_a_dead_switch_that_git_still_has_stays_locked():
