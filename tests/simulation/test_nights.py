@@ -12,6 +12,7 @@ from functools import partial
 
 import pytest
 
+from gitops_ctl.devices.model.policy.evaluate import parse_policy
 from tests.support.devices.campus.system import open_campus_system
 from tests.support.devices.nights.network import NEW, OLD
 from tests.support.devices.nights.system import NightsSystem
@@ -21,6 +22,14 @@ pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(1800
 
 SEED = int(os.environ.get("SIMULATION_SEED", "1"))
 SOAK = ("--soak", "1m")
+
+
+@pytest.fixture(autouse=True)
+def _forget_parsed_policies():
+    """The shortcuts change how a fleet policy is parsed, and the cache would carry that from one test to the next."""
+    parse_policy.cache_clear()
+    yield
+    parse_policy.cache_clear()
 
 
 @contextlib.contextmanager
