@@ -10,18 +10,20 @@ import os
 import pytest
 
 from tests.support.devices.campus.edits import DataEditor
-from tests.support.devices.campus.system import open_campus_system
+from tests.support.devices.campus.network import SWITCHES
+from tests.support.devices.campus.system import CampusSystem, PackedCampusSystem, open_campus_system
 from tests.support.devices.campus.team import CampusTeam
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
 FIRST_SEED = int(os.environ.get("SIMULATION_SEED", "1"))
 CAMPUSES, COMMITS_PER_CAMPUS = 50, 20
+PACKED_CAMPUSES = 3
 
 
 @contextlib.contextmanager
-def open_team(home, seed):
-    with open_campus_system(home, seed) as system:
+def open_team(home, seed, build=CampusSystem):
+    with open_campus_system(home, seed, build) as system:
         team = CampusTeam(system, seed)
         try:
             team.onboard()
@@ -58,3 +60,14 @@ def test_a_thousand_commits_keep_every_rule(tmp_path, seed):
     counts = make_commits(tmp_path, seed, COMMITS_PER_CAMPUS)
     print(dict(counts))
     assert counts["landed"]
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + PACKED_CAMPUSES))
+def test_packed_storage_keeps_every_rule(tmp_path, seed):
+    with open_team(tmp_path, seed, PackedCampusSystem) as team:
+        while team.counts["commits"] < COMMITS_PER_CAMPUS:
+            team.make_random_change()
+        assert team._system.list_packed() == sorted(SWITCHES)
+    assert team.counts["landed"]

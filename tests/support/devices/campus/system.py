@@ -11,7 +11,7 @@ import json
 import random
 import sys
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, partial
 from pathlib import Path
 from typing import Any
@@ -20,7 +20,7 @@ import pygit2
 import pytest
 import structlog
 
-from gitops_ctl.api.names import HISTORY_LOCAL
+from gitops_ctl.api.names import CONFIG_GROUP, ENV_PACKED_STORAGE, HISTORY_LOCAL, PACKED_KEY
 from gitops_ctl.app import device_worker
 from gitops_ctl.app.checks.stale_files import check_commit
 from gitops_ctl.app.controllers import build_controllers, run_controllers
@@ -221,6 +221,7 @@ class CampusSystem:
                 await asyncio.sleep(1)
             await _mark_silent_nodes(client)
             pod = parse_pod(obj)
+            self._monkeypatch.setenv(ENV_PACKED_STORAGE, "true" if pod.packs else "false")
             identity = WorkerIdentity(f"system:serviceaccount:{NAMESPACE}:{pod.account}", pod.name, pod.uid)
             self._monkeypatch.setattr(device_worker, "fetch_identity", lambda _client: _call(lambda: identity))
             settings = DeviceWorkerSettings(
@@ -242,6 +243,17 @@ class CampusSystem:
         while tasks := asyncio.all_tasks(self.loop):
             self.loop.run_until_complete(cancel_tasks(*tasks))
         self.loop.close()
+
+
+class PackedCampusSystem(CampusSystem):
+    """A local system with `--packed-storage`."""
+
+    options = replace(_OPTIONS, packed_storage=True)
+
+    def list_packed(self) -> list[str]:
+        """Return the names of the configurations whose source is stored packed."""
+        configs = self.api.store.all((CONFIG_GROUP, "iosxeconfigs"))
+        return [obj["metadata"]["name"] for _, obj in configs if PACKED_KEY in obj["spec"]["source"]["inline"]]
 
 
 class _VirtualClock(LoopClock):
