@@ -21,6 +21,7 @@ from gitops_ctl.api.people import PEOPLE_NAMESPACE
 from gitops_ctl.app import device_worker
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
 from gitops_ctl.cli.upgrade import image_copy, planning
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.model import health
@@ -129,7 +130,14 @@ class NightsSystem(CampusSystem):
         patch(system, "Streams", partial(system.Streams, bookmark_s=_WATCH_S))
 
         # The schemas have their own tests, and checking a large rollout at each write would take most of the time.
-        patch(custom, "problems", lambda *_arguments, **_options: ())
+        # But a device is only recreated for its spare because the server refuses another serial number.
+        list_problems = custom.problems
+
+        def check_new_chassis(schema: Any, new: Any, old: Any, **options: Any) -> Any:
+            serials = {get_str(obj, "spec", "physicalIdentity") for obj in (new, old or new)}
+            return list_problems(schema, new, old, **options) if len(serials) > 1 else ()
+
+        patch(custom, "problems", check_new_chassis)
 
         build_plan = planning.build_plan
 
