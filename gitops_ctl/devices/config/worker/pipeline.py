@@ -301,7 +301,8 @@ class ConfigPipeline:
 
     def _schedule_postponed_check(self, writer: DeviceWriter) -> None:
         if (check := writer.postponed_check) is not None:
-            self._schedule.pending_check = PendingCheck(check, self._worker.clock.boot_s() + check.settle_s)
+            due_s = self._worker.clock.boot_s() + check.settle_s
+            self._schedule.pending_check = PendingCheck(check, due_s, self._store.digest_spec())
 
     async def _finish_pending_check(self, device: DeviceAccess) -> None:
         """Run the network check that an earlier write left for later, once it is due, and put a failure in the status.

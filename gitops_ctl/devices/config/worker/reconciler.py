@@ -7,6 +7,7 @@ object has a schedule. The device is read when that is due, or when one of its i
 import asyncio
 from concurrent.futures import Executor
 from contextlib import ExitStack, closing
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.duration import to_seconds
@@ -23,7 +24,7 @@ from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependenci
 from gitops_ctl.devices.config.worker.pipeline import ConfigPipeline
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
-from gitops_ctl.devices.config.worker.state import ConfigSchedule, ScheduleInputs
+from gitops_ctl.devices.config.worker.state import ConfigSchedule, PendingCheck, ScheduleInputs
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.undo import is_undo_due
 from gitops_ctl.devices.worker.device_context import DeviceContext
@@ -125,7 +126,7 @@ class ConfigReconciler:
         )
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
-            pending_check = schedule.pending_check if schedule and inputs.has_same_spec(schedule.inputs) else None
+            pending_check = _carry_over_check(schedule, store) if schedule else None
             schedule = self._schedules[key] = ConfigSchedule(inputs, pending_check=pending_check)
         return schedule
 
@@ -152,6 +153,21 @@ class ConfigReconciler:
 
     def _find_context(self, store: ConfigStore) -> DeviceContext | None:
         return self._deps.devices.find_context(NamespacedName(store.key.namespace, store.spec.device_ref.name))
+
+
+def _carry_over_check(earlier: ConfigSchedule, store: ConfigStore) -> PendingCheck | None:
+    """Return the network check that an earlier schedule has left, if the object still has the spec that was written.
+
+    A conversion for packed storage gives the same spec a new generation, for which the check then reports.
+    """
+    pending = earlier.pending_check
+    if pending is None or earlier.inputs.uid != store.uid:
+        return None
+    if earlier.inputs.generation == store.generation:
+        return pending
+    if pending.spec_digest != store.digest_spec():
+        return None
+    return pending._replace(check=replace(pending.check, generation=store.generation))
 
 
 def _reset_schedule(schedule: ConfigSchedule) -> None:

@@ -99,16 +99,13 @@ class ScheduleInputs(NamedTuple):
     outside_changes: int
     is_undo_due: bool
 
-    def has_same_spec(self, other: "ScheduleInputs") -> bool:
-        """Return True if both are about the same generation of the same object."""
-        return self.uid == other.uid and self.generation == other.generation
-
 
 class PendingCheck(NamedTuple):
     """A network check after a write that `checks.mode: report` left for later, and the earliest time to finish it."""
 
     check: NetworkCheck
     due_s: float
+    spec_digest: str
 
 
 class UnusableSecrets(NamedTuple):

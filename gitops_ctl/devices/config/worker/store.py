@@ -25,6 +25,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.view import get_json
 from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object
@@ -138,6 +139,10 @@ class ConfigStore:
     @property
     def stored_attempt(self) -> str:
         return self._stored.attempt or ""
+
+    def digest_spec(self) -> str:
+        """Return the digest of the spec, which is the same for a plain and a packed source."""
+        return digest([self.spec.to_dict(), self._inline])
 
     def get_profile(self) -> DeviceProfile:
         """Return the profile for the release and platform in the status, which the stored ownership also uses."""

@@ -5,9 +5,11 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.names import PACKED_KEY
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.kube.packed_config import pack_source
 from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
 from gitops_ctl.lab.simulators.iosxe.switch import (
     CANDIDATE_WITHOUT_TIMER,
@@ -249,6 +251,42 @@ def test_an_object_without_checks_is_written_at_once_and_reports_the_loss_at_its
         assert (find_condition(status).status, LOSS in find_condition(status).message) == ("True", True)
         await rig.clock.sleep(1)
         assert "NetworkDegraded" in await rig.list_event_reasons()
+
+    run_with_worker(tmp_path, scenario)
+
+
+PACKED_WRONG_AS = {PACKED_KEY: pack_source(WRONG_AS)}
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("written", "converted"), [(WRONG_AS, PACKED_WRONG_AS), (PACKED_WRONG_AS, WRONG_AS)])
+def test_a_loss_is_reported_although_the_source_was_converted_before_the_check(tmp_path, written, converted):
+    async def scenario(rig):
+        await connect_peer(rig, mode="report")
+        for inline in (written, converted):
+            await rig.declare(inline, driftDetectInterval="30m")
+            assert "networkCheck" not in await rig.wait_for_reason("InSync", within_s=2)
+
+        status = await rig.wait_for(lambda status: "networkCheck" in status, within_s=1810)
+        assert (status["networkCheck"]["findings"], get_result(status)[0]) == ([LOSS], "Unchanged")
+        assert LOSS in find_condition(status).message
+        await rig.clock.sleep(1)
+        assert "NetworkDegraded" in await rig.list_event_reasons()
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(
+    ("inline", "spec"), [(WRONG_AS | build_vlans(10), {}), (WRONG_AS, {"checks": {"mode": "skip"}})]
+)
+def test_another_spec_ends_the_check_that_was_left_for_later(tmp_path, inline, spec):
+    async def scenario(rig):
+        await connect_peer(rig, mode="report")
+        await rig.declare(WRONG_AS)
+        await rig.wait_for_reason("InSync", within_s=2)
+        await rig.declare(inline, **spec)
+        await rig.clock.sleep(900)
+        assert "NetworkDegraded" not in await rig.list_event_reasons()
 
     run_with_worker(tmp_path, scenario)
 
