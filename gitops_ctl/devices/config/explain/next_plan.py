@@ -5,7 +5,9 @@ A wrong prediction permits nothing: the worker then has a plan with another dige
 
 from dataclasses import dataclass
 
-from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.api.names import CONDITION_PACKED_STORAGE, PACKED_KEY
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_specs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
@@ -27,6 +29,8 @@ def predict_plan(live: JsonObject, new: DeclaredSpec) -> NextPlan | None:
     generation = get_int(live, "metadata", "generation")
     if status.plan is None or status.plan.generation != generation or (status.drift and status.drift.total):
         return None
+    if _needs_conversion(live):  # it may take the next generation, which the digest names
+        return None
 
     old = read_device_spec(live)
     diff = compare_specs(old, new)
@@ -40,3 +44,12 @@ def predict_plan(live: JsonObject, new: DeclaredSpec) -> NextPlan | None:
 
     uid = get_str(live, "metadata", "uid")
     return NextPlan(digest_write(uid, generation + 1, digest_changes(diff.changes), blocks=[]), diff)
+
+
+def _needs_conversion(live: JsonObject) -> bool:
+    """Return True if the source is not stored in the form that the worker asks for: plain or packed."""
+    # This is `kube.packed_config.get_stored`, without an import that would slow down every `plan`.
+    stored = getattr(live, "stored", live)
+    is_packed = PACKED_KEY in get_object(stored, "spec", "source", "inline")
+    wants_packed = get_condition(get_object(live, "status"), CONDITION_PACKED_STORAGE) is not None
+    return is_packed != wants_packed
