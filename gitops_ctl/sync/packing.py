@@ -18,14 +18,14 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.packed_config import get_packed_text, pack_source, replace_source, unpack_config
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 
 UNDO_PERIOD: Final = timedelta(hours=24)
 """How long a written change can be taken back after a failure elsewhere, and so how long its generation matters."""
 _CHECK_PERIOD: Final = timedelta(seconds=MAX_SETTLE_S + 120)
-"""The network check that follows a write has ended by then."""
+"""The network check that follows a write has usually ended by then. The worker keeps a later one over a conversion."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +152,7 @@ def _is_at_rest(obj: JsonObject) -> bool:
 
 def _is_idle(obj: JsonObject, *, is_unfinished: bool) -> bool:
     grant = _get_current(obj, "grant")
-    if not _is_at_rest(obj) or is_unfinished or "halt" in grant:
+    if not _is_at_rest(obj) or is_unfinished or "halt" in grant or _has_failed_last(obj, get_str(grant, "commit")):
         return False
     if get_str(grant, "state") == "ReadOnly":
         return True
@@ -160,6 +160,16 @@ def _is_idle(obj: JsonObject, *, is_unfinished: bool) -> bool:
     # The phase is Drifted for a value that the device accepts but never shows, although nothing is left to send.
     is_in_sync = get_str(obj, "status", "phase") == "InSync" or _get_ready_reason(obj) == "ValueUnverified"
     return is_in_sync and get_str(grant, "reason") == "Completed"
+
+
+def _has_failed_last(obj: JsonObject, commit: str) -> bool:
+    """Return True if the last write was of `commit` and failed.
+
+    The device may be in sync since, but only the outcome of this generation keeps that failure from halting the commit.
+    """
+    writes = (write for write in get_objects(obj, "status", "history") if get_str(write, "trigger") != "Undo")
+    last = next(writes, EMPTY)
+    return get_str(last, "result") in ("Failed", "RolledBack") and get_str(last, "commit") == commit
 
 
 def _is_refused(obj: JsonObject) -> bool:

@@ -67,6 +67,21 @@ def test_a_write_keeps_its_generation_while_it_can_be_undone_or_checked():
     assert get_wait_s(build_idle_config(outcome=an_outcome("Unchanged")), unfinished=[COMMIT]) == 0
 
 
+@pytest.mark.parametrize("result", ["Failed", "RolledBack"])
+def test_a_failed_write_that_was_mended_by_hand_keeps_its_generation(result):
+    """Without the outcome of this generation, the manager would halt the commit again."""
+    failure = an_outcome(result) | {"commit": COMMIT}
+    success = an_outcome("Applied") | {"commit": COMMIT}
+
+    def get_wait_after_s(*history):
+        return get_wait_s(build_idle_config(outcome=an_outcome("Unchanged"), history=list(history)))
+
+    assert get_wait_after_s(failure) is None
+    assert get_wait_after_s(success | {"trigger": "Undo"}, failure) is None
+    assert get_wait_after_s(success, failure) == 0
+    assert get_wait_after_s(failure | {"commit": "f" * 40}) == 0
+
+
 def build_packed_document(**beside):
     return replace_source(a_config(), {PACKED_KEY: pack_source({"aaa": {"new_model": False}}), **beside})
 
