@@ -331,9 +331,10 @@ async def _apply_with_hooks(
     # Come back for the held objects that may succeed without a new commit.
     for item in applying.held.values():
         retry = context.sync_state.retries.get(item.id)
-        if retry is not None:
+        if retry is not None and retry.due_s > context.now_s:
             context.requeue_within(retry.due_s - context.now_s)
-        elif item.code in (ErrorCode.DEPENDENCY_NOT_READY, ErrorCode.OWNED_ELSEWHERE):
+        # A retry that is still due was not tried, for example because the object is being deleted.
+        elif retry is not None or item.code in (ErrorCode.DEPENDENCY_NOT_READY, ErrorCode.OWNED_ELSEWHERE):
             context.requeue_within(30.0)
 
     # The time for an object to become healthy must not run out while it waits for a hook.

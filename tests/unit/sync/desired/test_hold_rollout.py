@@ -11,6 +11,9 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_RECREATE, CISCO_GROUP, CONFIG_GROUP, OPS_GROUP
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.sync import reconciler, state
+from gitops_ctl.sync.apply import ssa
+from gitops_ctl.sync.pipeline import run_pipeline
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.devices import a_lock
 from tests.support.api.rollouts import OTHER_DIGEST, a_control, a_device, a_frozen_plan, an_approval
@@ -141,3 +144,32 @@ async def test_the_configuration_of_a_spare_waits_until_its_locked_device_is_rep
         await site.request()
         assert await site.get("iosxeconfigs", "switch-1", group="config.cisco.vk/v1alpha1")
         assert "deletionTimestamp" in (await site.admin.get(path))["metadata"]
+
+
+async def test_a_sync_does_not_retry_at_once_while_a_replaced_device_is_being_deleted(site, monkeypatch):
+    monkeypatch.setattr(ssa, "RECREATE_TIMEOUT_S", 0)
+    monkeypatch.setattr(state, "RETRY_S", 0)
+    old = a_device(namespace=site.namespace, physicalIdentity="FOC0001")
+    site.push({"switch.yaml": document(old)})
+    await site.until_ready()
+    path = site.path("ciscodevices", "switch-1", group="cisco.vk/v1alpha1")
+    stored = await site.admin.patch_merge(path, {"metadata": {"finalizers": ["example.net/slow"]}}, manager="other")
+
+    spare = a_device(namespace=site.namespace, physicalIdentity="FOC0002")
+    spare["metadata"]["annotations"] = {ANNOTATION_RECREATE: stored["metadata"]["uid"]}
+    site.consent(ObjectId(CISCO_GROUP, "CiscoDevice", site.namespace, "switch-1"), ANNOTATION_RECREATE)
+    site.push({"switch.yaml": document(spare)})
+    await site.until_held("DependencyNotReady")
+
+    delays_s = []
+
+    async def record_delay(*arguments):
+        outcome, delay_s = await run_pipeline(*arguments)
+        delays_s.append(delay_s)
+        return outcome, delay_s
+
+    monkeypatch.setattr(reconciler, "run_pipeline", record_delay)
+    await site.request()
+
+    assert "deletionTimestamp" in (await site.admin.get(path))["metadata"]
+    assert min(delays_s) > 0
