@@ -179,9 +179,19 @@ class NightsSystem(CampusSystem):
             group.create_task(self.scripted_workers.run())
 
     async def _collect_garbage(self) -> None:
+        """Collect now and then, and at once while a deletion waits for it, as that of a replaced device does."""
+        is_awaited = asyncio.Event()
+
+        def notice(change: Any) -> None:
+            if "foregroundDeletion" in change.last["metadata"].get("finalizers", ()):
+                is_awaited.set()
+
+        self.api.store.listeners.append(notice)
         while True:
             self.api.collect()
-            await asyncio.sleep(5 * _GRID_S)
+            is_awaited.clear()
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(is_awaited.wait(), 5 * _GRID_S)
 
     async def _keep_running(self, plane: str) -> None:
         """Run a worker while its Deployment has a Pod, as the server does."""
