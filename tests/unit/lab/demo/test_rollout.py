@@ -55,7 +55,7 @@ def test_a_worker_runs_with_the_digest_of_its_pod_and_its_own_directories(tmp_pa
     assert f"--template-digest={POD.digest}" in spec.argv
     assert spec.argv[-1] == "--worker-poll=1"
     assert f"--journal-dir={tmp_path / 'worker-network/journal'}" in spec.argv
-    assert spec.environment == {"SSL_CERT_FILE": "/ca"}
+    assert spec.environment == {"SSL_CERT_FILE": "/ca", "GITOPS_CTL_PACKED_STORAGE": "false"}
 
 
 def test_a_worker_outside_its_pod_opens_no_port_to_the_network(tmp_path):
