@@ -47,7 +47,7 @@ def require_plan(session: UpgradeSession, name: str, fleet: LiveFleet) -> Frozen
 
     session.report["result"] = "NotPlanned"
     causes = group_by_cause(fleet.list_unready(obj).items())
-    causes = causes or [get_str(obj, "status", "message") or "the controller has not answered; see `gitops-ctl doctor`"]
+    causes = causes or [get_str(obj, "status", "message") or "the plan was not ready in time; see `gitops-ctl doctor`"]
     hint = "remove the cause and run `gitops-ctl upgrade IMAGE` again, or add --exclude DEVICE"
     raise BlockedError("\n".join((f"{name} cannot be planned yet:", *causes)), code=ErrorCode.ROLLOUT_STATE, hint=hint)
 
