@@ -7,13 +7,11 @@ a user with a secret. The unfinished writes replace VLAN 20 with VLAN 30 (see RE
 import json
 import shutil
 from pathlib import Path
-from types import SimpleNamespace
-from typing import Any
 
 import pytest
 
 from gitops_ctl.server.state import SystemDirectory
-from gitops_ctl.server.workers.device import WorkerHost
+from gitops_ctl.server.workers.device import WorkerHost, WorkerPod
 from tests.compatibility.releases import FIXTURES, read_json
 from tests.support.devices.config.worker import CONFIGS, DEVICE, LEASE, NAMESPACE, run_with_worker
 
@@ -33,7 +31,7 @@ LOG_ENTRY_20 = (
 def volume(tmp_path: Path) -> Path:
     """The directory that `up` now gives its network worker, within the recorded state directory."""
     system = SystemDirectory(shutil.copytree(STATE / "up", tmp_path / "up"))
-    pod: Any = SimpleNamespace(options=(), digest="")
+    pod = WorkerPod(name="", uid="", account="", digest="")
     host = WorkerHost(NAMESPACE, system.devices / NAMESPACE, {}, {"network": ()})
     argv = host.build_process("network", pod, kubeconfig=tmp_path).argv
     return Path(next(item for item in argv if item.startswith("--journal-dir=")).partition("=")[2])

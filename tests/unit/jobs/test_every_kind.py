@@ -102,7 +102,7 @@ class Site:
     async def sleep(self, seconds):
         self.now_s += max(seconds, 5)
 
-    async def find(self, path):
+    async def find(self, path, **_options):
         return next((obj for obj in self.objects if RESOURCES[obj["kind"]].path(*get_key(obj)) == path), None)
 
     get = find
