@@ -40,7 +40,7 @@ HAS_CONFORMANCE_DATA := $(YANG)$(NAC)$(CONTROLLERS)$(YANG_XR)
 help:
 	@echo 'make demo         the main job on this machine: Network as Code goes from a signed commit to three switches'
 	@echo '                  the other jobs: demo-rollout, demo-routers, demo-controllers, demo-cni, demo-topology, demo-lab'
-	@echo 'make test         the quick tests: each guarantee, each write guard, and one signed commit that reaches a switch'
+	@echo 'make test         the quick tests: each guarantee, the write guards, and one signed commit that reaches a switch'
 	@echo '                  every level in the test directories of one name: make test AREA=devices, AREA=e2e'
 	@echo 'make check        format, lint, types, layers, sizes, generated files and workflows'
 	@echo '.ci/run           what a change must pass: make check docs test test-ci'

@@ -114,8 +114,8 @@ managedTopology:
   # Names of the fleet policy ConfigMap, which comes from Git, and of its ledger. Both are in the manager's namespace.
   fleetPolicy: gitops-ctl-topology-policy
   ledger: gitops-ctl-topology-ledger
-  # Create a minimal fleet policy instead: one device at a time, no zones and no risk groups. It is enough to configure
-  # devices.
+  # Create a minimal fleet policy instead: no zones, no risk groups, and one device at a time unless a Sync's
+  # `devicesAtOnce` or an upgrade's `--at-once` allows more.
   createFleetPolicy: false
   # ServiceAccounts of the two device workers, as named in the fleet policy. They are reserved for the manager in the
   # namespaces above.
