@@ -3978,7 +3978,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -3991,7 +3991,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 automountServiceAccountToken: false
 ---
@@ -4002,7 +4002,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4089,7 +4089,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4226,7 +4226,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4302,7 +4302,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4320,7 +4320,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4338,7 +4338,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4357,7 +4357,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4384,7 +4384,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4405,7 +4405,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4443,7 +4443,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4462,7 +4462,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4481,7 +4481,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4500,7 +4500,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -4517,7 +4517,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 ---
 apiVersion: v1
@@ -4528,7 +4528,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 data:
   workerNamespace: gpustack-system
@@ -4949,7 +4949,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -5821,7 +5821,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-authorising-annotations
@@ -5839,7 +5839,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-config-status
@@ -5857,7 +5857,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-lock
@@ -5871,7 +5871,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-operations
@@ -5889,7 +5889,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-topology
@@ -5903,7 +5903,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-installation
@@ -5929,7 +5929,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -5949,7 +5949,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-kube-proxy-consent
@@ -5963,7 +5963,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-owner-marks
@@ -5981,7 +5981,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-blocks
@@ -5999,7 +5999,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-deletion
@@ -6013,7 +6013,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-finalizers
@@ -6031,7 +6031,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-deletion
@@ -6045,7 +6045,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-policy
@@ -6063,7 +6063,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-leaves
@@ -6081,7 +6081,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-status
@@ -6099,7 +6099,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-status-writers
@@ -6117,7 +6117,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-records
@@ -6135,7 +6135,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-steering
@@ -6153,7 +6153,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-consents
@@ -6171,7 +6171,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-endpoints
@@ -6185,7 +6185,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-references
@@ -6204,7 +6204,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   replicas: 1
@@ -6238,7 +6238,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: manager
-        image: gitops-ctl:0.3.0
+        image: gitops-ctl:0.4.0
         imagePullPolicy: IfNotPresent
         args:
         - manager

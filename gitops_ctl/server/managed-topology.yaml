@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -34,7 +34,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -60,7 +60,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -78,7 +78,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -108,7 +108,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -138,7 +138,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -157,7 +157,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -177,7 +177,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -289,7 +289,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -416,7 +416,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -456,7 +456,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -484,7 +484,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -596,7 +596,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -619,7 +619,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -642,7 +642,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -667,7 +667,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -690,7 +690,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -752,7 +752,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -776,7 +776,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -800,7 +800,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -823,7 +823,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -842,7 +842,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -861,7 +861,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -881,7 +881,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -944,7 +944,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -974,7 +974,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -996,7 +996,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -1016,7 +1016,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -1036,7 +1036,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -1056,7 +1056,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
   annotations:
@@ -1076,7 +1076,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/component: topology-ledger
@@ -1092,7 +1092,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/component: topology-policy
@@ -1118,7 +1118,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 type: gitops-ctl.dev/failed-logins
@@ -1131,7 +1131,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 type: gitops-ctl.dev/worker-activity
@@ -1144,7 +1144,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 type: gitops-ctl.dev/worker-key
@@ -1664,7 +1664,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1690,7 +1690,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1709,7 +1709,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1728,7 +1728,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1747,7 +1747,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1766,7 +1766,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1785,7 +1785,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -1811,7 +1811,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:

@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -65,7 +65,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -136,7 +136,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -208,7 +208,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -234,7 +234,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -302,7 +302,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -322,7 +322,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -371,7 +371,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -538,7 +538,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -553,7 +553,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -575,7 +575,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -594,7 +594,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
