@@ -138,17 +138,16 @@ def _explain_failure(inputs: ExplainInputs, targets: tuple[TargetExplanation, ..
     causes = group_by_cause((item.device, item.unmet.message) for item in failed if item.unmet is not None)
     detail = "".join(f"; {cause}" for cause in causes)
     uid = get_str(inputs.rollout, "metadata", "uid")
-    touched = {
-        upgrade.device_name
-        for upgrade in inputs.upgrades
-        if upgrade.binding.campaign_uid == uid and (upgrade.claims or upgrade.is_terminal)
-    }
+    upgrades = [upgrade for upgrade in inputs.upgrades if upgrade.binding.campaign_uid == uid]
+    touched = {upgrade.device_name for upgrade in upgrades if upgrade.claims or upgrade.is_terminal}
     fenced = sum(target.device not in touched for target in targets)
     known = _JOURNAL_WARNING if is_attested(inputs) else " and were not touched"
     rest = f"; {fenced} others are fenced{known}" if fenced else ""
-    return UnmetCondition(
-        reason, f"{message or 'the rollout failed'}{detail}{rest}", f"inspect the device, then {_NEW_ROLLOUT}"
-    )
+
+    removed = {upgrade.device_name for upgrade in upgrades if upgrade.is_device_removed}
+    is_gone = bool(failed) and all(target.device in removed for target in failed)
+    hint = _NEW_ROLLOUT if is_gone else f"inspect the device, then {_NEW_ROLLOUT}"
+    return UnmetCondition(reason, f"{message or 'the rollout failed'}{detail}{rest}", hint)
 
 
 def _explain_cancellation(

@@ -8,8 +8,10 @@ import pytest
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
+from gitops_ctl.devices.upgrades.explain.reader import RolloutReader
+from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.devices.upgrades.explain.standing import describe_next_step
-from tests.support.devices.upgrades.admission_harness import DEVICES, NODES, ROLLOUTS, UPGRADES
+from tests.support.devices.upgrades.admission_harness import DEVICES, NAMESPACE, NODES, ROLLOUTS, UPGRADES
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 from tests.support.kube.crash import Crash
 
@@ -83,6 +85,10 @@ async def test_the_next_step_offers_to_free_a_dead_switch_only_until_it_is_relea
     await site.passes(3)
     assert "gitops-ctl upgrade IMAGE" in site.read_next_step()
     assert "gitops-ctl device retire" not in site.read_next_step()
+    assert "inspect" not in site.status["message"]
+    async with site.harness.client() as client:
+        explanation = explain_rollout(await RolloutReader(client).read(NAMESPACE, "spring"))
+    assert "inspect" not in explanation.first.remedy
 
 
 async def test_a_dead_switch_that_git_still_has_stays_locked():
