@@ -14,9 +14,6 @@ from tests.unit.devices.config.worker.transaction.test_transaction_contract impo
 
 __all__ = ["TestConfirmedCommit", "TestEditing", "TestLocks", "TestNotifications", "TestTransaction"]
 
-# A test that interrupts each step of a transaction takes netconfd minutes.
-pytestmark = pytest.mark.timeout(900)
-
 FIXTURES = {TransactionMode.CONFIRMED_COMMIT: "netconfd", TransactionMode.WRITABLE_RUNNING: "netconfd_running"}
 
 

@@ -276,12 +276,14 @@ class TestTransaction:
         assert (observation.mode, list_vlans(observation.payload)) == (TransactionMode.WRITABLE_RUNNING, OLD)
         assert observation.payload.find("{*}hostname") is None
 
+    @pytest.mark.timeout(900)  # netconfd takes minutes for all steps
     @pytest.mark.parametrize("kind", ["kill", "lost reply"])
     @pytest.mark.parametrize("mode", [TransactionMode.CONFIRMED_COMMIT, TransactionMode.WRITABLE_RUNNING])
     async def test_an_interruption_at_any_step_leaves_the_old_or_the_new_configuration(self, make_device, mode, kind):
         states = await interrupt_everywhere(make_device(mode), mode, kind)
         assert (states[0], states[-1]) == (OLD, NEW)
 
+    @pytest.mark.timeout(900)
     @pytest.mark.parametrize("kind", ["kill", "lost reply"])
     async def test_D01_an_interruption_at_any_step_of_a_rollback_leaves_no_pending_commit(self, make_device, kind):
         mode = TransactionMode.CONFIRMED_COMMIT
