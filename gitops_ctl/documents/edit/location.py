@@ -115,8 +115,13 @@ def build_annotation_edits(document: DocumentLocation, *, name: str, value: str)
         return ()
     if current is not ABSENT:
         return (YamlEdit(document.index, pointer, "replace", after=value),)
-    if document.get_value("/metadata/annotations") is ABSENT:
-        return (YamlEdit(document.index, "/metadata/annotations", "add", after={name: value}),)
+
+    annotations = document.get_value("/metadata/annotations")
+    add_mapping = YamlEdit(document.index, "/metadata/annotations", "add", after={name: value})
+    if annotations is ABSENT:
+        return (add_mapping,)
+    if not annotations:  # deleting the last annotation by hand leaves the bare key, or `{}`
+        return YamlEdit(document.index, "/metadata/annotations", "remove"), add_mapping
     return (YamlEdit(document.index, pointer, "add", after=value),)
 
 

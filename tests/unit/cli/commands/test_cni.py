@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 
 from gitops_ctl.cli.main import run
 
@@ -106,6 +107,16 @@ def test_kube_proxy_adds_a_missing_consent_alone(root, capsys):
     assert run(["cni", "kube-proxy", "replaced"]) == 2
     assert "  cni: {kubeProxy: replaced}\n" in file.read_text()
     assert "from enabled to replaced" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("empty", ["", " null", " {}"])
+def test_kube_proxy_adds_the_consent_after_the_last_annotation_was_deleted(root, empty):
+    file = root / "net" / "cluster.yaml"
+    text = CLUSTER.replace("  namespace: net\n", f"  namespace: net\n  annotations:{empty}\n")
+    file.write_text(f"{text}  cni:\n    kubeProxy: replaced\n    operation:\n")
+    assert run(["cni", "kube-proxy", "replaced"]) == 2
+    annotations = yaml.safe_load(file.read_text())["metadata"]["annotations"]
+    assert annotations == {"ichor.maesh.dev/confirm-kube-proxy-switch": "replaced"}
 
 
 def test_kube_proxy_needs_to_know_which_cluster(root, capsys):
