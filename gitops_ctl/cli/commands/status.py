@@ -46,7 +46,8 @@ _COLUMNS = ("KIND", "NAMESPACE", "NAME", "READY", "REASON", "ENFORCED", "REVISIO
 def status(*, watch: bool, target: ClusterTarget, output: OutputFormat) -> int:
     """Show the status of sources, Syncs and everything they drive.
 
-    This includes Talos clusters and their operations, proposals, device configurations, network controllers, rollouts and scheduling.
+    This includes Talos clusters and their operations, waiting proposals, device configurations, network controllers,
+    rollouts and scheduling.
     With one repository of devices, the table has a row for it and for each device; `-o wide` shows the Kubernetes kinds.
     Apart from sources and Syncs, kinds that you may not list are omitted.
 
@@ -122,7 +123,8 @@ def build_worker_hint(target: ClusterTarget, *, has_devices: bool = True) -> str
     is_for_other_job = recorded.is_pinned or state.controllers == recorded.namespace  # `cni import` pins its checkout
     if is_for_other_job and not has_devices:
         return ""
-    fix = f"run `{system.format_command('down')}`, then `{system.format_command('up')}` in this directory"
+    up = f"up --devices {recorded.namespace}" if is_for_other_job else "up"
+    fix = f"run `{system.format_command('down')}`, then `{system.format_command(up)}` in this directory"
     return f"warning: the local system runs without its device worker, so no device is compared or written; {fix}"
 
 

@@ -31,7 +31,7 @@ from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.programs.binaries import list_assets_warnings
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, require_no_server, run_in_foreground, take_down, uses_kind
-from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
+from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, read_checkout_cluster
 
 _FLAG_NAMES = {"names": "name", "image_source_ca": "image-source-ca-file", "endpoints": "notifications-file"}
 _NEED_MANAGER = (
@@ -181,22 +181,28 @@ def _choose_options(system: SystemDirectory, flags: SystemFlags, *, reset: bool)
     status of their last comparison.
     """
     options = SystemOptions(endpoints=b"") if reset else SystemOptions.load(system)
-    onboarded = "" if system.is_server else _find_onboarded_namespace(system)
+    recorded = None if system.is_server else _find_own_record(system)
+    onboarded = recorded.namespace if recorded and not recorded.is_pinned else ""  # `cni import` pins its checkout
     if onboarded == options.controllers and not options.devices:
         onboarded = ""  # only network controllers were onboarded
     return override_options(replace(options, devices=onboarded or options.devices), flags).with_default_history(options)
 
 
-def _find_onboarded_namespace(system: SystemDirectory) -> str:
-    """Return the namespace that `onboard` recorded in the current checkout for this local system, or "" if none."""
+def _find_own_record(system: SystemDirectory) -> CheckoutCluster | None:
+    """Return what `onboard` or `cni import` recorded in the current checkout, if it names this local system."""
     recorded = read_checkout_cluster(Path()) if system.etcd.exists() else None
-    return recorded.namespace if recorded and recorded.kubeconfig == system.admin_kubeconfig else ""
+    return recorded if recorded and recorded.kubeconfig == system.admin_kubeconfig else None
 
 
 def _print_next_steps(state: SystemState, directory: SystemDirectory) -> None:
-    if state.devices and state.devices == _find_onboarded_namespace(directory):
+    recorded = _find_own_record(directory)
+    if recorded and state.devices and state.devices == recorded.namespace:
         echo("", "The devices of this checkout are compared with Git again.", "", "next:", "  gitops-ctl status")
         return
+    if recorded and recorded.is_pinned and state.manager:
+        echo("", "next:", "  gitops-ctl status")
+        return
+
     kubectl = "kubectl" if shutil.which("kubectl") else state.kubectl or "kubectl"
     local = "--local" if directory.path == default_directory() else '--local --kubeconfig "$KUBECONFIG"'
     first_steps = [

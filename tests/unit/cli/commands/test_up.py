@@ -115,6 +115,19 @@ def test_up_starts_the_worker_of_an_onboarded_checkout_again(onboarded, monkeypa
     assert [request.devices for request in requests] == [devices]
 
 
+def test_up_asks_for_no_device_worker_in_the_checkout_of_a_talos_cluster(onboarded, monkeypatch):
+    requests = []
+
+    async def bring_up(request, **_):
+        requests.append(request)
+        return build_state(request.devices)
+
+    monkeypatch.setattr("gitops_ctl.cli.commands.up.bring_up", bring_up)
+    record_checkout_cluster(Path(), replace(read_checkout_cluster(Path()), is_pinned=True))
+    assert run(["up", "--directory", str(onboarded.path)]) == 0
+    assert [(request.devices, request.history) for request in requests] == [("", "")]
+
+
 def test_the_options_of_the_workers_are_remembered_and_need_a_restart(onboarded, monkeypatch, capsys):
     requests = []
 
@@ -155,3 +168,4 @@ def test_the_checkout_of_an_imported_talos_cluster_needs_no_device_worker(onboar
     with onboarded.lock():
         onboarded.write_state(build_state(""))
         assert not build_worker_hint(ClusterTarget(None, None, ""), has_devices=False)
+        assert "up --devices campus" in build_worker_hint(ClusterTarget(None, None, ""), has_devices=True)
