@@ -71,8 +71,8 @@ class ClusterDescription(KindDescription):
 
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         row = build_row(self.resource, obj)
-        actual = get_str(obj, "status", "cni", "kubeProxy", default=get_mode(obj))
         operation = _find_running(obj, live)
+        actual = _get_machine_mode(obj)
         if get_str(operation, "status", "phase") == "Paused":
             paused = summarize_operation(operation)
             return {**row, **{name: paused[name] for name in ("ready", "reason", "message", "since")}}
@@ -118,6 +118,19 @@ class OperationDescription(KindDescription):
 def _find_running(cluster: JsonObject, live: LiveObjects) -> JsonObject:
     holder = get_str(cluster, "status", "lock", "holder")
     return live.get_object(resources.TALOS_OPERATION, get_key(cluster)[0], holder)
+
+
+def _get_machine_mode(cluster: JsonObject) -> str:
+    """Return the kube-proxy mode of the machines. Before the first migration, the declared one is assumed."""
+    status = get_object(cluster, "status")
+    if recorded := get_str(status, "cni", "kubeProxy"):
+        return recorded
+
+    # A used consent without a lock or a recorded mode: the first migration was cancelled before it changed anything.
+    target = get_str(status, "cni", "consumedConsent", "target")
+    if target and not get_object(status, "lock"):
+        return "enabled" if target == "replaced" else "replaced"
+    return get_mode(cluster)
 
 
 def _get_cluster_name(document: JsonObject) -> str:
