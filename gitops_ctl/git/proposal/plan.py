@@ -32,6 +32,7 @@ DELETED = "BranchDeleted"
 OTHER_BASE = "OtherBase"
 REVERTED = "MergedButNotEffective"
 
+_REOPEN_HINT = "to propose it again, run `gitops-ctl proposal reopen` with the name of this Proposal"
 _END_MESSAGES = {
     "withdrawn": "the change is no longer needed",
     "superseded": "a newer Proposal with the same purpose replaces it",
@@ -189,10 +190,7 @@ def _decide_merged(inputs: ProposalInputs, pull: ObservedPull) -> ProposalDecisi
             PENDING,
             f"pull request {pull.number} was merged and reverted; proposing it again",
         )
-    message = (
-        f"pull request {pull.number} was merged, but the change was later reverted or modified; annotate the "
-        "Proposal with gitops-ctl.dev/reopen-at to propose it again"
-    )
+    message = f"pull request {pull.number} was merged, but the change was later reverted or modified; {_REOPEN_HINT}"
     return ProposalDecision(ProposalAction.NOTHING, "Pending", REVERTED, message)
 
 
@@ -241,13 +239,10 @@ def _report_modified() -> ProposalDecision:
 
 
 def _report_branch_deleted() -> ProposalDecision:
-    message = (
-        "a user deleted the branch, so nothing is pushed; annotate the Proposal with gitops-ctl.dev/reopen-at to "
-        "propose it again"
-    )
+    message = f"a user deleted the branch, so nothing is pushed; {_REOPEN_HINT}"
     return ProposalDecision(ProposalAction.NOTHING, "Open", DELETED, message)
 
 
 def _report_declined(digests: tuple[str, ...], *, cause: str = "a user declined this change") -> ProposalDecision:
-    message = f"{cause}, so it is not proposed again; annotate the Proposal with gitops-ctl.dev/reopen-at to retry"
+    message = f"{cause}, so it is not proposed again; {_REOPEN_HINT}"
     return ProposalDecision(ProposalAction.NOTHING, "Closed", DECLINED, message, digests)
