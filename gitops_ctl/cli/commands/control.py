@@ -217,6 +217,10 @@ def _is_writing(config: JsonObject) -> bool:
     """
     phase = get_str(config, "status", "phase")
     reason = get_str(get_ready_condition(config), "reason")
+    if reason == "DeviceBlocked":
+        from gitops_ctl.devices.config.explain.live_config import LiveConfig  # noqa: PLC0415 - slow to import
+
+        return not LiveConfig(config).has_blocker  # the device is back, and the manager has not seen that yet
     return phase in ("Applying", "Verifying") or reason in _WRITING_REASONS
 
 

@@ -233,6 +233,24 @@ def test_reconcile_asks_for_the_worker_only_if_the_device_is_not_being_written(
     assert ("GC2001" in capsys.readouterr().err) == blames_worker
 
 
+@pytest.mark.parametrize(("blockers", "code"), [([], 0), ([{"reason": "DeviceUnreachable", "message": "down"}], 1)])
+def test_reconcile_waits_for_the_write_to_a_device_that_is_no_longer_blocked(monkeypatch, blockers, code):
+    steps = [("False", "DeviceBlocked")] * 3 + [("True", "InSync")]
+
+    class Worker:
+        token = ""
+
+        async def patch_merge(self, path, body, manager):
+            (self.token,) = body["metadata"]["annotations"].values()
+
+        async def get(self, path):
+            return live(ready=steps.pop(0), plan={"blockers": blockers}, lastHandledReconcileAt=self.token)
+
+    monkeypatch.setattr(control, "connect", lambda _target: nullcontext(Worker()))
+    named = parse_object_ref("iosxeconfig/access-1", namespace="campus", kinds=(IOSXE_CONFIG,))
+    assert run_virtually(control._request_reconcile(None, ref=named, limit_s=60, clock=LoopClock())) == code
+
+
 def test_a_consent_is_added_to_metadata_in_flow_style(tmp_path):
     file = tmp_path / "access-1.yaml"
     file.write_text("apiVersion: config.cisco.vk/v1alpha1\nkind: IOSXEConfig\nmetadata: {name: access-1}\n")

@@ -91,6 +91,11 @@ class LiveConfig:
         return view_as(ConditionEntry, get_condition(get_json(self.status), "Ready"))
 
     @property
+    def has_blocker(self) -> bool:
+        """True if the worker last found that it cannot write. The grant follows that with a delay."""
+        return self.outcome.result == "Blocked" or bool(self.last_plan.blockers)
+
+    @property
     def awaits_save(self) -> bool:
         """True if the last write should be saved to the startup configuration, and is not yet."""
         return bool(self.status.unsaved) and self.spec.write_startup

@@ -230,7 +230,7 @@ def _describe_repair(live: LiveConfig) -> str:
 
 def _assess_warning(live: LiveConfig, grant: Grant) -> _Finding:
     """Return how far a commit got on a device whose `status.grant` reports an obstacle, a halted commit or an undo."""
-    if grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result != "Blocked" and not live.last_plan.blockers:
+    if grant.reason == GrantReason.DEVICE_BLOCKED and not live.has_blocker:
         message = "the device is no longer blocked; waiting for the manager to see that"
         return _Finding(CommitStage.WAITING, message=message)
     if grant.state != "Halted":
