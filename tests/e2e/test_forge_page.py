@@ -42,6 +42,7 @@ def test_six_commands_and_one_edit_lead_from_existing_switches_to_a_reviewed_cha
 
         lead.enter(edit)
         number = team.open_pull(lead, lead.enter(commit))
+        assert "review approve" not in lead.enter(follow, code=1), "the protected branch would refuse its push"
         team.approve(team.peer, number)
         wait_for(lambda: team.get_state(team.get_head(number), "check"), "success")
         wait_for(lambda: "printers" in str(team.call(lead, "GET", f"/issues/{number}/comments")), True)

@@ -9,6 +9,7 @@ from typing import Final
 
 import click
 
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
@@ -21,7 +22,7 @@ from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
-from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal, list_waiting_proposals
+from gitops_ctl.trust.review_branches import ProposedChange, ReviewBranches, is_own_proposal, list_waiting_proposals
 from gitops_ctl.workflows.changes.hosted_apps import describe_restarts, list_moved_hosts
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.follow.follower import CommitFollower, FollowRequest
@@ -106,6 +107,7 @@ def follow(  # noqa: PLR0913 - one parameter per option
         echo(*(f"error: in {commit[:12]}, {item.message}" for item in stale), err=True)
         proposals = [] if revision else list_waiting_proposals(checkout)
         own = [proposal for proposal in proposals if is_own_proposal(checkout, proposal)]
+        by_pull_request = bool(own) and ReviewBranches.find(checkout).uses_pull_requests(POLICY_PATH)
         if others := [proposal.name for proposal in proposals if proposal not in own]:
             echo(f"note: not approved yet, and so not applied: {format_list(others)}", err=True)
         request = FollowRequest(checkout, commit, base, target.namespace, _TIMEOUT_S if timeout is None else timeout)
@@ -118,7 +120,7 @@ def follow(  # noqa: PLR0913 - one parameter per option
     result = combine_results(result, outcome.upgrades, *(item.result for item in outcome.migrations))
     if output is None:
         _print_result(commit, decide_result(steps, is_stale=bool(stale)), outcome)
-        echo(*_describe_proposals(own))
+        echo(*_describe_proposals(own, by_pull_request=by_pull_request))
     else:
         data: JsonObject = {
             "commit": commit,
@@ -218,11 +220,15 @@ def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:
         echo(f"  next: {step.next_step}", *(f"  or:   {other}" for other in step.other_steps), err=err)
 
 
-def _describe_proposals(proposals: Sequence[ProposedChange]) -> Iterator[str]:
+def _describe_proposals(proposals: Sequence[ProposedChange], *, by_pull_request: bool) -> Iterator[str]:
     for proposal in proposals:
         yield f"Your change {proposal.name} is not approved yet, and so not applied."
-        yield f"  next: a colleague runs `gitops-ctl review approve {proposal.argument}`"
-        yield "  or:   if they have done so in their own clone, run `git pull`"
+        if by_pull_request:
+            yield f"  next: open a pull request for {proposal.branch}, and merge it once it is approved"
+            yield "  or:   if it is merged already, run `git pull`"
+        else:
+            yield f"  next: a colleague runs `gitops-ctl review approve {proposal.argument}`"
+            yield "  or:   if they have done so in their own clone, run `git pull`"
 
 
 def _summarize(commit: str, result: FollowResult, steps: Sequence[FollowStep]) -> str:

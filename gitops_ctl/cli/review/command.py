@@ -282,8 +282,10 @@ def show(context: _ReviewContext, *, name: str) -> None:
     proposal = context.find_proposal(name)
     with plan_approval(branches, proposal, policy_path=context.policy_path, accepted=context.accepted) as planned:
         show_proposal(branches, planned, context.target)
-        command = f"gitops-ctl review approve {proposal.head}"
-        echo("", f"Who can approve it: {format_list(planned.approvers)}. Next, for them: `{command}`.")
+        step = f"`gitops-ctl review approve {proposal.head}`"
+        if branches.uses_pull_requests(context.policy_path):
+            step = f"approve its pull request at the forge, or run {step} if {branches.main} is not protected"
+        echo("", f"Who can approve it: {format_list(planned.approvers)}. Next, for them: {step}.")
 
 
 @review.command()
