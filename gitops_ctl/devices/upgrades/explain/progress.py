@@ -12,6 +12,7 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
 
 KIND: Final = "IOSXESoftwareRollout"
@@ -296,7 +297,7 @@ def describe_device(device: JsonObject) -> str:
         text += f"; waits for a healthy reading ({message})"
     elif phase == "Cancelled":
         text = text or "cancelled"
-    elif phase in ("Blocked", "Planned", "Cancelling") and message and reason not in _ORDINARY_WAITS:
+    elif _has_unusual_wait(device):
         text = f"waits ({reason}): {message}"
     elif obstacle := get_str(device, "obstacle"):
         text = f"waits: {obstacle}"
@@ -305,6 +306,18 @@ def describe_device(device: JsonObject) -> str:
     elif findings := get_list(device, "findings"):
         text += f": {'; '.join(map(str, findings))}"
     return text + _describe_timer(device)
+
+
+def is_held_by_budget(device: JsonObject) -> bool:
+    """Return True if a device has its turn, but may not reload, for example because another one has gone down since."""
+    return get_str(device, "reason") == RolloutBlockReason.UNAVAILABLE_BUDGET
+
+
+def _has_unusual_wait(device: JsonObject) -> bool:
+    if is_held_by_budget(device):
+        return get_str(device, "step") != "Transferring"  # the copy goes on
+    is_waiting = get_str(device, "phase") in ("Blocked", "Planned", "Cancelling")
+    return is_waiting and bool(get_str(device, "message")) and get_str(device, "reason") not in _ORDINARY_WAITS
 
 
 def _format_transfer(device: JsonObject) -> str:

@@ -7,7 +7,7 @@ from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_objects, get_str
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
-from gitops_ctl.devices.upgrades.explain.progress import HEALTH_WAIT
+from gitops_ctl.devices.upgrades.explain.progress import HEALTH_WAIT, is_held_by_budget
 
 _ACTIVE: Final = frozenset({"Admitted", "Running", "Soaking", "Cancelling"})
 
@@ -50,9 +50,7 @@ def decide_standing(summary: JsonObject) -> RolloutStanding:
     """Return the standing of a rollout, from its `rollout_summary`."""
     phase = get_str(summary, "phase")
     devices = get_objects(summary, "devices")
-    is_active = any(
-        get_str(device, "phase") in _ACTIVE or get_str(device, "reason") == HEALTH_WAIT for device in devices
-    )
+    is_active = any(map(_is_active, devices))
     is_late = any(get_str(device, "reason") == RolloutBlockReason.WINDOW_CLOSED for device in devices)
     if not get_str(summary, "planHash"):
         return RolloutStanding.PLANNING
@@ -63,6 +61,12 @@ def decide_standing(summary: JsonObject) -> RolloutStanding:
     if phase == "Paused":
         return _decide_pause(summary)
     return RolloutStanding.RUNNING if is_active or not _has_obstacle(summary) else RolloutStanding.BLOCKED
+
+
+def _is_active(device: JsonObject) -> bool:
+    if get_str(device, "reason") == HEALTH_WAIT:
+        return True
+    return get_str(device, "phase") in _ACTIVE and not is_held_by_budget(device)
 
 
 def _has_obstacle(summary: JsonObject) -> bool:

@@ -4,10 +4,13 @@ import pytest
 
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
+from gitops_ctl.devices.upgrades.explain.progress import describe_device, rollout_summary
+from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding, decide_standing
 from gitops_ctl.devices.upgrades.steps.grant import GrantResult
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
     NODES,
+    ROLLOUTS,
     AdmissionHarness,
     admitting,
     granted,
@@ -59,6 +62,27 @@ async def test_a_granted_device_is_marked_while_one_that_went_away_fills_the_bud
     set_ready(rollout.harness, "edge-2", "True")
     await rollout.once()
     assert held(rollout, "edge-1") == []
+
+
+@pytest.mark.parametrize("is_granted", [False, True], ids=["admitted", "granted"])
+async def test_a_rollout_is_blocked_while_its_only_started_device_waits_for_one_that_went_away(is_granted) -> None:
+    rollout = PipelineHarness(count=2, policy={"globalMaxUnavailable": 1})
+    await rollout.once()
+    rollout.harness.acknowledge("edge-1")
+    if is_granted:
+        await rollout.once()
+
+    set_ready(rollout.harness, "edge-2", "False")
+    await rollout.once()
+    summary = rollout_summary(rollout.harness.get_object(ROLLOUTS, "spring"), {})
+    assert decide_standing(summary) is RolloutStanding.BLOCKED
+    assert "edge-2" in summary["cause"]
+    assert "edge-2" in describe_device(summary["devices"][0])
+
+    set_ready(rollout.harness, "edge-2", "True")
+    await rollout.once()
+    summary = rollout_summary(rollout.harness.get_object(ROLLOUTS, "spring"), {})
+    assert decide_standing(summary) is RolloutStanding.RUNNING
 
 
 @pytest.mark.parametrize("second_is", ["waiting", "reloading", "away"])
