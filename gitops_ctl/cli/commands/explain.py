@@ -220,6 +220,9 @@ def _select_objects(what: str, target: ClusterTarget, form: OutputFormat) -> lis
         return []
     if word.lower() == "device" and "/" not in rest:
         return _select_device(rest, target, form, hint="`gitops-ctl status` lists the devices")
+    if word.lower() == "upgrade" and "/" not in rest:  # `status` lists a rollout so
+        hint = f"run `gitops-ctl explain rollout {rest}`"
+        raise Refused("an upgrade is explained as a rollout", code=ErrorCode.USAGE, hint=hint)
     for kind in (*DEVICE_CONFIGS, *CONTROLLER_KINDS):
         if word.lower() in kind.aliases:
             what = f"{kind.name}.{kind.group}/{rest}"

@@ -351,3 +351,8 @@ async def test_a_pod_that_may_not_be_evicted_is_named():
 
 def _both() -> list[dict[str, Any]]:
     return [{"name": "c9300", "devices": ["edge-1", "edge-2"]}]
+
+
+def test_the_name_that_status_gives_a_rollout_leads_to_the_command_that_explains_it(capsys):
+    assert run(["explain", "upgrade/spring"]) == 1
+    assert "`gitops-ctl explain rollout spring`" in capsys.readouterr().err
