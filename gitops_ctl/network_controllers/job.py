@@ -1,6 +1,7 @@
 """Network controllers: what a commit will send, whether the controller has it, and what is in the way."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
@@ -28,6 +29,7 @@ from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, g
 from gitops_ctl.kube import resources
 from gitops_ctl.network_controllers.summary import (
     format_controller_details,
+    list_drift_causes,
     summarize_controller,
     summarize_controller_config,
 )
@@ -140,6 +142,9 @@ class ControllerConfigDescription(ControllerDescription):
             text = "If the cause was outside Git, send the same change again:"
             retry = build_cluster_step(text, "reconcile", f"nccfg/{name}", namespace=namespace)
             yield build_finding(row, build_explain_step(row, "To see what was refused:"), retry, is_failure=True)
+        elif reason == "Drifted" and (causes := list_drift_causes(row)):
+            for finding in super().list_findings(obj, live):
+                yield replace(finding, message=f"{finding.message}; {format_list(causes, limit=3)}")
         else:
             yield from super().list_findings(obj, live)
 

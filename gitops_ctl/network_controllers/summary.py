@@ -81,6 +81,11 @@ def format_controller_details(summary: JsonObject) -> Iterator[str]:
         yield f"  and {total - len(shown)} more; see `gitops-ctl explain nccfg/{name} -n {namespace}`"
 
 
+def list_drift_causes(summary: JsonObject) -> list[str]:
+    """Return the differences for which the worker gives a cause, such as a value that the controller cannot change."""
+    return [_format_change(entry) for entry in get_objects(summary, "changes") if get_str(entry, "message")]
+
+
 def explain_controller_object(obj: JsonObject) -> JsonObject:
     """Return the status fields that `explain` shows for a NetworkController or a NetworkControllerConfig."""
     status = get_object(obj, "status")

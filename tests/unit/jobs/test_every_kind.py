@@ -327,6 +327,14 @@ def test_a_controller_that_is_only_compared_is_not_written_and_names_the_command
     assert (code, "`gitops-ctl commit --enforce campus`" in text) == (2, True)
 
 
+def test_follow_names_the_cause_of_a_change_that_the_controller_cannot_take(open_site):
+    good = SITUATIONS["NetworkControllerConfig"]["good"]
+    drift = [{"section": "sites", "change": "Update", "resource": "floor F1", "message": "needs building Annex"}]
+    drifted = live(good.documents[0], condition("False", "Drifted"), phase="Drifted", drift=drift, driftCount=1)
+    code, text = open_site(Situation("", good.documents, [drifted, good.objects[1]])).run("follow")
+    assert (code, "floor F1" in text, "needs building Annex" in text) == (1, True, True)
+
+
 @pytest.mark.parametrize("state", ["fail", "stale", "good"])
 def test_the_badge_of_the_newest_commit_waits_for_a_network_controller(open_site, state):
     site = open_site(SITUATIONS["NetworkControllerConfig"][state])
