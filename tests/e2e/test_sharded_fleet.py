@@ -30,7 +30,7 @@ from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.managed_topology import LOCAL_IMAGE_OPTION, _build_journal_volume, install_topology
+from gitops_ctl.server.managed_topology import LOCAL_IMAGE_OPTION, install_topology
 from gitops_ctl.server.programs.binaries import find_binaries
 from gitops_ctl.server.workers.device import (
     WorkerHost,
@@ -172,13 +172,13 @@ class Fleet:
 
 async def install_fleet(cluster: DemoCluster, server: SwitchServer, switches: list[RecordedSwitch]) -> None:
     admin, path = cluster.client, CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-topology-policy")
-    await install_topology(admin, NAMESPACE, create_fleet_policy=True)
+    await install_topology(admin, NAMESPACE, create_fleet_policy=True, workers=WORKERS)
     stored: Any = await admin.get(path)
     limits = {"globalMaxUnavailable": BUDGET, "domainMaxUnavailable": {names.MANAGED: BUDGET}}
     policy = json.dumps(json.loads(stored["data"][names.POLICY_KEY]) | limits)
     await admin.patch_merge(path, {"data": {names.POLICY_KEY: policy}})
     login = {key: value.decode() for key, value in server.build_credentials().items()}
-    await cluster.apply([build_secret(NAMESPACE, "login", login), *map(_build_journal_volume, "23")])
+    await cluster.apply([build_secret(NAMESPACE, "login", login)])
     for switch in switches:
         spec = {"driver": "XE", "address": server.address, "physicalIdentity": f"FOC-{switch.name}"}
         access = {"netconfPort": server.add(switch).port, "credentialSecretRef": {"name": "login"}}
