@@ -18,7 +18,7 @@ from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK
 from gitops_ctl.clusters.scheduling.names import WORKER_NAMESPACE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.json_value import get_list, get_objects
 
 R = TypeVar("R")
@@ -253,6 +253,9 @@ async def read_manager_options(client: "KubeClient", overrides: SchedulingOverri
         return overrides.resolve(
             [item for each in containers for item in get_list(each, "args") if isinstance(item, str)]
         )
+    except NotFound:  # as after `topology import`, which starts the manager on the user's machine
+        echo("note: no manager runs in this cluster, so the manager's default options are assumed", err=True)
+        return overrides.resolve()
     except (BlockedError, click.UsageError) as error:
         echo(f"note: cannot read the manager's options, using the defaults: {error.message}", err=True)
         return overrides.resolve()

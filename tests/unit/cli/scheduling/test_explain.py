@@ -106,7 +106,7 @@ def test_options_are_read_from_the_manager_and_those_that_are_given_go_before(tm
 
 def test_a_manager_whose_options_cannot_be_read_is_reported(tmp_path, full_cluster, capsys):
     assert run(["explain", "node", "a", "--kubeconfig", full_cluster]) == 0
-    assert "note: cannot read the manager's options" in capsys.readouterr().err
+    assert "default options" in capsys.readouterr().err
     reads = {**READS, DEPLOYMENT: deployed("--short-staleness=newer")}
     with listed_cluster(tmp_path, OBJECTS, reads=reads) as kubeconfig:
         assert run(["explain", "queue", "pool", "--kubeconfig", str(kubeconfig)]) == 0
