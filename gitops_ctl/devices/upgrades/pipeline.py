@@ -43,6 +43,7 @@ from gitops_ctl.devices.upgrades.evaluate.status import (
     TargetProgress,
     build_status,
     build_target_progress,
+    describe_failure,
     get_recorded_fence,
     get_stored_phase,
     initial_progress,
@@ -486,7 +487,7 @@ class RolloutPipeline:
         await self._fence_all(RevocationCause.SIBLING, skip_uid=skip_uid)
         results = await self._observe_upgrades()
 
-        message = _describe_failure(failed)
+        message = describe_failure(failed)
         return self._build_result(
             RolloutProgress(RolloutPhase.FAILED, merge_waiting(self._rollout, results), message, approved=True),
             results.values(),
@@ -586,16 +587,3 @@ class RolloutPipeline:
         }
         ends = [step.until for step in steps if step.until is not None]
         return ReconcileResult(status, progress, requeue=requeue, soak_ends=min(ends, default=None))
-
-
-def _describe_failure(failed: Upgrade) -> str:
-    """Return the message of a rollout that this upgrade has failed."""
-    name = failed.device_name
-    if failed.is_device_removed:
-        return f"{name} was retired or replaced during its upgrade, so nothing else starts; create a new rollout"
-
-    ended = failed.recovery.outcome if failed.recovery is not None else failed.phase
-    message = f"{name} ended {ended}, so nothing else starts; inspect the device, then create a new rollout"
-    if failed.comparison.blocks_commit:
-        message += f"; after its reload: {format_list(failed.comparison.findings)}"
-    return message

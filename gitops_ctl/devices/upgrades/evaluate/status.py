@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions, truncate
+from gitops_ctl.core.conditions import Condition, format_list, get_condition, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
@@ -300,3 +300,16 @@ def get_recorded_fence(rollout: JsonObject) -> RolloutFence | None:
             reason = ready if ready in _READY[kind] else default
             return RolloutFence(kind, reason, get_str(condition, "message").partition(NOT_FENCED)[0])
     return None
+
+
+def describe_failure(failed: Upgrade) -> str:
+    """Return the message of a rollout that this upgrade has failed."""
+    name = failed.device_name
+    if failed.is_device_removed:
+        return f"{name} was retired or replaced during its upgrade, so nothing else starts; create a new rollout"
+
+    ended = failed.recovery.outcome if failed.recovery is not None else failed.phase
+    message = f"{name} ended {ended}, so nothing else starts; inspect the device, then create a new rollout"
+    if failed.comparison.blocks_commit:
+        message += f"; after its reload: {format_list(failed.comparison.findings)}"
+    return message
