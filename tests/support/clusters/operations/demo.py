@@ -140,7 +140,8 @@ class Watch:
         workers: list[int] = []
         while not self._end.wait(SAMPLE_S):
             manager = int(self.demo.system("management").get("manager", 0))
-            workers = workers or [pid for pid in children_of(self.demo.process.pid) if "worker" in command_of(pid)]
+            children = children_of(self.demo.process.pid)
+            workers = workers or [pid for pid in children if " worker cluster " in command_of(pid)]
             if manager and workers:
                 self._sample(inodes_of([manager, *descendants_of(manager)]), inodes_of(workers))
 
