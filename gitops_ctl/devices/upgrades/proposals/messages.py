@@ -298,10 +298,10 @@ def _describe_risk_groups(rollout: FrozenRollout) -> Iterator[str]:
 
 
 def _describe_networks(allowed: Mapping[str, Sequence[str]]) -> Iterator[str]:
-    devices: dict[str, list[str]] = defaultdict(list)
+    devices: dict[str, set[str]] = defaultdict(set)
     for device, networks in allowed.items():
         for network in networks:
-            devices[network].append(device)
+            devices[network].add(device)
     for network in sorted(devices):
         yield (
             f"Image servers in the non-public network {network} are accepted by the worker of "
