@@ -281,10 +281,12 @@ async def test_the_fleet_leader_acts_on_a_consent_that_another_replica_accepted(
         await until(lambda: site.list_writes("talosoperations"), what="the migration starts", timeout_s=60)
         (operation,) = (await managed.admin.list_all(TALOS_OPERATION.path(site.namespace))).items
         assert consent in str(operation["spec"])
+        # Each replica watches the operations, to report the delivery of its own commits.
         fleet_requests = [
             entry
             for entry in managed.entries()
-            if entry.get("objectRef", {}).get("resource") in ("talosoperations", "proposals")
+            if (resource := entry.get("objectRef", {}).get("resource")) == "proposals"
+            or (resource == "talosoperations" and entry["verb"] not in ("list", "watch"))
         ]
         assert set(map(get_mark, fleet_requests)) == {leader}
 

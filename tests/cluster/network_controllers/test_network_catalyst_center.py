@@ -188,13 +188,16 @@ async def test_settings_are_compared_with_inheritance(applied_engine: EngineHarn
 
     simulator.on_request = None
     await asyncio.to_thread(write_settings, simulator)
-    assert (await applied_engine.reconcile())["phase"] == "InSync"
+    # The config has created the building, so it does not presume that someone else has sent its AAA secret.
+    unsent = ("Update", f"aaa {HEADQUARTERS}", "shared_secret")
+    assert list_drift(await applied_engine.reconcile()) == {unsent}
 
     overrides = {"ntp": {}, "banner": {"type": "Builtin", "message": "Authorized use\nonly"}}
     simulator.design.settings[simulator.design.get_site(HEADQUARTERS)["id"]] = overrides
     assert list_drift(await applied_engine.reconcile()) == {
         ("Add", f"ntp {HEADQUARTERS}", ""),
         ("Update", f"banner {HEADQUARTERS}", "banner"),
+        unsent,
     }
 
     simulator.inject(Fault.FORBIDDEN, lambda request: request.path.endswith("dnsSettings"))

@@ -9,9 +9,10 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.errors import NotFound
 from tests.doubles.peer_crds import kueue_crds
-from tests.support.sync.harness import SyncHarness, document
+from tests.support.sync.harness import SyncHarness, document, sync_site
 from tests.support.waiting import until
 
+__all__ = ["sync_site"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 KUEUE = "kueue.x-k8s.io/v1beta2"

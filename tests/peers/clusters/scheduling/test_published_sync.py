@@ -17,9 +17,10 @@ from gitops_ctl.documents.check.cache import CheckCache
 from gitops_ctl.documents.check.repository import CheckRequest, check_repository
 from tests.support.cluster.control_plane import AuditLog
 from tests.support.cluster.published_manifests import published_manifests
-from tests.support.sync.harness import SyncHarness
+from tests.support.sync.harness import SyncHarness, sync_site
 from tests.support.waiting import until
 
+__all__ = ["sync_site"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.cluster]
 
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"

@@ -16,7 +16,7 @@ from gitops_ctl.api.proto.talos.resource.definitions.enums import enums_pb2
 from gitops_ctl.api.proto.talos.resource.definitions.k8s import k8s_pb2
 from gitops_ctl.api.proto.talos.resource.definitions.runtime import runtime_pb2
 from gitops_ctl.api.proto.talos.resource.definitions.v1alpha1 import v1alpha1_pb2
-from tools.generate_stubs import GNOI, TALOS, TARGET, descriptor_set, differences, generate
+from tools.generate_stubs import GNMI, GNOI, TALOS, TARGET, descriptor_set, differences, generate
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -40,8 +40,9 @@ def test_the_manifest_says_what_they_were_made_from() -> None:
     assert [(item["module"], item["version"]) for item in manifest["modules"]] == [
         ("github.com/siderolabs/talos", "v1.14.0"),
         ("github.com/openconfig/gnoi", "v0.5.0"),
+        ("github.com/openconfig/gnmi", "v0.14.1"),
     ]
-    for published in (TALOS, GNOI):
+    for published in (TALOS, GNOI, GNMI):
         licences = {entry["licence"] for entry in manifest["files"] if published.module in entry["source"]}
         assert licences == {published.licence}
     assert (TARGET / "talos" / "LICENSE").read_text().startswith("Mozilla Public License Version 2.0")
