@@ -205,7 +205,7 @@ class TestJumpHost:
         )
         prepare_access([listed], options, {})
         assert f"target 127.0.0.1 port {device.port}" in jump.log.read_text()
-        listed.facts = Mock(serial="FOC1")
+        listed.facts = Mock(serial="FOC1", coverage=Mock(text_only=()))
         secrets = {
             item["metadata"]["name"]: decode_secret(item) for item in plan_login_secrets([listed], {}, namespace="n")
         }

@@ -136,6 +136,7 @@ class IdentitySimulation(RolloutSimulation):
             list_config_secrets=lambda _: (),
             find_undoable_commit=lambda _: "",
             source_secrets=lambda _: ("login",),
+            may_have_apps=lambda _: False,
             devices=SimpleNamespace(cache={key: trim_device(self.stored(DEVICES, DEVICE))}),
             deployments=SimpleNamespace(cache={NamespacedName(*at): obj for at, obj in store.all(DEPLOYMENTS)}),
             find_fenced_leases=lambda _: [
