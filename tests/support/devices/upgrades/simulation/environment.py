@@ -268,6 +268,9 @@ class RolloutSimulation(AdmissionHarness):
     def _acknowledge(self, name: str) -> None:
         """The maintenance session, as the manager's topology controller plans it."""
         device, lease = self.stored(DEVICES, name), self.lease(name)
+        if "nodeIdentity" not in device["status"]:
+            return  # a handoff has released the device
+
         operation = get_upgrade_ref(device, lease)
         upgrade = None if operation is None else self.stored(UPGRADES, operation.name)
         node = {"node_name": name, "node_uid": device["status"]["nodeIdentity"]["nodeUID"], "guarded": True}
