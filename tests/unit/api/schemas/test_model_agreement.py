@@ -37,6 +37,7 @@ CHECKS = {
     )
     for kind, schema in SCHEMAS.items()
 }
+INT_OR_STRING = jsonschema_rs.Draft202012Validator({"type": ["integer", "string"]})
 COMPILED: dict[str, CelExpression] = {}
 
 
@@ -57,6 +58,8 @@ def definition_accepts(kind: str, obj: dict[str, Any]) -> bool:
 
 
 def rules_hold(node: dict[str, Any], value: Any) -> bool:
+    if node.get("x-kubernetes-int-or-string") and not INT_OR_STRING.is_valid(value):
+        return False
     for item in node.get("x-kubernetes-validations", []):
         text = item["rule"]
         if "oldSelf" in text:  # transition rules run only on updates
