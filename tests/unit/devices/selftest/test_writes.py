@@ -77,8 +77,8 @@ def test_without_a_timer_nothing_is_written_before_the_opt_in():
     report, requests = play_on("no-timer", scenario)
 
     assert not requests & {"lock", *WRITES}
-    # The check for an upgrade needs SSH, which this rig lacks.
-    assert list_untried(report) == {item.id for item in (*model.ALL_WRITES, model.UPGRADE)}
+    # The checks for an upgrade and of the text need SSH, which this rig lacks.
+    assert list_untried(report) == {item.id for item in (*model.ALL_WRITES, model.UPGRADE, model.TEXT_ONLY)}
 
 
 def test_a_driver_without_the_capability_is_only_read(monkeypatch):
