@@ -61,6 +61,7 @@ STORY = (
     "the rollout has succeeded",
     "each of them runs one Pod",
     "change-approver: Merge pull request #",  # the pause after the canaries may have opened one too
+    ": rollout-approval/campus/to-17-18-04",
     "Pods were evicted from access-a1, access-b1, access-b1; fewest healthy Pods at any time: 1\n",
     "the rollout has failed",
     "What to do: inspect the device, then create a new rollout",
@@ -69,6 +70,7 @@ STORY = (
     "network-author: Upgrade access-c3 to 17.18.04",
     "switches that received a mutating call for 17.18.04: none",
     "change-approver: Merge pull request #",
+    ": rollout-approval/campus/access-c3-to-17-18-04",
     "switches that received a mutating call for 17.18.04: access-c3\n",
     "access-b3 is released",
     "All steps passed.",
