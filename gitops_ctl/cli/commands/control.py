@@ -34,6 +34,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.errors import Conflict, NotFound, Refused, TransientError
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.kube.reconcile_requests import make_request_token
 
 if TYPE_CHECKING:
@@ -217,7 +218,7 @@ def _is_writing(config: JsonObject) -> bool:
     """
     phase = get_str(config, "status", "phase")
     reason = get_str(get_ready_condition(config), "reason")
-    if reason == "DeviceBlocked":
+    if reason == GrantReason.DEVICE_BLOCKED:
         from gitops_ctl.devices.config.explain.live_config import LiveConfig  # noqa: PLC0415 - slow to import
 
         return not LiveConfig(config).has_blocker  # the device is back, and the manager has not seen that yet

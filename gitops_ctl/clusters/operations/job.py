@@ -6,6 +6,7 @@ from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import IN_PROGRESS
 from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster, parse_config_patch
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
+from gitops_ctl.clusters.operations.model import Mode
 from gitops_ctl.clusters.operations.summary import get_mode, is_unfinished, select_operations, summarize_operation
 from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.json_value import (
@@ -129,7 +130,7 @@ def _get_machine_mode(cluster: JsonObject) -> str:
     # A used consent without a lock or a recorded mode: the first migration was cancelled before it changed anything.
     target = get_str(status, "cni", "consumedConsent", "target")
     if target and not get_object(status, "lock"):
-        return "enabled" if target == "replaced" else "replaced"
+        return Mode(target).other
     return get_mode(cluster)
 
 
