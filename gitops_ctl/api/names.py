@@ -267,6 +267,8 @@ CONDITION_PACKED_STORAGE: Final = "PackedStorage"
 ENV_PACKED_STORAGE: Final = "GITOPS_CTL_PACKED_STORAGE"
 """Is `true` for a network worker with packed storage. It is no flag, because an older worker would not start."""
 MAX_EARLIER_HISTORY_LENGTH: Final = 16384
+MAX_SETTLE_S: Final = 480
+"""The longest time for which a network check waits after a write."""
 
 ENV_DRIVERS: Final = "GITOPS_CTL_DRIVERS"
 """The enabled drivers of other packages, separated by commas."""

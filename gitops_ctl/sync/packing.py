@@ -12,8 +12,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Final
 
-from gitops_ctl.api.cisco.network_checks import MAX_SETTLE_S
-from gitops_ctl.api.names import CONDITION_PACKED_STORAGE, CONFIG_GROUP, PACKED_KEY
+from gitops_ctl.api.names import CONDITION_PACKED_STORAGE, CONFIG_GROUP, MAX_SETTLE_S, PACKED_KEY
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import ObjectId

@@ -7,8 +7,8 @@ from pydantic import Field
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.fields import UNIQUE, Count, DnsName, Generation, LongText, Timestamp
+from gitops_ctl.api.names import MAX_SETTLE_S
 
-MAX_SETTLE_S: Final = 480
 MAX_EXPECTATIONS: Final = 256
 MAX_PINGS: Final = 8
 MAX_GROUP_MEMBERS: Final = 8

@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
-from gitops_ctl.api.cisco.network_checks import MAX_SETTLE_S, Expectation
+from gitops_ctl.api.cisco.network_checks import Expectation
+from gitops_ctl.api.names import MAX_SETTLE_S
 from gitops_ctl.devices.access.operational.gateway_groups import GATEWAY_TYPES, has_lost_peer
 from gitops_ctl.devices.access.operational.health import (
     SHUT_BY_NEIGHBOR,

@@ -254,7 +254,6 @@ def modules_of_a_run():
     return set(done.stderr.split())
 
 
-@pytest.mark.slow
 def test_a_run_that_checks_a_file_imports_only_what_this_file_needs(checkout):
     heavy = {"cel_expr_python", "pygit2", "pydantic", "rich", "cryptography", "concurrent.futures.process", "asyncio"}
     loaded = modules_of_a_run()

@@ -5,7 +5,8 @@ from copy import deepcopy
 import pytest
 from lxml import etree
 
-from gitops_ctl.api.cisco.network_checks import MAX_SETTLE_S, Expectation
+from gitops_ctl.api.cisco.network_checks import Expectation
+from gitops_ctl.api.names import MAX_SETTLE_S
 from gitops_ctl.devices.access.operational.compare import (
     LINK_SETTLE_S,
     NetworkComparison,
