@@ -930,6 +930,14 @@ spec:
                     maxItems: 10
                     type: array
                     description: The first 10 things that keep this plan from being written, such as a missing Secret.
+                  notes:
+                    items:
+                      maxLength: 1000
+                      type: string
+                    maxItems: 20
+                    type: array
+                    description: What the write does on the way to its result, such as adding temporary entries to an ACL
+                      that it renumbers.
                 required:
                 - generation
                 - digest

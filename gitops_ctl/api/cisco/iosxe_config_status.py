@@ -35,6 +35,7 @@ MAX_DRIFT_VALUE_LENGTH: Final = 128
 MAX_RETAINED_ENTRIES: Final = 10
 MAX_REWRITTEN_ENTRIES: Final = 10
 MAX_BLOCKERS: Final = 10
+MAX_PLAN_NOTES: Final = 20
 MAX_EARLIER_COMMITS: Final = 16
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
@@ -129,6 +130,8 @@ class PublishedPlan(Model):
     """The write ends with a save of the whole running configuration to the startup configuration."""
     blockers: Annotated[tuple[PlanBlocker, ...], Field(max_length=MAX_BLOCKERS)] | None = None
     """The first 10 things that keep this plan from being written, such as a missing Secret."""
+    notes: Annotated[tuple[LongText, ...], Field(max_length=MAX_PLAN_NOTES)] | None = None
+    """What the write does on the way to its result, such as adding temporary entries to an ACL that it renumbers."""
 
 
 class GrantedConsent(Model):

@@ -162,6 +162,10 @@ class Dialect:
         """
         return []
 
+    def describe_steps(self, plan: ConfigPlan) -> Iterable[str]:
+        """Hook for notes on what a write does that its result no longer shows, and on the risks. Default: none."""
+        return ()
+
     # Validation. A `path` is dotted keys, and an empty text leaves the wording to the engine.
 
     def list_secret_settings(self, desired: DesiredConfig) -> Iterable[SecretSetting]:

@@ -149,7 +149,7 @@ def _build_change(entry: DriftEntry) -> Change:
 
 
 def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
-    """Return notes on a planned write: unlisted changes, CLI templates, the save to startup, consents and blockers.
+    """Return notes on a planned write: unlisted changes, steps, CLI templates, the save to startup, consents and blockers.
 
     The list is empty if the status has no plan.
     """
@@ -160,6 +160,7 @@ def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
         return []
     if drift is not None and drift.total > len(drift.entries):
         notes.append(f"{drift.total - len(drift.entries)} more changes are not listed; {drift.total} in all")
+    notes += plan.notes or ()
     notes += [f"CLI template {block.name} is sent" for block in status.cli if block.state in ("Pending", "Failed")]
     if plan.saves_startup:
         notes.append(SAVE_NOTE)

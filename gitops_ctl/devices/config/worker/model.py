@@ -5,7 +5,7 @@ from typing import Final, Literal, NamedTuple
 
 import msgspec
 
-from gitops_ctl.api.cisco.iosxe_config_status import Phase, PlanBlocker
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_PLAN_NOTES, Phase, PlanBlocker
 from gitops_ctl.core.conditions import truncate
 
 Trigger = Literal["Change", "Drift", "SecretRotation", "Undo"]
@@ -107,3 +107,14 @@ def decode_record(text: str) -> WriteRecord:
 def build_blocker(reason: str, message: str) -> PlanBlocker:
     """Return a blocker whose message fits into status."""
     return PlanBlocker(reason=reason, message=truncate(message, limit=MAX_MESSAGE_LENGTH))
+
+
+def limit_notes(notes: list[str]) -> tuple[str, ...]:
+    """Return the notes of a plan so that they fit into status. If some are left out, the last one counts them."""
+    if len(notes) > MAX_PLAN_NOTES:
+        kept = notes[: MAX_PLAN_NOTES - 1]
+        notes = [
+            *kept,
+            f"{len(notes) - len(kept)} more notes on the steps of this write and their risks are not listed",
+        ]
+    return tuple(truncate(note, limit=MAX_MESSAGE_LENGTH) for note in notes)

@@ -26,7 +26,7 @@ from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.removals import list_done, list_due, render_removals
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
-from gitops_ctl.devices.config.worker.model import ConfigBlocked, build_blocker
+from gitops_ctl.devices.config.worker.model import ConfigBlocked, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues, list_secret_blockers
 from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
@@ -251,6 +251,7 @@ class ConfigPlanner:
             saves_startup=bool(is_written and self._store.spec.write_startup and self._profile.dialect.has_startup)
             or None,
             blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
+            notes=limit_notes([self.mask.redact_referenced(note) for note in plan.notes]) or None,
         )
 
     def _is_harmless(self, comparison: DeviceComparison) -> bool:
@@ -410,6 +411,7 @@ class ConfigPlanner:
                 *((ConfigReason.ENTRY_INCOMPLETE.value, text) for text in incomplete),
             ),
             resends=self._driver.list_resends(plan) if is_written else [],
+            notes=tuple(profile.dialect.describe_steps(plan)),
             pending_length=len(self._encode_ownership(plan.pending_ownership)) if plan.changes else 0,
             adopted=None if adopted == store.status.ownership else adopted,
         )

@@ -106,7 +106,8 @@ def a_full_config() -> dict[str, Any]:
         "earlierHistory": "1:",  # the client would merge a valid text into the history
         "cli": [{"name": "banner", "digest": DIGEST, "state": "Sent", "at": MOMENT}],
         "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"])
-        | {"harmless": True, "savesStartup": True, "blockers": [{"reason": "SecretMissing", "message": "create it"}]},
+        | {"harmless": True, "savesStartup": True, "blockers": [{"reason": "SecretMissing", "message": "create it"}]}
+        | {"notes": ["extended ACL EDGE is renumbered in 6 steps"]},
         "grant": {
             **verdict,
             **origin,

@@ -26,7 +26,11 @@ from gitops_ctl.devices.drivers.iosxe.config.port_channels.data import (
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import copy_to_members
 from gitops_ctl.devices.drivers.iosxe.config.port_import import complete_switchports
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import read_secret_setting
-from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import check_repeated_entries, describe_moves
+from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import (
+    check_repeated_entries,
+    describe_list_steps,
+    describe_moves,
+)
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
 from gitops_ctl.devices.drivers.iosxe.config.stopped_vlans import describe_stopped_vlans
@@ -80,6 +84,9 @@ class _IosXeDialect(Dialect):
         ownership = super().read_ownership(text)
         upgrade_record(ownership)
         return ownership
+
+    def describe_steps(self, plan: ConfigPlan) -> Iterator[str]:
+        return describe_list_steps(plan.edit)
 
     def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
         return [(trail, "interfaces") for trail in list_unmanaged_addresses(plan)]

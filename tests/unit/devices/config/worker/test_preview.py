@@ -45,7 +45,8 @@ def draw_data(rng, *, may_keep):
         return pick(f"$9$tulip-{name}", f"$9$tulip-{name}-2", *[KEPT_SECRET] * (may_keep and name != "guest"))
 
     def rule(sequence):
-        target = {"any": True, "port_type": "equal", "port": pick(22, 443)}
+        # IOS takes no entry twice, so each number has its own ports. test_renumbered_lists.py previews the other edits.
+        target = {"any": True, "port_type": "equal", "port": pick(22, 443) if sequence == 10 else pick(23, 8443)}
         ends = {"source": {"any": True}, "destination": target}
         return {"sequence": sequence, "action": pick("permit", "deny"), "protocol": "tcp", **ends, **keys(log=True)}
 
@@ -184,6 +185,7 @@ class Trial:
         await rig.wait_for_reason("InSync")
         assert (preview["phase"] == "InSync") == (rig.count_writes() == 0)
         assert plan.get("savesStartup", False) == ("save-config" in rig.switch.requests)
+        assert "notes" not in plan
         assert plan["counts"]["cli"] == len(rig.switch.cli_blocks) - blocks
         self.compare(preview["drift"]["entries"], before, self.read_device())
 

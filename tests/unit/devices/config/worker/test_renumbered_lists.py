@@ -1,17 +1,24 @@
 """The worker gives the entries of an ACL other numbers, on a switch that ignores an entry which it still has."""
 
+import re
+
 import pytest
 from lxml import etree
 
+from gitops_ctl.api.cisco.config_kinds import parse_config
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_PLAN_NOTES
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.config.explain.observation import read_observation
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.lists import EditedList
 from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.datastore import render_xml
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault
 from tests.support.devices.config.consents import apply_with_consents
 from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.sequenced_lists import build_list, read_entries
 from tests.support.devices.config.undo import undo, write
-from tests.support.devices.config.worker import run_with_worker
+from tests.support.devices.config.worker import DEVICE, run_with_worker
 from tests.unit.devices.config.worker.test_device_truth import BOTH_MODES, commit
 from tests.unit.devices.drivers.iosxe.config.test_sequenced_lists import (
     NO_SMB,
@@ -66,6 +73,56 @@ def test_two_entries_are_swapped_without_a_gap(tmp_path, mode):
         assert find_wrong_actions("extended", versions) == set()
 
     run_with_worker(tmp_path, scenario, capabilities=mode)
+
+
+def test_the_preview_of_a_list_that_was_reordered_by_hand_has_the_steps_that_enforcing_takes(tmp_path):
+    async def read_notes(rig):
+        return read_observation(parse_config(await rig.admin.get(f"{rig.configs}/{DEVICE}"))).notes
+
+    async def scenario(rig):
+        rig.switch.edit(build_xml(render_configuration(OLD), redact=False))
+        await rig.declare(NEW, driftPolicy="report")
+        (note,) = (await rig.wait_for_reason("DriftDetected"))["plan"]["notes"]
+        assert "EDGE" in note
+        assert note in await read_notes(rig)
+
+        versions = watch_ios(rig)
+        assert (await commit(rig, NEW))["phase"] == "InSync"
+        temporary = {number for version in versions for number in version} - {10, 20, 30}
+        assert list(map(int, re.findall(r"\d+", note)))[:2] == [len(versions) - 1, len(temporary)]
+        assert await read_notes(rig) == ()
+
+    run_with_worker(tmp_path, scenario)
+
+
+def build_lists(data, names):
+    (acl,) = data["access_lists"]["extended"]
+    return {"access_lists": {"extended": [acl | {"name": name} for name in names]}}
+
+
+def test_the_notes_that_do_not_fit_into_status_are_counted(tmp_path):
+    names = [f"EDGE-{index}" for index in range(MAX_PLAN_NOTES + 5)]
+
+    async def scenario(rig):
+        rig.switch.edit(build_xml(render_configuration(build_lists(OLD, names)), redact=False))
+        await rig.declare(build_lists(NEW, names), driftPolicy="report")
+        notes = (await rig.wait_for_reason("DriftDetected"))["plan"]["notes"]
+        assert (len(notes), notes[-1].split()[0]) == (MAX_PLAN_NOTES, "6")
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("name", ["tulip-list", "xq7"])
+def test_a_note_hides_a_name_that_comes_from_a_secret(tmp_path, name):
+    async def scenario(rig):
+        rig.switch.edit(build_xml(render_configuration(build_lists(OLD, [name])), redact=False))
+        await rig.store_secret(acl=name)
+        reference = {"pointer": "/access_lists/extended/0/name", "name": "passwords", "key": "acl"}
+        await rig.declare(build_lists(NEW, [SECRET_PLACEHOLDER]), driftPolicy="report", secretRefs=[reference])
+        (note,) = (await rig.wait_for_reason("DriftDetected"))["plan"]["notes"]
+        assert (REDACTED in note, name in note) == (True, False)
+
+    run_with_worker(tmp_path, scenario)
 
 
 def test_the_entry_of_the_worker_moves_without_cutting_its_session(tmp_path):

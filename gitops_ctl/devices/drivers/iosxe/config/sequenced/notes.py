@@ -1,4 +1,4 @@
-"""Tells from the data how the entries of a list will be moved, and which entries IOS would not take."""
+"""Tells how the entries of a list will be moved, and which entries IOS would not take."""
 
 from collections.abc import Iterator
 from typing import Final
@@ -9,6 +9,7 @@ from gitops_ctl.core.json_value import JsonObject, get_objects
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.bridge import Gap
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.lists import EditedList, list_edited_lists
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import DENY, PERMIT
+from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
@@ -32,7 +33,7 @@ _GAP_EFFECTS: Final = {
 
 
 def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile) -> Iterator[str]:
-    """Yield a note for each list in which entries get other numbers, and one for each risk that this has."""
+    """Yield the notes of `describe_list_steps` for an edit of the data, on a device that has exactly `before`."""
     keys = {path[0] for path, _, _ in _LISTS}
     changed = [key for key in sorted(keys) if key in before and key in after and before[key] != after[key]]
     if not changed:
@@ -43,7 +44,12 @@ def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile
         yield f"the steps for renumbered entries of {format_list(changed)}, if any, are not known: {error.message}"
         return
 
-    for found in list_edited_lists(plan_reverse(new, old, None)):
+    yield from describe_list_steps(plan_reverse(new, old, None))
+
+
+def describe_list_steps(edit: EditNode) -> Iterator[str]:
+    """Yield a note for each list that an edit changes in several steps, and one for each risk that this has."""
+    for found in list_edited_lists(edit):
         if found.needs_bridge:
             yield from _describe_list(found)
 
