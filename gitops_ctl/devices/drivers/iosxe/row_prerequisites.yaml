@@ -136,7 +136,7 @@ route_maps.entries.set.metric_(delay|loading|mtu|reliability):
 
 routing.static_routes.next_hops.*: *loopback
 routing.bgp.*.update_source_interface_id: {.update_source_interface_id: 10}
-(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/\w+(Ethernet|GigE): {interfaces.ethernets.type: $NODE, interfaces.ethernets.id: 10}
+(routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/\w*(Ethernet|GigE): {interfaces.ethernets.type: $NODE, interfaces.ethernets.id: 10}
 (routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/BDI: {interfaces.bdis.id: 10}
 (routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/Loopback: *loopback
 (routing.bgp.*.update_source_|nat.*_ports.)interface_id .*/Port-channel: {interfaces.port_channels.id: 10}
