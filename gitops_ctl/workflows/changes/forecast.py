@@ -24,6 +24,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
+from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.long_values import complete_texts
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
 from gitops_ctl.devices.config.explain.partial_entries import judge_partial_entries
@@ -250,7 +251,9 @@ def add_released_writes(
         waiting = read_observation(parse_config(live)) if is_enforced else None
         if waiting and waiting.changes:
             notes.append("the write that is waiting on this device is listed here")
-            notes += [SAVE_NOTE] if SAVE_NOTE in waiting.notes and SAVE_NOTE not in diff.notes else []
+            # Its other notes name what the write waits for, which this commit may end.
+            effects = (*(LiveConfig(live).plan.notes or ()), SAVE_NOTE)
+            notes += [note for note in waiting.notes if note in effects and note not in diff.notes]
             diff = replace(diff, pending=waiting)
         elif not live or (waiting and not waiting.is_empty):
             notes.append("a write may be waiting for this; see `gitops-ctl nac diff --observed`")

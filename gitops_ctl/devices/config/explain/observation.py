@@ -149,7 +149,7 @@ def _build_change(entry: DriftEntry) -> Change:
 
 
 def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
-    """Return notes on a planned write: unlisted changes, steps, CLI templates, the save to startup, consents and blockers.
+    """Return notes on a planned write: unlisted changes, steps, CLI templates, the save, consents and blockers.
 
     The list is empty if the status has no plan.
     """

@@ -49,9 +49,11 @@ def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile
 
 def describe_list_steps(edit: EditNode) -> Iterator[str]:
     """Yield a note for each list that an edit changes in several steps, and one for each risk that this has."""
-    for found in list_edited_lists(edit):
-        if found.needs_bridge:
-            yield from _describe_list(found)
+    stepwise = [found for found in list_edited_lists(edit) if found.needs_bridge]
+
+    # Status keeps only the first notes, so the lists without safe steps go first.
+    for found in sorted(stepwise, key=lambda found: not found.bridge.gaps):
+        yield from _describe_list(found)
 
 
 def _render(data: JsonObject, profile: DeviceProfile) -> ConfigNode:
