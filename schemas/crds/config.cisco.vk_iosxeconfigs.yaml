@@ -936,8 +936,8 @@ spec:
                       type: string
                     maxItems: 20
                     type: array
-                    description: What the write does on the way to its result, such as adding temporary entries to an ACL
-                      that it renumbers.
+                    description: Notes on the steps of the write, such as the temporary entries of a renumbered ACL, or entries
+                      that IOS ignores.
                 required:
                 - generation
                 - digest

@@ -131,7 +131,7 @@ class PublishedPlan(Model):
     blockers: Annotated[tuple[PlanBlocker, ...], Field(max_length=MAX_BLOCKERS)] | None = None
     """The first 10 things that keep this plan from being written, such as a missing Secret."""
     notes: Annotated[tuple[LongText, ...], Field(max_length=MAX_PLAN_NOTES)] | None = None
-    """What the write does on the way to its result, such as adding temporary entries to an ACL that it renumbers."""
+    """Notes on the steps of the write, such as the temporary entries of a renumbered ACL, or entries that IOS ignores."""
 
 
 class GrantedConsent(Model):

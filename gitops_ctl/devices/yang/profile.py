@@ -163,7 +163,7 @@ class Dialect:
         return []
 
     def describe_steps(self, plan: ConfigPlan) -> Iterable[str]:
-        """Hook for notes on what a write does that its result no longer shows, and on the risks. Default: none."""
+        """Hook for notes on the steps of a write, their risks, and those that the device will ignore. Default: none."""
         return ()
 
     # Validation. A `path` is dotted keys, and an empty text leaves the wording to the engine.

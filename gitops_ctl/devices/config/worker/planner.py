@@ -411,7 +411,8 @@ class ConfigPlanner:
                 *((ConfigReason.ENTRY_INCOMPLETE.value, text) for text in incomplete),
             ),
             resends=self._driver.list_resends(plan) if is_written else [],
-            notes=tuple(profile.dialect.describe_steps(plan)),
+            # The steps depend on the values, and a plan with an unread Secret has placeholders for some.
+            notes=() if self.unread_secrets else tuple(profile.dialect.describe_steps(plan)),
             pending_length=len(self._encode_ownership(plan.pending_ownership)) if plan.changes else 0,
             adopted=None if adopted == store.status.ownership else adopted,
         )

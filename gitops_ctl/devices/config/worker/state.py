@@ -27,7 +27,7 @@ class PlanSummary(msgspec.Struct, frozen=True, kw_only=True):
     Attributes:
         blockers: the reason and the message of what keeps the plan from being written.
         resends: what a write sends besides the changes.
-        notes: what a write does on the way to its result.
+        notes: on the steps of a write and their risks.
         pending_length: of the ownership record that is stored before a write.
         adopted: the ownership record of a device that needs no write; None if it needs one, or that is the stored one.
     """

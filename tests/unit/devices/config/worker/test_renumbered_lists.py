@@ -95,6 +95,21 @@ def test_the_preview_of_a_list_that_was_reordered_by_hand_has_the_steps_that_enf
     run_with_worker(tmp_path, scenario)
 
 
+def test_the_preview_names_the_entries_that_the_switch_has_under_numbers_of_its_own(tmp_path):
+    resequenced = build_list("extended", {100: REPLIES, 200: NO_SMB})
+
+    async def scenario(rig):
+        rig.switch.edit(build_xml(render_configuration(resequenced), redact=False))
+        await rig.declare(OLD, driftPolicy="report")
+        (note,) = (await rig.wait_for_reason("DriftDetected"))["plan"]["notes"]
+        assert re.findall(r"\d+", note) == ["10", "100", "20", "200"]
+
+        status = await commit(rig, build_list("extended", {100: REPLIES, 200: NO_SMB, 300: REST}))
+        assert (status["phase"], "notes" in status["plan"]) == ("InSync", False)
+
+    run_with_worker(tmp_path, scenario)
+
+
 def build_lists(data, names):
     (acl,) = data["access_lists"]["extended"]
     return {"access_lists": {"extended": [acl | {"name": name} for name in names]}}
@@ -121,6 +136,21 @@ def test_a_note_hides_a_name_that_comes_from_a_secret(tmp_path, name):
         await rig.declare(build_lists(NEW, [SECRET_PLACEHOLDER]), driftPolicy="report", secretRefs=[reference])
         (note,) = (await rig.wait_for_reason("DriftDetected"))["plan"]["notes"]
         assert (REDACTED in note, name in note) == (True, False)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_missing_secret_in_an_entry_is_reported_in_place_of_the_steps(tmp_path):
+    def build_prefixes(length):
+        entry = {"seq": 10, "action": "permit", "prefix": "10.0.0.0/8", "greater_equal": length}
+        return {"prefix_lists": [{"name": "SITES", "seqs": [entry]}]}
+
+    async def scenario(rig):
+        rig.switch.edit(build_xml(render_configuration(build_prefixes(24)), redact=False))
+        reference = {"pointer": "/prefix_lists/0/seqs/0/greater_equal", "name": "passwords", "key": "length"}
+        await rig.declare(build_prefixes(SECRET_PLACEHOLDER), driftPolicy="report", secretRefs=[reference])
+        plan = (await rig.wait_for(lambda status: "plan" in status))["plan"]
+        assert (plan["blockers"][0]["reason"], "notes" in plan) == ("SecretMissing", False)
 
     run_with_worker(tmp_path, scenario)
 

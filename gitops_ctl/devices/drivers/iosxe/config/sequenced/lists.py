@@ -76,6 +76,13 @@ class EditedList:
         """The commits that then give it its new entries."""
         return plan_steps(self.bridge.entries, self.new)
 
+    def find_repeats(self) -> dict[int, int]:
+        """Return the number of each written entry that repeats one which stays, with the number of that one."""
+        known = [entry for entry in self.new if entry.action and not entry.is_partly_known]
+        old = set(self.old)
+        staying = {entry.rule: entry.number for entry in known if entry in old}
+        return {entry.number: staying[entry.rule] for entry in known if entry not in old and entry.rule in staying}
+
     def _read(self, nodes: Iterable[ConfigNode]) -> list[ListEntry]:
         return sorted(map(self.syntax.read, nodes), key=_get_number)
 

@@ -56,6 +56,17 @@ def describe_list_steps(edit: EditNode) -> Iterator[str]:
         yield from _describe_list(found)
 
 
+def describe_ignored_entries(edit: EditNode) -> Iterator[str]:
+    """Yield a note for each list that already has entries of the edit under other numbers, which the edit leaves."""
+    for found in list_edited_lists(edit):
+        if repeats := found.find_repeats():
+            pairs = format_list([f"{new} as {old}" for new, old in repeats.items()])
+            yield (
+                f"the device has entries of {found.syntax.title} {found.name} under other numbers ({pairs}). "
+                "IOS ignores the new entries unless those are removed from it. Or use the device's numbers in the data"
+            )
+
+
 def _render(data: JsonObject, profile: DeviceProfile) -> ConfigNode:
     tree = render_configuration(data, profile)
     _drop_absent(tree)
