@@ -55,7 +55,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get
 W = TypeVar("W", Mode, Phase, Action, RequestResult, MachinePhase)
 
 _REASON_PREFIX: Final = re.compile(r"([A-Z][A-Za-z0-9]{1,62}): ")
-"""Where release 0db24f16 and earlier ones stored the reason of a refusal: at the start of its message."""
+"""Where release 0.1.0 stored the reason of a refusal: at the start of its message."""
 
 
 def parse_cluster(obj: JsonObject) -> Cluster:
