@@ -33,6 +33,7 @@ from tests.support.clusters.scheduling.kueue import (
     totals,
     workload,
 )
+from tests.support.runner.needs import prefers_newest
 from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.contract, pytest.mark.ci]
@@ -217,12 +218,18 @@ async def test_a_resource_that_no_group_covers_is_refused(harness: ContractHarne
     await harness.until_workload("memory", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
 
 
-async def test_a_queue_without_groups_admits_what_requests_nothing(harness: ContractHarness) -> None:
+async def test_a_queue_without_groups_admits_what_requests_nothing_in_the_oldest_kueue(
+    harness: ContractHarness, pytestconfig: pytest.Config
+) -> None:
+    """That is why the manager holds such a queue. Kueue 0.19 finds no topology for the Workload, and lets it wait."""
     await _queue(harness, {})
     await _submit(harness, "asks", cpu="1")
     await harness.until_workload("asks", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
     await _submit(harness, "modest")
-    await harness.until_workload("modest", _admitted)
+    if prefers_newest(pytestconfig):
+        await harness.until_workload("modest", lambda obj: reason(obj, "QuotaReserved") == "False/Pending")
+    else:
+        await harness.until_workload("modest", _admitted)
 
 
 async def test_a_plan_that_repeats_a_resource_is_stored_where_no_webhook_is(harness: ContractHarness) -> None:
