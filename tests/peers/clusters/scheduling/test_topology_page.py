@@ -71,6 +71,7 @@ def run(plane, wheel_programs, tmp_path):
     terminal = open_terminal(tmp_path, "racks", programs=wheel_programs, answers=YES)
     terminal.environment["PATH"] = f"{plane.kubectl.parent}:{terminal.environment['PATH']}"
     terminal.environment["KUBECONFIG"] = str(plane.kubeconfig)
+    terminal.environment.pop("GIT_SSL_CAINFO", None)  # it would override the user's .gitconfig
     for name in ("topology.conf", "job.yaml", "racks.csv"):
         (terminal.directory / name).write_text(FILES[name])
     return terminal.enter
