@@ -157,7 +157,10 @@ def _queue_text(queue: QueueChange) -> str:
     if queue.outcome is QueueOutcome.DRAIN:
         parts.append(f"in use: {format_list(queue.busy)}" if queue.busy else "the pool loses all its flavors")
         parts.append(f"{pluralize(queue.workloads, 'Workload')} reserved")
-        parts.append("consent is given" if queue.is_consented else f"consent: {ALLOW_DRAIN}: {queue.digest}")
+        if queue.lacks_consent:
+            parts.append(f"consent: {ALLOW_DRAIN}: {queue.digest}")
+        elif queue.is_consented:
+            parts.append("consent is given")
     if queue.is_migrating:
         parts.append("a drain is already running and would end in this plan")
     return "; ".join(part for part in parts if part)

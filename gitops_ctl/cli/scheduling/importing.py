@@ -207,7 +207,7 @@ def _require_consents(draft: _Draft) -> None:
     """End the command if a queue waits for a consent to evict, since an import never gives one."""
     files = {item.id.name: item.file for item in draft.files.list_documents("ClusterQueue")}
     for change in draft.expected.preview.drained:
-        if change.workloads and not change.is_consented and change.queue in files:
+        if change.workloads and change.lacks_consent and change.queue in files:
             command = shlex.join(["gitops-ctl", "consent", "drain", change.digest, files[change.queue]])
             raise BlockedError(
                 f"the commit is applied, but the queue {change.queue} still has jobs on its old flavors",

@@ -79,6 +79,11 @@ class QueueChange:
     is_migrating: bool = False
     refusal: PlanRejection | None = None
 
+    @property
+    def lacks_consent(self) -> bool:
+        """True for a drain that has no consent. One that is running has used its consent up, and needs no other."""
+        return self.outcome is QueueOutcome.DRAIN and not (self.is_consented or self.is_migrating)
+
 
 @dataclass(frozen=True, slots=True)
 class SchedulingPreview:

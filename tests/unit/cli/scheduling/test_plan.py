@@ -2,12 +2,14 @@
 
 import json
 import subprocess
+from copy import deepcopy
 from pathlib import Path
 
 import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
+from gitops_ctl.clusters.scheduling.queues.model import PHASE, USED_CONSENT
 from tests.support.clusters.scheduling.objects import (
     RACK,
     RACKED,
@@ -99,6 +101,16 @@ def test_a_consent_in_the_document_is_seen(tmp_path, capsys):
     Path("hall.yaml").write_text(yaml.safe_dump_all((source(REGION, ZONE, RACK, live=False), agreed)))
     assert run(["plan", "topology", *given(tmp_path)]) == 2
     assert "consent is given" in capsys.readouterr().out
+
+
+def test_a_running_drain_asks_for_no_second_consent(tmp_path, capsys):
+    committed()
+    (queue,) = deepcopy(LIVE["queues"])
+    queue["metadata"].setdefault("annotations", {}).update({PHASE: "draining", USED_CONSENT: "sha256:" + "a" * 64})
+
+    assert run(["plan", "topology", *given(tmp_path, queues=[queue])]) == 2
+    (row,) = (line for line in capsys.readouterr().out.splitlines() if line.startswith("ClusterQueue"))
+    assert (row.split()[2], "sha256:" in row) == ("drain", False)
 
 
 def test_json_has_all_of_it(tmp_path, capsys):
