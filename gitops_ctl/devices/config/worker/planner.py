@@ -251,7 +251,7 @@ class ConfigPlanner:
             saves_startup=bool(is_written and self._store.spec.write_startup and self._profile.dialect.has_startup)
             or None,
             blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
-            notes=limit_notes([self.mask.redact_referenced(note) for note in plan.notes]) or None,
+            notes=plan.notes or None,
         )
 
     def _is_harmless(self, comparison: DeviceComparison) -> bool:
@@ -391,6 +391,9 @@ class ConfigPlanner:
         incomplete = [describe_losses(plan.losses)] if plan.losses else []
         is_written = not all(change.is_unchanged_type for change in plan.changes)
 
+        # The steps depend on the values, and a plan with an unread Secret has placeholders for some.
+        notes = () if self.unread_secrets else profile.dialect.describe_steps(plan)
+
         adopted = None
         if not is_written:
             settled = settle_ownership(plan, plan.observed)
@@ -411,8 +414,7 @@ class ConfigPlanner:
                 *((ConfigReason.ENTRY_INCOMPLETE.value, text) for text in incomplete),
             ),
             resends=self._driver.list_resends(plan) if is_written else [],
-            # The steps depend on the values, and a plan with an unread Secret has placeholders for some.
-            notes=() if self.unread_secrets else tuple(profile.dialect.describe_steps(plan)),
+            notes=limit_notes([self.mask.redact_referenced(note) for note in notes]),
             pending_length=len(self._encode_ownership(plan.pending_ownership)) if plan.changes else 0,
             adopted=None if adopted == store.status.ownership else adopted,
         )

@@ -28,8 +28,7 @@ from gitops_ctl.devices.drivers.iosxe.config.port_import import complete_switchp
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import read_secret_setting
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import (
     check_repeated_entries,
-    describe_ignored_entries,
-    describe_list_steps,
+    describe_list_writes,
     describe_moves,
 )
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
@@ -87,8 +86,7 @@ class _IosXeDialect(Dialect):
         return ownership
 
     def describe_steps(self, plan: ConfigPlan) -> Iterator[str]:
-        yield from describe_ignored_entries(plan.edit)
-        yield from describe_list_steps(plan.edit)
+        return describe_list_writes(plan.edit)
 
     def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
         return [(trail, "interfaces") for trail in list_unmanaged_addresses(plan)]

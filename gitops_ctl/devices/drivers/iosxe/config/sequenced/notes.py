@@ -1,6 +1,6 @@
 """Tells how the entries of a list will be moved, and which entries IOS would not take."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -33,7 +33,7 @@ _GAP_EFFECTS: Final = {
 
 
 def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile) -> Iterator[str]:
-    """Yield the notes of `describe_list_steps` for an edit of the data, on a device that has exactly `before`."""
+    """Yield notes on the steps that an edit of the data takes, on a device that has exactly `before`."""
     keys = {path[0] for path, _, _ in _LISTS}
     changed = [key for key in sorted(keys) if key in before and key in after and before[key] != after[key]]
     if not changed:
@@ -44,21 +44,28 @@ def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile
         yield f"the steps for renumbered entries of {format_list(changed)}, if any, are not known: {error.message}"
         return
 
-    yield from describe_list_steps(plan_reverse(new, old, None))
+    yield from _describe_steps(list_edited_lists(plan_reverse(new, old, None)))
 
 
-def describe_list_steps(edit: EditNode) -> Iterator[str]:
+def describe_list_writes(edit: EditNode) -> Iterator[str]:
+    """Yield notes on the lists in the edit of a device: the entries that IOS will ignore, and the steps."""
+    edited = list(list_edited_lists(edit))
+    yield from _describe_ignored_entries(edited)
+    yield from _describe_steps(edited)
+
+
+def _describe_steps(edited: Iterable[EditedList]) -> Iterator[str]:
     """Yield a note for each list that an edit changes in several steps, and one for each risk that this has."""
-    stepwise = [found for found in list_edited_lists(edit) if found.needs_bridge]
+    stepwise = [found for found in edited if found.needs_bridge]
 
     # Status keeps only the first notes, so the lists without safe steps go first.
     for found in sorted(stepwise, key=lambda found: not found.bridge.gaps):
         yield from _describe_list(found)
 
 
-def describe_ignored_entries(edit: EditNode) -> Iterator[str]:
+def _describe_ignored_entries(edited: Iterable[EditedList]) -> Iterator[str]:
     """Yield a note for each list that already has entries of the edit under other numbers, which the edit leaves."""
-    for found in list_edited_lists(edit):
+    for found in edited:
         if repeats := found.find_repeats():
             pairs = format_list([f"{new} as {old}" for new, old in repeats.items()])
             yield (
