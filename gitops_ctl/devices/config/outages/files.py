@@ -13,7 +13,6 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.core.repository.tree_entries import FILE, TreeEntry
 from gitops_ctl.devices.config.declared_cables import read_graph_text, read_identities
-from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.consequences.switch import Switch, may_worsen
 from gitops_ctl.documents.loader import Document
@@ -184,5 +183,8 @@ def _summarize_config(document: Document) -> ConfigSummary:
 
 
 def _read_switch(obj: JsonObject, configuration: JsonObject) -> Switch | None:
+    # A manager without device configurations should not pay for the YANG engine, which this import loads.
+    from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver  # noqa: PLC0415
+
     driver = get_driver_name(obj)
     return None if describe_unusable_driver(driver) else build_profile(driver).dialect.read_switch(configuration)
