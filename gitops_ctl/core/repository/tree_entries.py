@@ -68,10 +68,12 @@ def scan_tree(object_id: str, data: bytes) -> tuple[RawEntry, ...]:
     Raises:
         Refused: MALFORMED_OBJECT.
     """
-    entries = tuple(_ENTRIES.findall(data))
-    if not entries and not data:
+    if not data:
         return ()
-    modes, names, _ = zip(*entries, strict=True) if entries else ((), (), ())
+    entries = tuple(_ENTRIES.findall(data))
+    if not entries:
+        raise _malformed_error(object_id, _describe_defect(data))
+    modes, names, _ = zip(*entries, strict=True)
     joined = b"\0".join(names)
     # Add up the mode, space, name, NUL and ID of all entries. A shortfall means the pattern skipped bytes.
     if len(joined) + len(b"".join(modes)) + len(entries) * 21 + 1 != len(data):

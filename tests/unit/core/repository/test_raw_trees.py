@@ -98,6 +98,13 @@ def test_a_truncated_tree_is_rejected():
         parse_tree(compute_object_id("tree", data), data)
 
 
+@pytest.mark.parametrize("data", [b"t", b"\0", b"100644"])
+def test_bytes_without_an_entry_are_not_an_empty_tree(data):
+    with pytest.raises(Refused) as caught:
+        parse_tree(compute_object_id("tree", data), data)
+    assert caught.value.code is ErrorCode.MALFORMED_OBJECT
+
+
 def test_names_that_are_not_text_are_shown_with_escapes():
     names = [entry.name for entry in entries_of((FILE, b"a\x1bb", BLOB), (FILE, b"\xff", BLOB))]
     assert names == ["a\\x1bb", "\\xff"]
