@@ -75,7 +75,7 @@ def parse_encrypted_file(path: str, data: bytes) -> EncryptedFile | None:
         if f"\n{DOTENV_PREFIX}mac={MARKER}" in text:
             return _parse_dotenv(path, text)
         is_json = text.lstrip().startswith("{")
-        documents = [json.loads(text)] if is_json else list(_parse_yaml(text))
+        documents = [_parse_json(text)] if is_json else list(_parse_yaml(text))
     except (ValueError, RecursionError, yaml.YAMLError):
         return None
     if not documents or not all(isinstance(document, dict) for document in documents) or not is_encrypted(documents[0]):
@@ -83,6 +83,13 @@ def parse_encrypted_file(path: str, data: bytes) -> EncryptedFile | None:
     contents = tuple({key: value for key, value in document.items() if key != "sops"} for document in documents)
     is_binary = is_json and contents[0].keys() == {"data"} and isinstance(contents[0]["data"], str)
     return EncryptedFile(path, "binary" if is_binary else "json" if is_json else "yaml", contents, documents[0]["sops"])
+
+
+def _parse_json(text: str) -> Any:
+    """Parse JSON. Raise ValueError for an escape of half a surrogate pair, which is no text and which SOPS never writes."""
+    document = json.loads(text)
+    json.dumps(document, ensure_ascii=False).encode()
+    return document
 
 
 def _parse_yaml(text: str) -> Iterator[Any]:

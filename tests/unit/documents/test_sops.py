@@ -6,8 +6,11 @@ import json
 import pytest
 import yaml
 
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.sops.decryption import decrypt_file, parse_identities
 from gitops_ctl.documents.sops.encrypted_file import DecryptionError, parse_encrypted_file
+from gitops_ctl.documents.sops.marking import mark_document
 from gitops_ctl.documents.sops.secret import list_encrypted_values
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 
@@ -110,6 +113,15 @@ def test_a_dropped_document_is_refused(encrypted):
 )
 def test_other_content_is_no_sops_file(data):
     assert parse_encrypted_file("a", data) is None
+
+
+@pytest.mark.parametrize("key", ["enc", "recipient", "lastmodified"])
+def test_json_with_half_a_surrogate_pair_is_refused_as_encrypted(key):
+    text = KEY.encrypt('{"a": "x"}', kind="json").replace(f'"{key}": "', f'"{key}": "\\ud800')
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}, "stringData": {"file": text}}
+    (document,) = load(json.dumps(secret).encode(), file="a.json").documents
+
+    assert mark_document(document, []).code is ErrorCode.ENCRYPTED
 
 
 def test_each_value_of_a_secret_is_traced_to_its_file(encrypted):
