@@ -149,9 +149,10 @@ async def deploy_a_model_that_is_not_enabled(managed: Managed) -> None:
 
     async def list_reasons() -> set[str]:
         live: Any = await managed.admin.get(path)
-        return {item["reason"] for item in live.get("status", {}).get("conditions", ())}
+        status = live.get("status", {})
+        return {item["reason"] for item in status.get("conditions", ())} if "verdict" in status else set()
 
-    assert await until(list_reasons, what="the ModelDeployment has a status") == {"NamespaceNotEnabled"}
+    assert await until(list_reasons, what="the ModelDeployment has a verdict") == {"NamespaceNotEnabled"}
     await managed.admin.delete(path)
 
 

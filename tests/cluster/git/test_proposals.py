@@ -28,7 +28,7 @@ async def lab(control_plane: Any, kube_admin: KubeClient, namespace: str, tmp_pa
         yield await stack.enter_async_context(tenant(kube_admin, manager, namespace, tmp_path, key=key))
 
 
-async def test_a_person_sees_phase_number_and_reason_and_asks_again_on_the_command_line(
+async def test_a_person_sees_phase_and_number_and_asks_again_on_the_command_line(
     lab: Tenant, control_plane: Any
 ):
     await lab.ask()
@@ -45,8 +45,9 @@ async def test_a_person_sees_phase_number_and_reason_and_asks_again_on_the_comma
         await asyncio.to_thread(subprocess.run, command, capture_output=True, text=True, check=True, timeout=30)
     ).stdout
     header, row = shown.splitlines()
-    assert header.split() == ["NAME", "PHASE", "NUMBER", "REASON", "PURPOSE", "AGE"]
-    assert row.split()[:5] == ["site-1-cni", "Open", "1", "Open", "cni/site-1/replaced"]
+    assert header.split() == ["NAME", "READY", "REASON", "PHASE", "NUMBER", "PURPOSE", "AGE"]
+    # READY and REASON are the verdict, which another controller stores.
+    assert row.split()[:4] == ["site-1-cni", "Open", "1", "cni/site-1/replaced"]
     lab.forge.closed_by_person(1)
     lab.wake()
     await lab.until_reason("DeclinedByHuman")

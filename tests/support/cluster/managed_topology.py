@@ -72,12 +72,15 @@ async def schedule_and_retire(managed: Managed) -> None:
     await until(lambda: _is_planned(managed, 1), what="the queue has its plan", timeout_s=_WITHIN_S)
     await until(lambda: _has_gone(managed, first), what="the first profile is retired", timeout_s=_WITHIN_S)
     await until(lambda: _has_capacity(managed, "16"), what="the flavor counts both Nodes", timeout_s=_WITHIN_S)
+    await _report_usage(managed)
     await admin.delete(f"{NODES}/n2")
     await until(lambda: _has_capacity(managed, "8"), what="the flavor counts one Node", timeout_s=_WITHIN_S)
     await _make_inventory(managed, ("rack-c",))  # the NodeFeature that stays has another value, the other one goes
     await _until_features(managed, {"rack-c"})
     await admin.delete(f"{SOURCES}/hall-7")
     await _until_features(managed, set())
+    await _project(managed, "n1", None)
+    await _until_workloads_listed(managed)
 
 
 async def _make_inventory(managed: Managed, racks: tuple[str, ...]) -> None:
@@ -132,9 +135,29 @@ def _queue() -> dict[str, Any]:
     }
 
 
-async def _project(managed: Managed, node: str, rack: str) -> None:
+async def _project(managed: Managed, node: str, rack: str | None) -> None:
     """What nfd-master does."""
     await managed.admin.patch_merge(f"{NODES}/{node}", {"metadata": {"labels": {LEVEL: rack}}}, manager="nfd-master")
+
+
+async def _report_usage(managed: Managed) -> None:
+    """What Kueue does when a job starts."""
+    path = f"{KUEUE}/clusterqueues/pool"
+    queue: Any = await managed.admin.get(path)
+    (group,) = queue["spec"]["resourceGroups"]
+    resources = [{"name": group["coveredResources"][0], "total": "1"}]
+    usage: Any = [{"name": flavor["name"], "resources": resources} for flavor in group["flavors"]]
+    status: Any = {"flavorsReservation": usage, "flavorsUsage": usage}
+    await managed.admin.patch_merge(f"{path}/status", {"status": status}, manager="kueue")
+
+
+async def _until_workloads_listed(managed: Managed) -> None:
+    """The manager asks whether a Node that is to leave a flavor in use is idle."""
+
+    def is_listed() -> bool:
+        return any(event["requestURI"].startswith(f"{KUEUE}/workloads") for event in managed.entries())
+
+    await until(is_listed, what="the Workloads are listed", timeout_s=_WITHIN_S)
 
 
 async def _until_features(managed: Managed, racks: set[str]) -> None:

@@ -51,6 +51,11 @@ FIXED: tuple[tuple[Any, dict[str, Any], dict[str, Any]], ...] = (
     (an_operation, {"sourceCommit": "90ce" * 10}, {"kind": "cni"}),
     (partial(an_operation, kind="config", machineConfig=PATCHES), {"machineConfig": {"rerun": 1}}, {"kind": "config"}),
     (
+        partial(an_operation, kind="config", machineConfig=PATCHES, machines=["w-1"]),
+        {"machines": ["w-1", "w-2"]},
+        {"machines": ["w-1"]},
+    ),
+    (
         partial(an_operation, kind="kubernetes", kubernetes={"version": "1.37.1"}),
         {"kubernetes": {"version": "1.37.2"}},
         {"kind": "kubernetes"},
