@@ -2,6 +2,8 @@
 
 The reference is one switch at a time, as releases without `devicesAtOnce` work. It is scaled from the fastest write of
 the run, from its edit to its save. That leaves out the time between two writes, so it is less than they would need.
+
+A campus of 200 has two cores, ten distribution pairs and 178 access switches. `devicesAtOnce` is 25 %.
 """
 
 from collections.abc import Iterable, Sequence

@@ -1,4 +1,7 @@
-"""Benchmark `gitops-ctl check` on a large checkout, and the startup of the command line."""
+"""Benchmark `gitops-ctl check` on a large checkout, and the startup of the command line.
+
+Each run is a whole process without a cluster. The reference for `check` is PyYAML's C loader on the same files.
+"""
 
 import os
 import shutil

@@ -4,6 +4,8 @@ The reference sends the same bytes with the same field manager, 32 at a time, an
 round: as the administrator, and impersonating the Sync's ServiceAccount as the manager must. The three runs alternate,
 and each starts without objects. The reference asks for strict field validation, as kubectl does; the manager does not,
 because in an apply that only finds duplicate keys.
+
+The manager also watches what it applies, which the reference does not.
 """
 
 import asyncio

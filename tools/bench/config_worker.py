@@ -3,6 +3,8 @@
 The worker is the product's own process on a real API server. The manager creates Leases and rights and is then stopped,
 so that the benchmark can grant every device at once. The switches are simulators behind SSH in this process,
 in equal shares of every supported release.
+
+The check is one on request that follows a write, so it also reads the serial number and the state of the network.
 """
 
 import time

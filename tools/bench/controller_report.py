@@ -2,6 +2,8 @@
 
 The worker is the product's own process on a real API server, started from the Deployment that the manager wrote. The
 duration is the worker's own metric for a whole reconcile. The simulator runs in this process.
+
+All sites are in sync. The worker reads four pages at a time, without the rate limit, and the loop one at a time.
 """
 
 import asyncio

@@ -7,6 +7,8 @@ configuration. Each object has a full history, the Sync has no `devicesAtOnce`, 
 writes at once as a policy can. After the push, the GitSource is asked to fetch, as a webhook would do. Requests and CPU
 are counted until the product is idle again. That is after the last save, when each grant is `Completed` and the
 resolved files are checked. Each round is a further change on the same server.
+
+A switch has 48 ports and 50 VLANs. The index of the search is built later, and is not counted.
 """
 
 import argparse

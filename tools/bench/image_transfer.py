@@ -2,6 +2,9 @@
 
 The server writes to /dev/null, so that no disk slows both down alike. Each upload of ours runs in a new process, whose
 peak memory is then that of one transfer.
+
+The time runs from the login to the server's confirmation. Ours computes the SHA-256 as it sends, which `scp -O` does
+not. The worker's check of its own copy, before it connects, is not counted.
 """
 
 import asyncio

@@ -1,4 +1,8 @@
-"""Benchmark one source with many Syncs, and the manager with nothing at all."""
+"""Benchmark one source with many Syncs, and the manager with nothing at all.
+
+Each Sync has ten ConfigMaps. A change costs the manager's CPU, including the fetch, until it is idle again. The memory
+of an empty manager is the resident memory of the leader.
+"""
 
 import asyncio
 import time

@@ -1,4 +1,8 @@
-"""Network as Code: resolving and planning one large device, and resolving a fleet in one command."""
+"""Network as Code: resolving and planning one large device, and resolving a fleet in one command.
+
+The large device has a templated ACL, VLANs and ports, and is measured from reading its data to building the edit. Each
+device of the fleet has 48 ports and its own data file, and each command is a whole process without a cluster.
+"""
 
 import os
 import resource

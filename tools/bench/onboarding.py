@@ -1,6 +1,9 @@
 """Onboarding simulated switches up to the signed commit, beside a bare parallel ncclient read and `nac resolve`.
 
 The switches are served by this process. Each side is a new process, and its time includes its start.
+
+`onboard` does not start the system here. The reference reads 32 switches at a time. `onboard` also converts the
+configurations, and opens two more connections to each switch: for the host key, and for `show running-config`.
 """
 
 import json

@@ -1,4 +1,8 @@
-"""Benchmark rendering: what a commit renders among many Syncs, and one render against the bare program."""
+"""Benchmark rendering: what a commit renders among many Syncs, and one render against the bare program.
+
+A render runs from opening the repository until the objects are parsed. An overlay has four objects, a patch and a
+generator.
+"""
 
 import subprocess
 import time

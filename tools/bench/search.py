@@ -1,4 +1,8 @@
-"""`search` over the history of many access switches, each with its own ports, VLANs, descriptions and ACL entries."""
+"""`search` over the history of many access switches, each with its own ports, VLANs, descriptions and ACL entries.
+
+The switches have 24 to 96 ports. The figures are CPU times: of the first search, which builds the index, and of later
+ones. The reference is an earlier release, so the clone needs the whole Git history.
+"""
 
 import json
 import os

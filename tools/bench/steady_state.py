@@ -1,4 +1,9 @@
-"""Benchmark a large Sync when little changes: forced reconcile, idle, drift and pushes."""
+"""Benchmark a large Sync when little changes: forced reconcile, idle, drift and pushes.
+
+A forced reconcile counts until one second after the status answers; its reference reads each object once. Drift runs
+from an edit until the value is back; its reference is one client that edits and repairs. A changed file runs from
+`git push` and a webhook until the value is live; its reference is a push, a fetch and a dry-run apply.
+"""
 
 import asyncio
 import hashlib

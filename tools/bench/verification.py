@@ -2,6 +2,8 @@
 
 The measured process is `python -m tools.bench.verification REPO ROOT DIGEST TIP`. It also authorizes each commit's
 paths and verbs under its parent's policy. Git starts gpg or ssh-keygen for each commit.
+
+Ours is a fresh process, until the tip is accepted. Git reads only the newest 500 commits, and its time is scaled.
 """
 
 import json
