@@ -56,7 +56,9 @@ class NetconfFramer:
 
     def _read_delimited(self) -> bytes | None:
         index = self._pending.find(END_OF_MESSAGE, max(0, self._searched - len(END_OF_MESSAGE)))
-        if max(index, len(self._pending) - len(END_OF_MESSAGE)) > self._max_bytes:
+        # What follows the end mark belongs to the next message.
+        size = index if index >= 0 else len(self._pending) - len(END_OF_MESSAGE)
+        if size > self._max_bytes:
             raise FramingError(f"a message of more than {self._max_bytes} bytes")
         if index < 0:
             self._searched = len(self._pending)

@@ -91,6 +91,10 @@ def test_a_message_of_just_the_limit_passes():
     assert NetconfFramer(max_bytes=1000).feed(b"x" * 1000 + b"]]>]]>") == ("x" * 1000,)
 
 
+def test_the_limit_is_for_each_message_and_not_for_those_that_arrive_together():
+    assert NetconfFramer(max_bytes=1000).feed((b"x" * 600 + b"]]>]]>") * 2) == ("x" * 600,) * 2
+
+
 @pytest.mark.parametrize("text", ['<!DOCTYPE a [<!ENTITY b SYSTEM "file:///etc/passwd">]><a>&b;</a>', "  <!DOCTYPE a>"])
 def test_a_document_type_ends_the_session(text):
     with pytest.raises(FramingError, match="document type"):
