@@ -28,9 +28,7 @@ async def lab(control_plane: Any, kube_admin: KubeClient, namespace: str, tmp_pa
         yield await stack.enter_async_context(tenant(kube_admin, manager, namespace, tmp_path, key=key))
 
 
-async def test_a_person_sees_phase_and_number_and_asks_again_on_the_command_line(
-    lab: Tenant, control_plane: Any
-):
+async def test_a_person_sees_phase_and_number_and_asks_again_on_the_command_line(lab: Tenant, control_plane: Any):
     await lab.ask()
     await lab.until_reason("Open")
     command = [

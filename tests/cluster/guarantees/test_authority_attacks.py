@@ -274,10 +274,9 @@ async def test_a_rewound_branch_moves_nothing_and_repair_goes_on(authorization: 
     await authorization.harness.until_applied(last)
     authorization.reset(older)
     other = authorization.harness.push({"site/config/a.yaml": config_map("a", "other")}, by=AUTHOR)
-    ready = await authorization.harness.until_reason("HistoryRewritten")
+    # A poll between the reset and the push refuses the older commit first.
+    ready = await authorization.refused("HistoryRewritten", commit=other, last=last)
     assert f"commit: {other}, policyDigest: sha256:" in ready["message"]
-    assert await authorization.harness.accepted() == last
-    await authorization.others_go_on()
     assert await authorization.harness.config_map("a") == "1"
     await authorization.harness.set_config_map("a", "by hand")
     await authorization.harness.request("site")

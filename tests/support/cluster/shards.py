@@ -8,14 +8,20 @@ import math
 import os
 import re
 import shutil
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from contextlib import AsyncExitStack, aclosing, asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, PRODUCT_MANAGER, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import (
+    ANNOTATION_REQUESTED_AT,
+    API_VERSION,
+    FIELD_MANAGER_VERDICT,
+    PRODUCT_MANAGER,
+    SYSTEM_NAMESPACE,
+)
 from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease
 from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.conditions import is_true
@@ -177,30 +183,34 @@ class ShardedSite:
         return sorted(writes, key=get_received_s)
 
     def list_tenures(self) -> dict[int, list[tuple[float, float, str]]]:
-        """Return the start, end and holder of each period of a shard Lease, on the API server's clock.
+        return {shard: self.list_lease_tenures(format_shard_lease(shard)) for shard in range(self.shards)}
+
+    def list_lease_tenures(self, name: str) -> list[tuple[float, float, str]]:
+        """Return the start, end and holder of each period of a Lease, on the API server's clock.
 
         The audit log has no bodies. The writes of a Lease are conditional, so the nth that succeeded made its nth version.
         """
-        written: dict[str, list[Any]] = defaultdict(list)
-        for entry in self.list_writes("leases"):
-            if entry["responseStatus"]["code"] < 300:
-                written[entry["objectRef"]["name"]].append(entry)
-        tenures = {}
-        for shard in range(self.shards):
-            name = format_shard_lease(shard)
-            holders = [parse_holder(obj) for _, obj in self.leases.events if obj["metadata"]["name"] == name]
-            changes = [(0.0, "")]
-            for entry, holder in zip(written[name], holders, strict=True):
-                if holder != changes[-1][1]:
-                    assert get_mark(entry) == (holder or changes[-1][1]), "a replica acquires and releases for itself"
-                    changes.append((get_received_s(entry), holder))
-            ends = [*(start_s for start_s, _ in changes[1:]), math.inf]
-            tenures[shard] = [(start_s, end_s, holder) for (start_s, holder), end_s in zip(changes, ends, strict=True)]
-        return tenures
+        written = [
+            entry
+            for entry in self.list_writes("leases")
+            if entry["objectRef"]["name"] == name and entry["responseStatus"]["code"] < 300
+        ]
+        holders = [parse_holder(obj) for _, obj in self.leases.events if obj["metadata"]["name"] == name]
+        changes = [(0.0, "")]
+        for entry, holder in zip(written, holders, strict=True):
+            if holder != changes[-1][1]:
+                assert get_mark(entry) == (holder or changes[-1][1]), "a replica acquires and releases for itself"
+                changes.append((get_received_s(entry), holder))
+        ends = [*(start_s for start_s, _ in changes[1:]), math.inf]
+        return [(start_s, end_s, holder) for (start_s, holder), end_s in zip(changes, ends, strict=True)]
 
     def check_writers(self) -> Counter[str]:
-        """Assert that each write for a source began and ended while its sender held the shard. Count them by sender."""
-        tenures, counts = self.list_tenures(), Counter[str]()
+        """Assert that each write for a source began and ended while its sender held the shard. Count them by sender.
+
+        A verdict needs the fleet Lease instead, and is not counted.
+        """
+        by_shard, counts = self.list_tenures(), Counter[str]()
+        of_fleet = self.list_lease_tenures(FLEET_LEASE)
         for entry in self.list_writes():
             target = entry["objectRef"]
             if target.get("namespace") != self.namespace or target["resource"] == "events":
@@ -208,11 +218,14 @@ class ShardedSite:
             # The tenant's own source is `network`, with the Sync `site` and the ConfigMap `base`.
             source = match[0] if (match := re.match(r"s\d{3}", target["name"])) else "network"
             began_s, ended_s = get_received_s(entry), datetime.fromisoformat(entry["stageTimestamp"]).timestamp()
-            holders = [holder for start, end, holder in tenures[self.get_shard(source)] if start < began_s < end]
-            after = [start for start, _, holder in tenures[self.get_shard(source)] if holder and start > began_s]
-            assert holders == [get_mark(entry)], (entry["verb"], entry["requestURI"], tenures[self.get_shard(source)])
+            is_verdict = f"fieldManager={FIELD_MANAGER_VERDICT}" in entry["requestURI"]
+            tenures = of_fleet if is_verdict else by_shard[self.get_shard(source)]
+            holders = [holder for start, end, holder in tenures if start < began_s < end]
+            after = [start for start, _, holder in tenures if holder and start > began_s]
+            assert holders == [get_mark(entry)], (entry["verb"], entry["requestURI"], tenures)
             assert ended_s < min(after, default=math.inf), (entry["verb"], entry["requestURI"])
-            counts[get_mark(entry)] += 1
+            if not is_verdict:
+                counts[get_mark(entry)] += 1
         return counts
 
 
