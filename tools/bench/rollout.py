@@ -1,4 +1,8 @@
-"""Benchmark rollouts in a large fleet: planning, the ledger, the manager and the workers."""
+"""Benchmark rollouts in a large fleet: planning, the ledger, the manager and the workers.
+
+Planning and the ledger run without sockets; see `planning`. The largest idle fleet is on the in-memory API server, and
+a tenth of it on the real one. Both have fake workers that write heartbeats and Leases.
+"""
 
 import asyncio
 import json

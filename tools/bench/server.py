@@ -1,6 +1,8 @@
 """The idle server with onboarded switches: the memory and CPU of all its processes, and the time of a start.
 
 The switches are served by this process and are not counted.
+
+The CPU is measured for five minutes from 75 s after `onboard`, so that each switch is compared with Git once.
 """
 
 import os
