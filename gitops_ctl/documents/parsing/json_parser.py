@@ -55,7 +55,7 @@ def parse_json(text: bytes, *, limits: ParseLimits) -> ParsedDocument:
         )
         _require_depth(value, limits.depth)
         if b"\\ud" in text.lower():
-            _require_unicode(value)
+            require_unicode(value)
     except json.JSONDecodeError as error:
         message = f"not JSON: {error.msg}"
         return ParsedDocument(
@@ -90,7 +90,8 @@ def _reject_constant(text: str) -> float:
     raise NotJsonError(f"{text} is not a JSON number")
 
 
-def _require_unicode(value: JsonValue) -> None:
+def require_unicode(value: JsonValue) -> None:
+    """Raise ValueError if a string has half a surrogate pair, which JSON can escape but UTF-8 cannot hold."""
     try:
         json.dumps(value, ensure_ascii=False).encode()
     except UnicodeEncodeError as error:

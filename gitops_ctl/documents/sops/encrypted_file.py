@@ -12,6 +12,7 @@ import yaml
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.parsing.json_parser import require_unicode
 from gitops_ctl.documents.parsing.scalars import NotJsonError, parse_plain_scalar
 from gitops_ctl.documents.parsing.yaml_parser import BoundedComposer
 from gitops_ctl.documents.shape import is_encrypted
@@ -86,9 +87,9 @@ def parse_encrypted_file(path: str, data: bytes) -> EncryptedFile | None:
 
 
 def _parse_json(text: str) -> Any:
-    """Parse JSON. Raise ValueError for an escape of half a surrogate pair, which is no text and which SOPS never writes."""
+    """Parse JSON. Unlike the loader, this keeps nulls: they are part of a decrypted file."""
     document = json.loads(text)
-    json.dumps(document, ensure_ascii=False).encode()
+    require_unicode(document)
     return document
 
 
