@@ -183,17 +183,16 @@ class ShardedSite:
         return sorted(writes, key=get_received_s)
 
     def list_tenures(self) -> dict[int, list[tuple[float, float, str]]]:
-        return {shard: self.list_lease_tenures(format_shard_lease(shard)) for shard in range(self.shards)}
+        writes = self.list_writes("leases")
+        return {shard: self._list_lease_tenures(format_shard_lease(shard), writes) for shard in range(self.shards)}
 
-    def list_lease_tenures(self, name: str) -> list[tuple[float, float, str]]:
+    def _list_lease_tenures(self, name: str, writes: Sequence[Any]) -> list[tuple[float, float, str]]:
         """Return the start, end and holder of each period of a Lease, on the API server's clock.
 
         The audit log has no bodies. The writes of a Lease are conditional, so the nth that succeeded made its nth version.
         """
         written = [
-            entry
-            for entry in self.list_writes("leases")
-            if entry["objectRef"]["name"] == name and entry["responseStatus"]["code"] < 300
+            entry for entry in writes if entry["objectRef"]["name"] == name and entry["responseStatus"]["code"] < 300
         ]
         holders = [parse_holder(obj) for _, obj in self.leases.events if obj["metadata"]["name"] == name]
         changes = [(0.0, "")]
@@ -210,7 +209,7 @@ class ShardedSite:
         A verdict needs the fleet Lease instead, and is not counted.
         """
         by_shard, counts = self.list_tenures(), Counter[str]()
-        of_fleet = self.list_lease_tenures(FLEET_LEASE)
+        of_fleet = self._list_lease_tenures(FLEET_LEASE, self.list_writes("leases"))
         for entry in self.list_writes():
             target = entry["objectRef"]
             if target.get("namespace") != self.namespace or target["resource"] == "events":
