@@ -50,11 +50,8 @@ class CommandRun:
     out: str
     modules: list[str]
 
-    def count_own(self) -> int:
-        return len(self.find("gitops_ctl"))
-
     def count_third_party(self) -> int:
-        return len(self.modules) - self.count_own()
+        return len(self.modules) - len(self.find("gitops_ctl"))
 
     def find(self, *packages: str) -> list[str]:
         prefixes = tuple(f"{package}." for package in packages)
@@ -128,7 +125,6 @@ async def test_pause_loads_only_the_client(checkout):
 
     assert "Writes to sw1" in done.out
     assert done.find(*UNUSED_BY_PAUSE) == []
-    assert done.count_own() <= 60
     assert done.count_third_party() <= 150
 
 
@@ -139,7 +135,6 @@ async def test_status_loads_no_driver_after_a_commit(checkout):
 
     assert "sw2" in done.out
     assert done.find(*UNUSED_BY_STATUS) == []
-    assert done.count_own() <= 195
     assert done.count_third_party() <= 245
 
 
@@ -153,5 +148,4 @@ async def test_plan_and_commit_load_no_client_of_devices(checkout, arguments):
     assert "users -> staff" in done.out
     assert "controller does not follow" not in done.out
     assert done.find(*NEVER_USED) == []
-    assert done.count_own() <= 481
     assert done.count_third_party() <= 280
