@@ -11,6 +11,7 @@ from typing import Final, Literal, TypeAlias
 
 from msgspec import Struct, field, structs
 
+from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, build_vlan_set, unite
 from gitops_ctl.devices.model.interfaces import is_management_port, is_same_interface
 
@@ -246,6 +247,7 @@ class Switch(_Summary, frozen=True):
     Attributes:
         channels: the pointer of each port channel.
         priorities: for each spanning-tree priority that is better than the default, its VLANs.
+        access_lists: each list that `list_uses` names.
     """
 
     groups: tuple[PortGroup, ...] = ()
@@ -257,6 +259,8 @@ class Switch(_Summary, frozen=True):
     routing: Routing = Routing()
     dhcp: Dhcp = Dhcp()
     login_faults: tuple[LoginFault, ...] = ()
+    access_lists: dict[str, AccessList] = field(default_factory=dict)
+    list_uses: tuple[ListUse, ...] = ()
 
     @property
     def host_vlans(self) -> VlanSet:

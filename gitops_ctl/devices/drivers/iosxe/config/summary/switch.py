@@ -8,7 +8,9 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.switch import Dhcp, Switch, VlanDatabase
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, unite
+from gitops_ctl.devices.drivers.iosxe.config.summary.access_lists import read_access_lists
 from gitops_ctl.devices.drivers.iosxe.config.summary.interfaces import list_interfaces
+from gitops_ctl.devices.drivers.iosxe.config.summary.list_uses import list_uses
 from gitops_ctl.devices.drivers.iosxe.config.summary.logins import list_login_faults
 from gitops_ctl.devices.drivers.iosxe.config.summary.ports import PortReader
 from gitops_ctl.devices.drivers.iosxe.config.summary.routing import read_routing
@@ -29,6 +31,7 @@ def read_switch(configuration: JsonObject) -> Switch:
     closed_lists = find_closed_lists(configuration)
     ports = PortReader(configuration, closed_lists)
     spanning_tree = get_object(configuration, "spanning_tree")
+    uses = tuple(list_uses(configuration))
     return Switch(
         groups=ports.read_groups(),
         channels={name: channel.pointer for name, channel in ports.channels.items()},
@@ -39,6 +42,8 @@ def read_switch(configuration: JsonObject) -> Switch:
         routing=read_routing(configuration),
         dhcp=_read_dhcp(configuration),
         login_faults=list_login_faults(configuration, closed_lists),
+        access_lists=read_access_lists(configuration, (use.name for use in uses)),
+        list_uses=uses,
     )
 
 

@@ -1,0 +1,78 @@
+"""Passes packets through an access list, and says which entry decides each."""
+
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+from gitops_ctl.devices.consequences.filters.model import AccessList, Entry
+from gitops_ctl.devices.consequences.filters.packets import NO_PACKETS, PacketSet, select_matching, unite_packets
+
+MAX_ENTRIES: Final = 5000
+"""A longer list is not evaluated."""
+MAX_MATCHES: Final = 4 * MAX_ENTRIES
+"""Nor is one that has more matches than this after its groups of services are expanded."""
+
+
+class Decision(NamedTuple):
+    """The packets that reach an entry and match it. `entry` is None for the implicit deny at the end."""
+
+    entry: Entry | None
+    packets: PacketSet
+
+    @property
+    def permits(self) -> bool:
+        return self.entry is not None and self.entry.permits
+
+    @property
+    def is_certain(self) -> bool:
+        """False if the entry has a condition. Its packets then also go on to the later entries."""
+        return self.entry is None or not self.entry.condition
+
+
+class FilterResult(NamedTuple):
+    """What a list does to some packets. Each is in exactly one of the three sets.
+
+    Attributes:
+        undecided: an entry with a condition decides whether they pass, or the list is too long.
+        decisions: in the order of the entries.
+    """
+
+    admitted: PacketSet
+    denied: PacketSet
+    undecided: PacketSet
+    decisions: tuple[Decision, ...] = ()
+
+
+def is_too_long(access_list: AccessList) -> bool:
+    """Return True for a list past `MAX_ENTRIES` or `MAX_MATCHES`."""
+    entries = access_list.entries
+    return len(entries) > MAX_ENTRIES or sum(len(entry.matches) for entry in entries) > MAX_MATCHES
+
+
+def filter_packets(access_list: AccessList, packets: PacketSet) -> FilterResult:
+    """Return which of some ordinary packets a list admits and denies."""
+    if not access_list.entries:
+        return FilterResult(admitted=packets, denied=NO_PACKETS, undecided=NO_PACKETS)
+    if is_too_long(access_list):
+        return FilterResult(admitted=NO_PACKETS, denied=NO_PACKETS, undecided=packets)
+
+    decisions = tuple(_list_decisions(access_list, packets))
+    may_pass = unite_packets(item.packets for item in decisions if item.permits)
+    may_stop = unite_packets(item.packets for item in decisions if not item.permits)
+    if all(item.is_certain for item in decisions):
+        return FilterResult(may_pass, may_stop, NO_PACKETS, decisions)
+    return FilterResult(may_pass - may_stop, may_stop - may_pass, may_pass & may_stop, decisions)
+
+
+def _list_decisions(access_list: AccessList, packets: PacketSet) -> Iterator[Decision]:
+    remaining = packets
+    for entry in access_list.entries:
+        if not remaining:
+            return
+        if entry.is_rare:
+            continue
+        if matched := remaining & select_matching(entry.matches):
+            yield Decision(entry, matched)
+            if not entry.condition:
+                remaining -= matched
+    if remaining:
+        yield Decision(None, remaining)

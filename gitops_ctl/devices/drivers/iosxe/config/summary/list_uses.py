@@ -1,0 +1,91 @@
+"""Finds where a device applies IPv4 access lists as filters: on interfaces, on vty lines, and for its own services."""
+
+from collections.abc import Iterator
+from typing import Final, Literal
+
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.devices.consequences.filters.model import ListUse
+from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
+
+_DIRECTIONS: Final[tuple[Literal["in", "out"], ...]] = ("in", "out")
+_INTERFACE_TYPES: Final = {
+    "ethernets": "",
+    "port_channels": "Port-channel",
+    "vlans": "Vlan",
+    "loopbacks": "Loopback",
+    "tunnels": "Tunnel",
+}
+_SERVICES: Final = (
+    ("HTTP", ("system", "http"), "access_class"),
+    ("HTTP", ("system", "http"), "access_class_ipv4"),
+    ("NTP peers", ("ntp",), "access_group_peer_acl"),
+    ("NTP queries", ("ntp",), "access_group_query_only_acl"),
+    ("NTP clients", ("ntp",), "access_group_serve_acl"),
+    ("NTP clients", ("ntp",), "access_group_serve_only_acl"),
+)
+"""What a list guards, the path of the settings, and the key that names the list."""
+
+
+def list_uses(configuration: JsonObject) -> Iterator[ListUse]:
+    """Yield each place where a list filters. A port has the list of its template."""
+    templates = {
+        get_str(item, "name"): (item, f"/templates/{position}")
+        for position, item in enumerate(get_objects(configuration, "templates"))
+    }
+    for name, item, pointer in _list_interfaces(configuration):
+        yield from _list_interface_uses(name, item, pointer, templates)
+    yield from _list_vty_uses(configuration)
+    yield from _list_service_uses(configuration)
+
+
+def _list_interfaces(configuration: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
+    """Yield the name, the data and the pointer of each managed interface that may have a list."""
+    for key, kind in _INTERFACE_TYPES.items():
+        for position, item in enumerate(get_objects(configuration, "interfaces", key)):
+            if item.keys().isdisjoint(("ipv4", "source_templates", "subinterfaces")) or item.get("managed") is False:
+                continue
+            name = (
+                f"{kind or ALIASES.get(get_str(item, 'type'), get_str(item, 'type'))}{item.get('id', item.get('name'))}"
+            )
+            pointer = f"/interfaces/{key}/{position}"
+            yield name, item, pointer
+            for index, child in enumerate(get_objects(item, "subinterfaces")):
+                yield f"{name}.{str(child.get('id')).rpartition('.')[2]}", child, f"{pointer}/subinterfaces/{index}"
+
+
+def _list_interface_uses(
+    name: str, item: JsonObject, pointer: str, templates: dict[str, tuple[JsonObject, str]]
+) -> Iterator[ListUse]:
+    # An interface's own list wins over that of its template, and that over the list of a nested template.
+    layers = [(item, pointer)]
+    for source in reversed(get_objects(item, "source_templates")):
+        template = templates.get(get_str(source, "name"), (EMPTY, ""))
+        layers += [template, templates.get(get_str(template[0], "source_template"), (EMPTY, ""))]
+
+    for direction in _DIRECTIONS:
+        key = f"access_group_{direction}"
+        for layer, where in layers:
+            if key in (ipv4 := get_object(layer, "ipv4")):
+                yield ListUse(str(ipv4[key]), "interface", name, direction, f"{where}/ipv4/{key}")
+                break
+
+
+def _list_vty_uses(configuration: JsonObject) -> Iterator[ListUse]:
+    for position, line in enumerate(get_objects(configuration, "line", "vtys")):
+        place = " ".join(("vty", *(str(line[key]) for key in ("number_from", "number_to") if key in line)))
+        for index, item in enumerate(get_objects(line, "access_classes")):
+            direction: Literal["in", "out"] = "out" if item.get("direction") == "out" else "in"
+            pointer = f"/line/vtys/{position}/access_classes/{index}/access_list"
+            yield ListUse(str(item.get("access_list")), "vty", place, direction, pointer)
+
+
+def _list_service_uses(configuration: JsonObject) -> Iterator[ListUse]:
+    for place, path, key in _SERVICES:
+        if key in (settings := get_object(configuration, *path)):
+            yield ListUse(str(settings[key]), "service", place, "in", f"/{'/'.join(path)}/{key}")
+
+    # The name of a community is a secret, so all have the same place.
+    for position, item in enumerate(get_objects(configuration, "snmp_server", "snmp_communities")):
+        if "ipv4_acl" in item:
+            pointer = f"/snmp_server/snmp_communities/{position}/ipv4_acl"
+            yield ListUse(str(item["ipv4_acl"]), "service", "SNMP", "in", pointer)
