@@ -26,6 +26,7 @@ from gitops_ctl.api.schemas.crd import build_crd, get_custom_kind
 from gitops_ctl.api.schemas.json_schema import build_editor_schema
 from gitops_ctl.cli.main import COMMANDS, OLD_SPELLINGS, SECTIONS, cli
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.consequences.link_rules import LINK_RULES
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
 from gitops_ctl.devices.drivers.iosxr.config.profile import TABLES as XR_TABLES
@@ -223,6 +224,25 @@ def render_template_functions() -> str:
     return "\n".join((*lines, ""))
 
 
+def render_link_rules() -> str:
+    lines = [
+        "# Link rules",
+        "",
+        "Each of these settings stops traffic on a cable between two switches. That is an [outage](consequences.md) if no",
+        "other path is left. *Reason* is that of the cause in `plan -o json`.",
+        "",
+        "In the examples, `dist-1` has the gateway of VLAN 10, and `access-1` has desks in it. Their only link is a trunk from",
+        "`dist-1` Te1/0/1 to `access-1` Te1/1/1. A semicolon separates the lines of a ticket.",
+        "",
+        "| Setting | Reason | Example |",
+        "|---|---|---|",
+    ]
+    for rule in LINK_RULES:
+        tickets = "<br>".join(f"`{ticket}`" for ticket in rule.example.split(" + "))
+        lines.append(f"| {rule.name} | `{rule.reason}` | {tickets} |")
+    return "\n".join((*lines, ""))
+
+
 _FAMILIES = {
     10: "Documents",
     11: "Commit verification and authorization",
@@ -290,6 +310,7 @@ def render_pages() -> dict[Path, str]:
         "configuration-keys.md": render_configuration_keys(),
         "iosxr-keys.md": render_iosxr_keys(),
         "template-functions.md": render_template_functions(),
+        "link-rules.md": render_link_rules(),
         "errors.md": render_errors(),
         "telemetry.md": render_telemetry(),
     }

@@ -8,7 +8,8 @@ from typing import Final
 from msgspec.structs import replace
 
 from gitops_ctl.devices.consequences.flood import Reach
-from gitops_ctl.devices.consequences.links import Block, End, Link, Traffic, list_stopped_vlans
+from gitops_ctl.devices.consequences.link_builder import list_stopped_vlans
+from gitops_ctl.devices.consequences.links import Block, End, Link, Traffic
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.switch import Interface, Switch

@@ -7,8 +7,9 @@ from typing import Final
 
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling
 from gitops_ctl.devices.consequences.flood import Graph, Hop
-from gitops_ctl.devices.consequences.links import End, Link, Traffic, build_link
-from gitops_ctl.devices.consequences.model import Fault
+from gitops_ctl.devices.consequences.link_builder import build_link
+from gitops_ctl.devices.consequences.link_rules import MIN_LINKS
+from gitops_ctl.devices.consequences.links import End, Link, Traffic
 from gitops_ctl.devices.consequences.spanning_tree import RootElection
 from gitops_ctl.devices.consequences.switch import Port, Switch
 from gitops_ctl.devices.consequences.vlans import VlanSet, unite
@@ -156,7 +157,7 @@ def _apply_min_links(links: Sequence[Link]) -> Sequence[Link]:
 
     def check(link: Link) -> Link:
         faults = tuple(
-            end.blame(Fault.TOO_FEW_MEMBERS, far)
+            MIN_LINKS.blame(end, far)
             for end, far in link.directions
             if members[end.device, end.interface] < end.settings.min_links
         )

@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.devices.consequences.flood import Hop, Reach
+from gitops_ctl.devices.consequences.link_rules import ROOT_GUARD
 from gitops_ctl.devices.consequences.links import Block, End, Link
-from gitops_ctl.devices.consequences.model import Fault
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.consequences.vlans import VlanSet
 
@@ -52,7 +52,7 @@ class RootElection:
     def apply_root_guard(self, link: Link) -> Link:
         """Return the link without the VLANs in which a guarded port gets better BPDUs than it sends."""
         blocks = tuple(
-            Block(superior, end.blame(Fault.ROOT_GUARD, far))
+            Block(superior, ROOT_GUARD.blame(end, far))
             for end, far in link.directions
             if end.settings.guards_root and (superior := link.vlans & self._reach.select_nearer(far.node, end.node))
         )

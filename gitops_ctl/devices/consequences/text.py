@@ -2,16 +2,19 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain
 from typing import Final, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, pluralize, truncate
+from gitops_ctl.devices.consequences.link_rules import LINK_RULES
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.vlans import VlanSet, format_vlan_set, list_vlans, unite
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 FindPlace: TypeAlias = Callable[[Cause], str]
 """Returns the file and line of a cause, or "" if they are not known."""
+_Group: TypeAlias = Sequence[Consequence]
 
 MAX_GROUPS: Final = 12
 _MAX_GROUPS_OF_AN_EFFECT: Final = 4
@@ -46,30 +49,12 @@ _EFFECTS: Final = {
     Effect.NOT_MODELLED: "{detail}",
 }
 
-# For each fault: its words, and its key below the pointer of the cause.
-_FAULTS: Final = {
-    Fault.SHUT_DOWN: ("is shut down", "shutdown"),
-    Fault.VLAN_NOT_ALLOWED: ("no longer allows {vlans}", "switchport/trunk_allowed_vlans"),
-    Fault.VLAN_NOT_ON_PORT: ("is an access port in another VLAN", "switchport/access_vlan"),
-    Fault.NOT_A_TRUNK: ("is no longer a trunk", "switchport/mode"),
-    Fault.NOT_SWITCHED: ("is a routed port without {vlans}", "switchport/enable"),
-    Fault.NATIVE_VLAN_DIFFERS: ("has the native VLAN {detail}, unlike {peer}", "switchport/trunk_native_vlan_id"),
-    Fault.SPEED_DIFFERS: ("has the speed {detail}, unlike {peer}", "speed"),
-    Fault.NO_LACP_PARTNER: ("is suspended, since {peer} does not answer its LACP", "port_channel_mode"),
-    Fault.TOO_FEW_MEMBERS: ("has fewer members than its min-links", "min_links"),
-    Fault.BPDU_GUARD: ("has BPDU guard, which shuts a link to a switch", "spanning_tree/bpduguard"),
+# For each fault: its words, and its key below the pointer of the cause. A key with a leading slash is global.
+_FAULTS: Final[dict[str, tuple[str, str]]] = {
+    **{rule.reason: (rule.words, rule.key) for rule in LINK_RULES},
     Fault.BPDU_FILTER: ("has a BPDU filter on a link to a switch", "spanning_tree/bpdufilter"),
-    Fault.ROOT_GUARD: ("has root guard, which blocks a link towards the root", "spanning_tree/guard"),
-    Fault.PORT_SECURITY: ("has port security, which shuts a link to a switch", "switchport/port_security"),
-    Fault.AUTHENTICATION: ("waits for an 802.1X login from {peer}", "network_access_control"),
-    Fault.SPAN_DESTINATION: ("is the destination of a SPAN session", "monitor_sessions"),
-    Fault.CLOSED_LIST: ("has the access list {detail}, which admits nothing", "ipv4/access_group_in"),
-    Fault.VLAN_DELETED: ("deletes or shuts down {vlans}", "vlan/vlans"),
     Fault.VLAN_DELETED_BY_VTP: ("deletes {vlans}, and a VTP server does so in its whole domain", "vlan/vlans"),
-    Fault.VLAN_FILTERED: ("has a VLAN filter on {vlans} that forwards nothing", "vlan/filters"),
-    Fault.ARP_NOT_TRUSTED: ("is not trusted by the ARP inspection of {vlans}", "ipv4/arp_inspection_trust"),
     Fault.NO_BINDINGS: ("inspects ARP in {vlans} without DHCP snooping", "arp/inspection_vlan"),
-    Fault.DHCP_NOT_TRUSTED: ("is not trusted by the DHCP snooping of {vlans}", "ipv4/dhcp_snooping_trust"),
     Fault.OPTION_82: ("adds option 82 to the DHCP requests that it snoops", "dhcp/snooping_vlans"),
     Fault.DHCP_NOT_SERVED: ("has no helper address or DHCP pool left", "ipv4/helper_addresses"),
     Fault.DHCP_POOL_GONE: ("has no DHCP pool left for {detail}", "dhcp_pools"),
@@ -89,6 +74,8 @@ _FAULTS: Final = {
 def find_pointer(cause: Cause) -> str:
     """Return the JSON pointer of the key behind a cause. The data need not have it, as after a deletion."""
     key = _FAULTS[cause.fault][1]
+    if key.startswith("/"):
+        return key
     return f"{cause.pointer}/{key}" if key else cause.pointer
 
 
@@ -123,12 +110,12 @@ def describe_cause(cause: Cause, vlans: VlanSet) -> str:
 
 
 def describe_consequences(found: Sequence[Consequence], find_place: FindPlace, *, limit: int = MAX_GROUPS) -> list[str]:
-    """Return a line for each group of equal consequences, each followed by indented lines with its causes."""
+    """Return a line for each group of equal consequences, and indented lines with the causes of those above them."""
     groups = fold_consequences(found)
-    lines = []
-    for group in groups[:limit]:
-        lines.append(f"{group[0].level}: {_name_devices(group)}: {describe_effect(group)}")
-        lines += (f"  {line}" for line in _describe_causes(group, find_place))
+    lines: list[str] = []
+    for related in _join_by_cause(groups[:limit]):
+        lines += (f"{group[0].level}: {_name_devices(group)}: {describe_effect(group)}" for group in related)
+        lines += (f"  {line}" for line in _describe_causes(related, find_place))
     if rest := groups[limit:]:
         counts = ", ".join(f"{level}: {count}" for level in Level if (count := sum(g[0].level is level for g in rest)))
         lines.append(f"and {len(rest)} more ({counts}); `gitops-ctl plan -o json` lists all")
@@ -154,23 +141,46 @@ def fold_consequences(found: Iterable[Consequence]) -> list[list[Consequence]]:
     return groups
 
 
-def _describe_causes(group: Sequence[Consequence], find_place: FindPlace) -> Iterator[str]:
-    """Yield a line for the first cause of each kind, which counts the others."""
-    by_fault: dict[Fault, dict[Cause, VlanSet]] = defaultdict(lambda: defaultdict(int))
-    for item in group:
-        for cause in item.causes:
-            by_fault[cause.fault][cause] |= item.vlans
+def _join_by_cause(groups: Sequence[_Group]) -> list[list[_Group]]:
+    """Put the groups that share a cause together, at the place of the first, so that the cause is printed once."""
+    causes = [{_identify(cause) for item in group for cause in item.causes} for group in groups]
+    left = list(range(len(groups)))
+    joined = []
+    while left:
+        related = [left.pop(0)]
+        for index in related:
+            sharing = [other for other in left if not causes[index].isdisjoint(causes[other])]
+            left = [other for other in left if other not in sharing]
+            related += sharing
+        joined.append([groups[index] for index in sorted(related)])
+    return joined
 
-    for causes in list(by_fault.values())[:_NAMED_CAUSES]:
-        (first, vlans), *others = causes.items()
+
+def _identify(cause: Cause) -> tuple[str, ...]:
+    """Return what makes two causes the same setting. Only some rules name the far end."""
+    return cause.fault, cause.device, cause.interface, cause.detail
+
+
+def _describe_causes(groups: Sequence[_Group], find_place: FindPlace) -> Iterator[str]:
+    """Yield a line for the first cause of each kind, which counts the others."""
+    by_fault: dict[str, dict[tuple[str, ...], Cause]] = defaultdict(dict)
+    vlans: dict[tuple[str, ...], VlanSet] = defaultdict(int)
+    for item in chain.from_iterable(groups):
+        for cause in item.causes:
+            by_fault[cause.fault].setdefault(_identify(cause), cause)
+            vlans[_identify(cause)] |= item.vlans
+
+    limit = _NAMED_CAUSES * len(groups)
+    for causes in list(by_fault.values())[:limit]:
+        first, *others = causes.values()
         place = find_place(first)
-        line = f"because {describe_cause(first, vlans)}" + (f" ({place})" if place else "")
+        line = f"because {describe_cause(first, vlans[_identify(first)])}" + (f" ({place})" if place else "")
         if others:
-            ends = [_name_end(cause.device, cause.interface) for cause, _ in others]
+            ends = [_name_end(cause.device, cause.interface) for cause in others]
             line += f"; likewise {format_list(ends, limit=_NAMED_CAUSES)}"
         yield line
-    if len(by_fault) > _NAMED_CAUSES:
-        yield f"and for {pluralize(len(by_fault) - _NAMED_CAUSES, 'other reason')}"
+    if len(by_fault) > limit:
+        yield f"and for {pluralize(len(by_fault) - limit, 'other reason')}"
 
 
 def _name_end(device: str, interface: str) -> str:

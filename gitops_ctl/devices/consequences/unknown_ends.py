@@ -1,10 +1,13 @@
 """Finds the edits of ports whose far end is not known: no neighbor, one that is not managed, or a port that Git lacks."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.hosts import group_desks
+from gitops_ctl.devices.consequences.link_builder import list_own_faults
+from gitops_ctl.devices.consequences.link_rules import ROOT_GUARD
 from gitops_ctl.devices.consequences.links import End
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.network import Network
@@ -13,17 +16,13 @@ from gitops_ctl.devices.consequences.switch import Port, PortGroup, Switch
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set, has_vlan, unite
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
+_NO_END: Final = End("", "")
 _MUST_AGREE: Final = {
     "mode": "changes its mode",
     "native_vlan": "changes its native VLAN",
     "negotiates": "changes its DTP setting",
     "channel_mode": "changes its bundling",
     "speed": "changes its speed",
-}
-_GUARDS: Final = {
-    "guards_root": Fault.ROOT_GUARD,
-    "limits_addresses": Fault.PORT_SECURITY,
-    "is_span_destination": Fault.SPAN_DESTINATION,
 }
 
 
@@ -121,25 +120,21 @@ def _judge_edit(
         return carried, Cause(Fault.OTHER, device, name, detail="leaves the data")
 
     new = group.settings
-    channels = change.after.switches[device].channels
-    own = Cause(Fault.OTHER, device, name, group.pointers[name])
-    shared = own._replace(interface=new.channel, pointer=channels[new.channel]) if new.channel in channels else own
-    if new.is_shut:
-        return carried, own._replace(fault=Fault.SHUT_DOWN)
-    if new.closed_list and not old.closed_list:
-        return carried, shared._replace(fault=Fault.CLOSED_LIST, detail=new.closed_list)
+    end = End(device, name, change.after.switches[device], new, group.pointers[name])
+    known = list_own_faults(replace(end, settings=old))
+    added = [rule for rule in list_own_faults(end) if rule not in known]
+    if certain := [rule for rule in added if not rule.is_guard]:
+        return carried, certain[0].blame(end, _NO_END)
     if new.mode == old.mode != "access" and (removed := carried & ~new.allowed):
-        return removed, shared._replace(fault=Fault.VLAN_NOT_ALLOWED)
+        return removed, end.blame(Fault.VLAN_NOT_ALLOWED, _NO_END)
     if new.mode == old.mode == "access" and new.access_vlan != old.access_vlan:
-        return carried, shared._replace(fault=Fault.VLAN_NOT_ON_PORT)
+        return carried, end.blame(Fault.VLAN_NOT_ON_PORT, _NO_END)
 
-    guards = {"guards_access" if new.mode == "access" else "guards_trunk": Fault.BPDU_GUARD, **_GUARDS}
-    added_guards = (fault for key, fault in guards.items() if getattr(new, key) and not getattr(old, key))
-    edits = (text for key, text in _MUST_AGREE.items() if getattr(new, key) != getattr(old, key))
-    causes = (
-        *(shared._replace(detail=text) for text in edits),
-        *(shared._replace(fault=item) for item in added_guards),
-    )
+    edits = [text for key, text in _MUST_AGREE.items() if getattr(new, key) != getattr(old, key)]
+    causes = [end.blame(Fault.OTHER, _NO_END, text) for text in edits]
+    causes += [rule.blame(end, _NO_END) for rule in added]
+    if new.guards_root and not old.guards_root:
+        causes.append(ROOT_GUARD.blame(end, _NO_END))
     return (carried, causes[0]) if causes else None
 
 

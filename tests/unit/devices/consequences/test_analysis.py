@@ -38,27 +38,27 @@ STAR_OUTAGES = {
     "native VLAN on one end": (
         f"{UPLINK}switchport trunk native vlan 99",
         "access-2:management",
-        Fault.NATIVE_VLAN_DIFFERS,
+        "NativeVlanDiffers",
     ),
-    "access mode on one end": (f"{UPLINK}switchport mode access", CLOSET, Fault.NOT_A_TRUNK),
-    "routed on one end": (f"{UPLINK}no switchport", CLOSET, Fault.NOT_SWITCHED),
-    "bundle on one end": (f"{UPLINK}channel-group 1 mode active", CLOSET, Fault.NO_LACP_PARTNER),
+    "access mode on one end": (f"{UPLINK}switchport mode access", CLOSET, "NotATrunk"),
+    "routed on one end": (f"{UPLINK}no switchport", CLOSET, "NotSwitched"),
+    "bundle on one end": (f"{UPLINK}channel-group 1 mode active", CLOSET, "NoLacpPartner"),
     "both ends are passive": (
         f"{UPLINK}channel-group 1 mode passive + dist-1: int te1/0/2; channel-group 2 mode passive",
         CLOSET,
-        Fault.NO_LACP_PARTNER,
+        "NoLacpPartner",
     ),
-    "BPDU guard on the uplink": (f"{UPLINK}spanning-tree bpduguard enable", CLOSET, Fault.BPDU_GUARD),
+    "BPDU guard on the uplink": (f"{UPLINK}spanning-tree bpduguard enable", CLOSET, "BpduGuard"),
     "BPDU guard by default": (
         f"{UPLINK}spanning-tree portfast trunk; exit; spanning-tree portfast bpduguard default",
         CLOSET,
-        Fault.BPDU_GUARD,
+        "BpduGuard",
     ),
-    "port security on the uplink": (f"{UPLINK}switchport port-security", CLOSET, Fault.PORT_SECURITY),
+    "port security on the uplink": (f"{UPLINK}switchport port-security", CLOSET, "PortSecurity"),
     "uplink becomes a SPAN destination": (
         "access-2: monitor session 1 destination interface te1/1/1",
         CLOSET,
-        Fault.SPAN_DESTINATION,
+        "SpanDestination",
     ),
     "address of another switch": (
         "access-2: int vlan99; ip address 192.0.2.13 255.255.255.0",
@@ -87,9 +87,9 @@ STAR_OUTAGES = {
     "snooping without trust": (
         "access-2: ip dhcp snooping; ip dhcp snooping vlan 10",
         "access-2:dhcp-10",
-        Fault.DHCP_NOT_TRUSTED,
+        "DhcpNotTrusted",
     ),
-    "inspection without trust": ("access-2: ip arp inspection vlan 10", "access-2:vlan-10", Fault.ARP_NOT_TRUSTED),
+    "inspection without trust": ("access-2: ip arp inspection vlan 10", "access-2:vlan-10", "ArpNotTrusted"),
     "inspection without snooping": (
         f"{UPLINK}ip arp inspection trust; exit; ip arp inspection vlan 10",
         "access-2:vlan-10",
@@ -108,7 +108,7 @@ STAR_OUTAGES = {
     "VLAN filter only drops": (
         "access-2: vlan access-map M 10; match ip address X; action drop; exit; vlan filter M vlan-list 10",
         "access-2:vlan-10",
-        Fault.VLAN_FILTERED,
+        "VlanFiltered",
     ),
     "gateway is deleted": ("dist-1: no int vlan10", name_all("vlan-10"), Fault.INTERFACE_DELETED),
     "gateway gets another address": (
@@ -178,7 +178,7 @@ def test_a_mistake_names_who_suffers_and_why(build, ticket, outages, fault):
     campus = build()
     found = campus.judge(ticket)
     assert name_outages(found) == set(outages.split())
-    assert found[0].causes[0].fault is fault
+    assert found[0].causes[0].fault == fault
     assert all(item.causes for item in found)
     assert name_outages(find_outages(campus.switches, campus.edit(ticket).switches, campus.cabling)) == name_outages(
         found
@@ -317,7 +317,7 @@ def test_a_channel_is_down_below_its_min_links():
     campus = build_redundant().edit("dist-1: int po1; port-channel min-links 2; int range te1/0/1 - 2; shutdown")
     found = campus.judge("dist-1: int te1/0/22; shutdown")
     assert name_outages(found) == set(name_acc("vlan-50").split())
-    assert Fault.TOO_FEW_MEMBERS in {cause.fault for cause in found[0].causes}
+    assert "TooFewMembers" in {cause.fault for cause in found[0].causes}
 
 
 def test_root_guard_cuts_off_a_closet_that_claims_the_root():

@@ -214,7 +214,7 @@ OUTAGES = {
         build_router_on_a_stick,
         "dist-1: int te1/0/24; switchport trunk native vlan 50",
         "access-2:vlan-50",
-        Fault.NATIVE_VLAN_DIFFERS,
+        "NativeVlanDiffers",
     ),
     "subinterface of port 0/0 is shut": (
         build_older_router,
@@ -226,7 +226,7 @@ OUTAGES = {
         build_access_link,
         "dist-1: int te1/0/2; access-session closed; access-session port-control auto",
         "access-2:vlan-10",
-        Fault.AUTHENTICATION,
+        "Authentication",
     ),
     "empty desk moves to a VLAN that its uplink lacks": (
         lambda: build_empty_desk().edit("dist-1: int vlan30; ip address 198.18.30.1 255.255.255.0; vlan 30"),
@@ -238,7 +238,7 @@ OUTAGES = {
         build_snooping_closet,
         f"dist-1: {SNOOPING}",
         "access-2:dhcp-10",
-        Fault.DHCP_NOT_TRUSTED,
+        "DhcpNotTrusted",
     ),
 }
 
@@ -247,7 +247,7 @@ OUTAGES = {
 def test_a_mistake_is_an_outage(build, ticket, outages, fault):
     found = build().judge(ticket)
     assert name_outages(found) == set(outages.split())
-    assert found[0].causes[0].fault is fault
+    assert found[0].causes[0].fault == fault
 
 
 # The campus, the ticket, and the level, effect and switch of one of its consequences.

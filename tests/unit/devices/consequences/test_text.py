@@ -28,6 +28,21 @@ def test_the_same_outage_on_200_switches_takes_two_lines(has_own_vlans):
     assert "197 more" in cause
 
 
+def test_a_cause_is_printed_once_below_all_who_suffer_from_it():
+    tickets = "dist-1: int te1/0/2; switchport trunk allowed vlan 30 + access-3: line vty 0 4; transport input none"
+    lines = describe_consequences(build_star().judge(tickets), lambda _cause: "")
+    assert [line.split()[1] for line in lines] == ["access-2:"] * 3 + ["dist-1", "access-3:", "access-3"]
+    assert lines[3] == "  because dist-1 Te1/0/2 no longer allows VLANs 10,20,99"
+
+
+def test_lines_that_share_a_cause_only_with_a_third_are_joined_too():
+    first = lose_gateway(1, 10)
+    second = lose_gateway(2, 20)._replace(causes=(Cause(Fault.SHUT_DOWN, "dist-2", "Vlan20"),))
+    both = lose_gateway(3, 30)._replace(causes=(*first.causes, *second.causes))
+    lines = describe_consequences([first, second, both], lambda _cause: "")
+    assert [line.split()[1] for line in lines] == ["sw1:", "sw2:", "sw3:", "dist-1", "dist-2"]
+
+
 def test_further_groups_are_counted():
     found = [Consequence(level, effect, "sw1", 1 << 10) for level in Level for effect in Effect]
     lines = describe_consequences(found, lambda _cause: "")
