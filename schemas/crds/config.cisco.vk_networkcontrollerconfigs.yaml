@@ -238,8 +238,10 @@ spec:
                 type: string
               prunePolicy:
                 default: Retain
-                description: In apply mode, `Delete` removes entries that this object owns and that the document no longer
-                  has.
+                description: 'In apply mode, `Delete` removes entries that this object owns and that the document no longer
+                  has. Under
+
+                  `Retain`, only the parts that it created are removed, such as a feature of a profile that stays.'
                 enum:
                 - Retain
                 - Delete
@@ -491,7 +493,10 @@ spec:
                 maxItems: 50
                 type: array
               retained:
-                description: Up to 50 entries that the last change removed from the document, and that were not deleted.
+                description: 'Up to 50 entries that the last change removed from the document, and that were not deleted.
+                  Parts of a
+
+                  declared object are listed for as long as they exist.'
                 items:
                   maxLength: 512
                   type: string

@@ -104,7 +104,8 @@ class NetworkControllerConfigSpec(Model):
     mode: Literal["report", "apply"] = "report"
     """`report` only reads. `apply` also writes, and is refused if the adapter is not qualified for it."""
     prune_policy: RetentionPolicy = "Retain"
-    """In apply mode, `Delete` removes entries that this object owns and that the document no longer has."""
+    """In apply mode, `Delete` removes entries that this object owns and that the document no longer has. Under
+    `Retain`, only the parts that it created are removed, such as a feature of a profile that stays."""
     deletion_policy: RetentionPolicy = "Retain"
     """In apply mode, `Delete` removes the entries that this object owns when the object is deleted."""
     ownership_policy: Literal["Created", "Declared"] | None = None

@@ -185,7 +185,8 @@ class NetworkControllerConfigStatus(Model):
     uncompared: EntryNames = ()
     """The kind and name of the first 50 of them."""
     retained: EntryNames = ()
-    """Up to 50 entries that the last change removed from the document, and that were not deleted."""
+    """Up to 50 entries that the last change removed from the document, and that were not deleted. Parts of a
+    declared object are listed for as long as they exist."""
     last_handled_reconcile_at: ShortText = ""
     """The `gitops-ctl.dev/requested-at` annotation that the last finished reconcile saw."""
     journal: Annotated[str, Field(max_length=MAX_JOURNAL_LENGTH)] = ""

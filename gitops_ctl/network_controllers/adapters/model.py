@@ -49,8 +49,8 @@ class EntryKind:
         defaulted: the pointers of the clearable keys for which the controller then shows a default of its own, so that
             only its receipt tells that they are cleared. `observe` does not get those.
         pushes_needs: the controller sends it to devices again with each update of what it needs.
-        is_setting: it is only a value of the first object that it needs, such as a site's NTP servers. One that the
-            config has added is cleared when it leaves the data without that object, whatever the prune policy.
+        part_of: it exists only within the objects of these kinds that it needs, as a feature does in its profile. One
+            that the config has created goes when it leaves the data without them, whatever the prune policy.
         is_shared: others may set further values of the same object, so a delete clears only the config's own.
     """
 
@@ -72,7 +72,7 @@ class EntryKind:
     clearable: Mapping[tuple[str, ...], JsonValue] = field(default_factory=dict, hash=False)
     defaulted: frozenset[str] = frozenset()
     pushes_needs: bool = False
-    is_setting: bool = False
+    part_of: frozenset[str] = frozenset()
     is_shared: bool = False
 
     @property

@@ -25,6 +25,7 @@ from gitops_ctl.network_controllers.explain.removals import (
     UNKNOWN,
     add_cleared_values,
     list_unnamed_deletes,
+    predict_kept_parts,
     predict_removal,
 )
 from gitops_ctl.network_controllers.explain.values import ValueFormatter, format_text
@@ -201,6 +202,7 @@ def _list_removals(revisions: ConfigRevisions, journal: Journal | None) -> list[
 def _list_named_removals(revisions: ConfigRevisions, journal: Journal | None) -> Iterator[EntryChange]:
     old = revisions.old
     new = revisions.new
+    kept_parts = predict_kept_parts(old, new, journal) if old else {}
     for key in reversed(list(old.entries)) if old else ():
         assert old is not None
         if new is not None and key in new.entries:
@@ -208,7 +210,7 @@ def _list_named_removals(revisions: ConfigRevisions, journal: Journal | None) ->
         # An entry that cannot be deleted but serves another is a step or a state, such as a router's status.
         kind = old.kinds[key.kind]
         if kind.changes - {"Update"} or not old.entries[key].needs:
-            sign, note, dead_end = predict_removal(key, old, new, journal)
+            sign, note, dead_end = kept_parts.get(key) or predict_removal(key, old, new, journal)
             yield EntryChange(sign, key, note=note, dead_end=dead_end)
 
     # An entry that left the data earlier may wait for a policy that this commit sets.

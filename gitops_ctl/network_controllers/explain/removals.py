@@ -10,7 +10,8 @@ from gitops_ctl.network_controllers.explain.values import format_text
 from gitops_ctl.network_controllers.worker.plan.deletes import find_circular_wait
 from gitops_ctl.network_controllers.worker.plan.journal import Journal, build_entry_id, get_entry_kind
 from gitops_ctl.network_controllers.worker.plan.owned_values import add_values, list_clearable, list_dropped
-from gitops_ctl.network_controllers.worker.plan.takeover import NOT_RECORDED, is_added_setting
+from gitops_ctl.network_controllers.worker.plan.parts import find_kept_parts, is_added_part
+from gitops_ctl.network_controllers.worker.plan.takeover import NOT_RECORDED
 
 DELETED: Final = "-"
 STAYS: Final = "="
@@ -44,6 +45,16 @@ def predict_removal(key: Key, old: DeclaredConfig, new: DeclaredConfig | None, j
     if new and removal.sign != STAYS and (circle := _find_circular_wait(key, old, new)):
         return _keep(circle)._replace(dead_end=format_text(circle))
     return removal
+
+
+def predict_kept_parts(old: DeclaredConfig, new: DeclaredConfig | None, journal: Journal | None) -> dict[Key, Removal]:
+    """Return the parts that stay because of another entry that leaves the data. They override `predict_removal`."""
+    if new is None or not new.applies or new.spec.prune_policy == "Delete":
+        return {}
+    leaving = old.entries.keys() - new.entries.keys()
+    parts = {key for key in leaving if _may_be_added_part(key, old, journal)}
+    kept = find_kept_parts(parts, leaving, lambda key: old.entries[key].needs if key in old.entries else (), old.kinds)
+    return {key: _keep(f"{format_text(str(keeper))} stays, as prunePolicy is Retain") for key, keeper in kept.items()}
 
 
 def _predict_by_ownership(
@@ -124,23 +135,17 @@ def _find_policy_cause(key: Key, old: DeclaredConfig, new: DeclaredConfig | None
         return "the module's arguments leave it to another project"
     if old.kinds[key.kind].section not in new.spec.managed_sections:
         return "its section is no longer managed; to delete entries, keep the section and leave it empty"
-    if new.spec.prune_policy != "Delete" and not _is_cleared_setting(key, old, new, journal):
+    if new.spec.prune_policy != "Delete" and not _may_be_added_part(key, old, journal):
         return "prunePolicy is Retain; with Delete, what this config owns is deleted"
     return ""
 
 
-def _is_cleared_setting(key: Key, old: DeclaredConfig, new: DeclaredConfig, journal: Journal | None) -> bool:
-    """Return True if the entry is a setting that the config may have added, and its site stays in the data."""
-    kind = old.kinds[key.kind]
-    if not kind.is_setting or key not in old.entries:
-        return False
-    site = old.entries[key].needs[0]
-    if site in old.entries and site not in new.entries:
-        return False
+def _may_be_added_part(key: Key, config: DeclaredConfig, journal: Journal | None) -> bool:
+    kind = config.kinds[key.kind]
     if journal is None:
-        return True
+        return bool(kind.part_of)
     record = journal.owned.get(build_entry_id(key))
-    return record is not None and is_added_setting(kind, record)
+    return record is not None and is_added_part(kind, record)
 
 
 def _find_obstacle(key: Key, config: DeclaredConfig, *, is_removed: bool) -> str:

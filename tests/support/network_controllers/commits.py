@@ -24,6 +24,11 @@ def edit(sections: dict[str, Any], values: Mapping[str, Any]) -> dict[str, Any]:
     return sections
 
 
+def list_signed(plan, sign):
+    """Return the objects whose line in a plan has this sign."""
+    return {line[2:].partition(" (")[0] for line in plan.effects if line.startswith(f"{sign} ")}
+
+
 async def land(engine, sections=None, **spec):
     plan = await engine.commit(sections, **spec)
     await engine.converge(most=1)

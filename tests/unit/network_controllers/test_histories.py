@@ -135,8 +135,8 @@ async def test_the_controller_changes_as_each_plan_says(product, tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("product", [history for history in HISTORIES if not history.drops_objects])
-async def test_values_follow_each_plan_without_a_prune_policy(product, tmp_path):
+@PRODUCTS
+async def test_values_and_parts_follow_each_plan_without_a_prune_policy(product, tmp_path):
     await run_history(product, 2, 20, tmp_path, policy={})
 
 

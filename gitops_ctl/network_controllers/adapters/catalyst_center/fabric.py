@@ -144,7 +144,11 @@ _NETWORK: Final = ObjectType(
     built_in=("INFRA_VN", "DEFAULT_VN"),
 )
 _EXTENSION: Final = _ExtensionType(
-    name=EXTENSION, section="fabric", source="fabric_l3_virtual_network", reads=(NETWORK, FABRIC)
+    name=EXTENSION,
+    section="fabric",
+    source="fabric_l3_virtual_network",
+    reads=(NETWORK, FABRIC),
+    part_of=(NETWORK, FABRIC),
 )
 L2_NETWORK: Final = _ZonedType(
     name="l2_virtual_network",

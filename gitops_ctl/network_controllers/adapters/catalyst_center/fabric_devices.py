@@ -122,7 +122,7 @@ class _L2HandoffType(_PerFabricType):
 
 
 _PLACE: Final = {"fabric": IN_FABRIC, "device": AttributeRow("network_device_id", id_of=DEVICE)}
-_ON_NODE: Final[Values] = {"pace": "staged", "is_pushed": True, "uses": {_NODE: "{device}"}}
+_ON_NODE: Final[Values] = {"pace": "staged", "is_pushed": True, "uses": {_NODE: "{device}"}, "part_of": (_NODE,)}
 _BORDER_ROWS: Final = build_rows(
     "border_types local_autonomous_system_number default_exit import_external_routes border_priority"
     " prepend_autonomous_system_count"
@@ -177,6 +177,7 @@ _L3_HANDOFF: Final = _PerFabricType(
     ),
     identity=("device", "interface", "name"),
     uses={_NODE: "{device}", EXTENSION: "{fabric}#{name}"},
+    part_of=(_NODE,),
     pace="staged",
 )
 _SDA_ROWS: Final = build_rows(

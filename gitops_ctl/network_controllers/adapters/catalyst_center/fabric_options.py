@@ -152,7 +152,11 @@ SITE_TEMPLATE: Final = _TemplateType(
     defaults=_DEFAULTS,
 )
 _SSID_VLAN: Final = _SsidVlanType(
-    name="ssid_vlan", section="fabric", source="fabric_vlan_to_ssid", reads=(FABRIC, "anycast_gateway")
+    name="ssid_vlan",
+    section="fabric",
+    source="fabric_vlan_to_ssid",
+    reads=(FABRIC, "anycast_gateway"),
+    part_of=(FABRIC,),
 )
 HANDLERS: Final = (_SHARED, SITE_TEMPLATE, _SSID_VLAN)
 

@@ -131,6 +131,7 @@ class Handler(ABC):
         reads: the kinds that must be read before this one.
         pace: `serial` if the controller takes one such change at a time, `staged` for a push to a device.
         is_pushed: the task of a change also configures devices, as those of the section `fabric` all do.
+        part_of: the kinds of the objects within which it exists, if it is no whole object.
     """
 
     name: str
@@ -139,6 +140,7 @@ class Handler(ABC):
     reads: tuple[str, ...] = ()
     pace: Literal["parallel", "serial", "staged"] = "parallel"
     is_pushed: bool = False
+    part_of: tuple[str, ...] = ()
 
     @cached_property
     def resource(self) -> ProviderResource:
@@ -155,6 +157,7 @@ class Handler(ABC):
             is_serial=is_serial,
             is_stored_first=self.section == "fabric" or self.is_pushed,
             is_newly_applied=True,
+            part_of=frozenset(name for kind in self.part_of for name in (kind, *FAMILIES.get(kind, ()))),
             **self._build_kind_options(),
         )
 

@@ -106,6 +106,7 @@ _SITES: Final = {
         section=_SECTION,
         source="network_profile_for_sites_assignments",
         reads=(profile.name, SITE),
+        part_of=(profile.name, SITE),
         attribute="items",
         suffix="/bulk",
     )

@@ -217,6 +217,7 @@ class _SettingType(Handler):
     profile: str = "network"
     table: FieldTable
     is_kept_by_root: bool = False
+    part_of: tuple[str, ...] = (SITE,)
 
     def _build_kind_options(self) -> dict[str, Any]:
         clearable = self._list_clearable()
@@ -225,7 +226,6 @@ class _SettingType(Handler):
             "unordered": _LISTS,
             "placed_by": "sites",
             "clearable": clearable,
-            "is_setting": True,
             "is_shared": bool(clearable),
         }
 

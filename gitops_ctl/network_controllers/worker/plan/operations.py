@@ -58,6 +58,8 @@ def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> 
     if undeclared:
         created = (entry_id for entry_id, record in journal.owned.items() if record.is_created)
         written = {*created, *prunable, *journal.attempts}
+        # What leaves the data and stays is read too, because it keeps the parts that it uses.
+        written.update(name for name in journal.owned.keys() - desired.entry_ids if journal.owned[name].is_managed)
 
     def get_managed_values(key: Key) -> Mapping[str, bool] | None:
         record = journal.owned.get(build_entry_id(key))

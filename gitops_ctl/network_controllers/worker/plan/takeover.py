@@ -5,6 +5,7 @@ presumed to be on the controller, so that only a change of them is sent.
 """
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Final
 
 from msgspec.structs import replace
@@ -19,6 +20,12 @@ from gitops_ctl.network_controllers.worker.plan.journal import (
     hash_text,
 )
 from gitops_ctl.network_controllers.worker.plan.model import DesiredState, Difference, PlanPolicy
+from gitops_ctl.network_controllers.worker.plan.parts import (
+    find_kept_parts,
+    get_observed_needs,
+    is_added_part,
+    list_left_parts,
+)
 
 _NOT_OWNED: Final = (
     "it stays, because the config did not create it; set spec.ownershipPolicy to Declared to delete it, "
@@ -88,18 +95,13 @@ def list_uncompared(desired: DesiredState, journal: Journal, fingerprints: Mappi
             yield key
 
 
-def is_added_setting(kind: EntryKind, record: OwnedEntry) -> bool:
-    """Return True for a setting that the config has added and can take back. That needs no `prunePolicy: Delete`."""
-    return kind.is_setting and record.is_created and not (kind.is_shared and record.values is None)
-
-
 def list_prunable_ids(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> set[str]:
     """Return the ids of the entries that have left the document, and that are to be deleted or cleared."""
     dropped = journal.owned.keys() - desired.entry_ids - desired.excluded_ids
     records = ((entry_id, journal.owned[entry_id]) for entry_id in dropped)
     if not policy.prunes:
-        settings = ((name, policy.kinds.get(get_entry_kind(name)), record) for name, record in records)
-        return {name for name, kind, record in settings if policy.applies and kind and is_added_setting(kind, record)}
+        parts = ((name, policy.kinds.get(get_entry_kind(name)), record) for name, record in records)
+        return {name for name, kind, record in parts if policy.applies and kind and is_added_part(kind, record)}
 
     # What a deleted config does not own is left alone, so it must not hold back the deletion.
     return {name for name, record in records if policy.owns(record) or (record.is_managed and not policy.is_cleanup)}
@@ -116,6 +118,10 @@ def find_deletes(
     dropped = journal.owned.keys() - desired.entry_ids
     prunable = list_prunable_ids(desired, journal, policy)
     found = {entry_id: key for key in (observed if dropped else ()) if (entry_id := build_entry_id(key)) in dropped}
+    if not policy.prunes:
+        parts = {key for entry_id, key in found.items() if entry_id in prunable}
+        kept_parts = find_kept_parts(parts, set(found.values()), partial(get_observed_needs, observed), policy.kinds)
+        prunable -= set(map(build_entry_id, kept_parts))
     deletes: dict[Key, Difference] = {}
     leftovers: set[Key] = set()
     retained = []
@@ -127,8 +133,6 @@ def find_deletes(
         if kind is None or kind.section not in policy.managed:
             continue
         is_same = key is not None and record.instance == hash_text(observed[key].id)
-        if key and not policy.prunes and not dropped.isdisjoint(map(build_entry_id, observed[key].needs[:1])):
-            prunable.discard(entry_id)  # a site that is retained keeps its settings
         if "Delete" not in kind.changes:
             leftovers.update([key] if key and is_same and entry_id in prunable and policy.owns(record) else [])
         elif key and is_same and entry_id in prunable:
@@ -142,6 +146,7 @@ def find_deletes(
     kept = map(build_entry_id, (*deletes, *leftovers) if deletes else ())
     for entry_id in dropped.difference(kept):
         del journal.owned[entry_id]
+    retained += set(map(str, list_left_parts(desired, observed, journal, policy))).difference(retained)
     _note_retained(journal, retained, desired.revision)
     return deletes, leftovers
 
@@ -154,5 +159,5 @@ def _find_obstacle(kind: EntryKind, record: OwnedEntry, policy: PlanPolicy) -> s
 
 def _note_retained(journal: Journal, names: list[str], revision: str) -> None:
     earlier = journal.retained if journal.retained_revision == revision else ()
-    journal.retained = tuple(sorted((*earlier, *names))[:MAX_LISTED_ENTRIES])
+    journal.retained = tuple(sorted((*earlier, *(name for name in names if name not in earlier)))[:MAX_LISTED_ENTRIES])
     journal.retained_revision = revision if journal.retained else ""

@@ -11,11 +11,9 @@ class History:
     Attributes:
         values: every value that an edit has set.
         pushes: the kinds that a plan lists as an upper bound.
-        drops_objects: an edit may remove a whole object, which stays without `prunePolicy: Delete`.
     """
 
     pushes = ()
-    drops_objects = False
 
     def __init__(self, random):
         self.random = random

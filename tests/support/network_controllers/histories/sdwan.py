@@ -12,7 +12,6 @@ class OverlayHistory(History):
     """The other team has a router outside our group, and a copy of our system profile."""
 
     pushes = ("deployment",)
-    drops_objects = True
 
     def __init__(self, random):
         super().__init__(random)

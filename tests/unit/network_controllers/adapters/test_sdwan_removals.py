@@ -4,6 +4,7 @@ import copy
 
 import pytest
 
+from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.lab.simulators.controllers.server import Fault
 from tests.support.network_controllers import sdwan
 from tests.support.network_controllers.commits import DRIFTED, FAILED, OWN, check_refused_push, edit, land
@@ -39,7 +40,7 @@ async def test_a_variable_that_leaves_a_router_is_cleared(tmp_path):
 
 
 @pytest.mark.ci
-async def test_a_feature_that_is_retained_keeps_its_variables(tmp_path):
+async def test_a_feature_of_another_tool_that_is_retained_keeps_its_variables(tmp_path):
     async with start_on_double(sdwan.EXAMPLE, tmp_path) as engine:
         without = copy.deepcopy(sdwan.EXAMPLE.sections)
         del without["feature_profiles"]["system_profiles"][0]["ntp"]
@@ -47,6 +48,9 @@ async def test_a_feature_that_is_retained_keeps_its_variables(tmp_path):
         sections["feature_profiles"]["system_profiles"][0]["ntp"]["servers"] = [{"hostname_ip_variable": "ntp_host"}]
         for site in sections["sites"]:
             site["routers"][0]["device_variables"]["ntp_host"] = "ntp.example.net"
+        await land(engine, sections)
+        await engine.admin.delete(NETWORK_CONTROLLER_CONFIG.path(engine.namespace, "main"))
+        await engine.restart()
         await land(engine, sections)
         engine.simulator.requests.clear()
 

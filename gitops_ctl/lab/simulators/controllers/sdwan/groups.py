@@ -91,6 +91,7 @@ class GroupRoutes:
 
     async def _get_variables(self, request: web.Request) -> web.Response:
         group = self._find_group(request)
+        self._state.drop_unused_variables(group)
         names = self._state.get_variable_types(group)
         devices = [
             {

@@ -204,6 +204,15 @@ class ManagerState:
         member.variables = {name: encrypt(value) if encrypted.get(name) else value for name, value in values.items()}
         member.is_up_to_date = False
 
+    def drop_unused_variables(self, group: Group) -> None:
+        """Forget the values that no feature of a group uses, as a read of its variables does.
+
+        Until then, a policy group cannot be deployed: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/552
+        """
+        used = self.get_variable_types(group)
+        for member in map(group.get_membership, self.list_routers(group)):
+            member.variables = {name: value for name, value in member.variables.items() if name in used}
+
     def start_task(self, group: Group, routers: list[Router], *, is_deploy: bool, polls: int) -> Task:
         def deploy(router: Router) -> str:
             result = push(router)
@@ -221,6 +230,8 @@ class ManagerState:
             return self.run_task(Task("disassociate", routers, disassociate), polls)
         needed = set(self.get_variable_types(group)) - set(_VARIABLE_DEFAULTS)
         is_valid = all(router.group_id and needed <= set(group.get_membership(router).variables) for router in routers)
+        if group.is_policy:
+            is_valid &= all(router.policy.variables.keys() <= needed for router in routers)
         return self.run_task(Task("deploy-policy" if group.is_policy else "deploy", routers, deploy, is_valid), polls)
 
     def run_task(self, task: Task, polls: int) -> Task:

@@ -266,10 +266,21 @@ def _list_kinds(overlay: Overlay) -> Iterator[EntryKind]:
         immutable=frozenset({overlay.id_key}),
         clearable={(name,): value for name, value in unset.items()},
     )
+    # The data leads from a deployment through its attachment to the definition. A removal goes the other way round.
     yield EntryKind(
-        overlay.attachment, "overlay", deployed_by=overlay.deployment, clearable={("*", name): "" for name in on_switch}
+        overlay.attachment,
+        "overlay",
+        deployed_by=overlay.deployment,
+        clearable={("*", name): "" for name in on_switch},
+        part_of=frozenset({overlay.kind, overlay.deployment}),
     )
-    yield EntryKind(overlay.deployment, "overlay", is_retried=False, is_serial=True)
+    yield EntryKind(
+        overlay.deployment,
+        "overlay",
+        is_retried=False,
+        is_serial=True,
+        part_of=frozenset({overlay.kind, overlay.attachment}),
+    )
 
 
 KINDS: Final = tuple(replace(kind, is_newly_applied=True) for overlay in OVERLAYS for kind in _list_kinds(overlay))

@@ -32,7 +32,7 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
     if key.kind == names.variables:
         return await _build_variables(api, operation, observed)
     if key.kind == names.deployment:
-        return _build_deploy(operation, observed)
+        return await _build_deploy(api, operation, observed)
     if operation.change == "Delete":
         return Request("DELETE", observed[key].raw)
     body = await _build_group(api, operation, observed)
@@ -135,14 +135,20 @@ def _convert_variable(text: Any, type_name: str) -> Any:
     return text
 
 
-def _build_deploy(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
+async def _build_deploy(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the request that deploys a group to those of the operation's routers that are out of date.
 
     If `operation.part` is set, it names the only router to deploy to.
     """
-    kind = model.TYPES_BY_KIND[operation.key.kind].router
-    routers = [need for need in operation.needs if need.kind == kind and observed[need].raw.needs_deploy]
+    names = model.TYPES_BY_KIND[operation.key.kind]
+    path = observed[operation.needs[0]].raw
+    if names is model.POLICY:
+        # Only this read makes the Manager forget the variables that no policy uses any more. Until then, it refuses
+        # the deploy: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/552
+        await api.get(f"{path}/device/variables")
+
+    routers = [need for need in operation.needs if need.kind == names.router and observed[need].raw.needs_deploy]
     if operation.part:
         routers = [router for router in routers if model.locate_deploy(router.name) == operation.part]
     body = {"devices": [{"id": router.name} for router in routers]}
-    return Request("POST", f"{observed[operation.needs[0]].raw}/device/deploy", body)
+    return Request("POST", f"{path}/device/deploy", body)

@@ -123,6 +123,7 @@ KINDS: Final = (
             SECTION,
             frozenset({"Add", "Update"} if kind == POLICY_OBJECTS.kind else {"Add", "Update", "Delete"}),
             write_only=frozenset({SECRET}),
+            part_of=frozenset({FEATURES[kind].parent} if kind in FEATURES else ()),
             was_partly_compared=kind in FEATURES,
             is_newly_applied=not _FIRST_APPLIED.fullmatch(kind),
         )
