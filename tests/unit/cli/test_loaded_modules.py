@@ -1,4 +1,4 @@
-"""The everyday commands load only what they use. Imports are most of their CPU, so the count of modules stands for it.
+"""The everyday commands load only what they use. Imports are most of their CPU, so other packages' modules are counted.
 
 Each command runs in a new interpreter, in a checkout with two devices, against a scripted API server. The standard
 library is not counted, because it differs between the releases of Python. If a limit is passed, `python -X importtime`

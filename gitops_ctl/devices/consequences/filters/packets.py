@@ -12,7 +12,7 @@ from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network
 from typing import Final, TypeAlias
 
-from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES, ALL_PORTS, ALL_PROTOCOLS, Match, Ranges
+from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES, ALL_PORTS, ALL_PROTOCOLS, ICMP, Match, Ranges
 
 _Branches: TypeAlias = tuple[tuple[int, ...], tuple["_Node", ...]]
 """The first value of each range of a field, starting with 0, and what follows for the packets in that range."""
@@ -90,6 +90,17 @@ def unite_packets(sets: Iterable[PacketSet]) -> PacketSet:
     for packets in sets:
         united |= packets
     return united
+
+
+def build_replies(packets: PacketSet) -> PacketSet:
+    """Return the packets that answer these: with addresses and ports swapped, any TCP flags, and any ICMP message."""
+    icmp = build_packets(protocol=ICMP)
+    replies = [
+        Match(match.protocols, match.destinations, match.sources, match.source_ports, match.destination_ports)
+        for match in (packets - icmp).list_matches()
+    ]
+    replies += (Match(match.protocols, match.destinations, match.sources) for match in (packets & icmp).list_matches())
+    return select_matching(tuple(replies))
 
 
 def join_ranges(ranges: Iterable[tuple[int, int]]) -> Ranges:

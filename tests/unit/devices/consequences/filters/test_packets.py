@@ -10,6 +10,7 @@ from gitops_ctl.devices.consequences.filters.packets import (
     ALL_PACKETS,
     NO_PACKETS,
     build_packets,
+    build_replies,
     invert_ranges,
     select_matching,
 )
@@ -62,6 +63,14 @@ def test_halves_make_the_whole():
 
     assert halves == ALL_PACKETS
     assert ALL_PACKETS - halves == NO_PACKETS
+
+
+def test_replies_swap_addresses_and_ports():
+    request = build_packets(protocol=6, source="192.0.2.0/24", destination_port=53, is_established=False)
+    ping = build_packets(protocol=1, source="192.0.2.1", destination_port=8)
+
+    assert build_replies(request) == build_packets(protocol=6, destination="192.0.2.0/24", source_port=53)
+    assert build_replies(ping) == build_packets(protocol=1, destination="192.0.2.1")
 
 
 def test_inverted_ranges_reach_both_ends_of_the_field():
