@@ -1018,6 +1018,15 @@ spec:
                           type: array
                           description: Flags, feature gates and admission plugins of its configuration that the requested
                             Kubernetes no longer has.
+                        duplicateFiles:
+                          items:
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          maxItems: 20
+                          type: array
+                          description: The files that its active configuration creates more than once, which can stop it from
+                            booting.
                         cordoned:
                           type: boolean
                           description: True if an operation has cordoned the machine's Node for a reboot.

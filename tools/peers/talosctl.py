@@ -1,6 +1,8 @@
 """talosctl from conda-forge: the reference that the merging of machine configuration patches is tested against."""
 
 import asyncio
+import subprocess
+import tempfile
 from pathlib import Path
 
 from gitops_ctl.core.progress import stderr_progress
@@ -17,3 +19,20 @@ TALOSCTL = CondaPackage(
 def find_talosctl() -> Path:
     """Return the program, downloaded first if it is not in the cache."""
     return asyncio.run(install_package(TALOSCTL, progress=stderr_progress())) / "bin" / "talosctl"
+
+
+def generate_config(talosctl: Path) -> bytes:
+    """Return the configuration of a new control plane node."""
+    arguments = ["north", "https://192.0.2.10:6443", "--output-types=controlplane", "--output=-"]
+    command = [str(talosctl), "gen", "config", *arguments, "--with-docs=false", "--with-examples=false"]
+    return subprocess.run(command, capture_output=True, check=True, timeout=60).stdout
+
+
+def patch_config(talosctl: Path, config: bytes, patch: str) -> bytes | None:
+    """Return the patched configuration, or None if talosctl refuses the patch."""
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory, "config.yaml").write_bytes(config)
+        Path(directory, "patch.yaml").write_text(patch)
+        command = [str(talosctl), "machineconfig", "patch", "config.yaml", "--patch=@patch.yaml"]
+        done = subprocess.run(command, cwd=directory, capture_output=True, check=False, timeout=60)
+    return done.stdout if done.returncode == 0 else None

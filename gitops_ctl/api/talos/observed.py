@@ -237,6 +237,8 @@ class OperationMachine(Model):
     """The voting members of etcd, as this control plane reports them during maintenance."""
     removed_settings: Names | None = None
     """Flags, feature gates and admission plugins of its configuration that the requested Kubernetes no longer has."""
+    duplicate_files: Names | None = None
+    """The files that its active configuration creates more than once, which can stop it from booting."""
     cordoned: bool | None = None
     """True if an operation has cordoned the machine's Node for a reboot."""
     drain: DrainObservation | None = None

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.operations.validation.operations import check_operation
 from gitops_ctl.clusters.operations.validation.patches import (
     CONFIG_PATCH,
     check_config_patch,
-    check_machine_names,
+    check_patch_targets,
     check_patches,
     check_rollouts,
     find_clusters,
@@ -34,7 +34,7 @@ def register() -> None:
     register_set_rule("talos-rollouts", SetRule(CONFIG_PATCH, find_clusters, check_rollouts))
     for kind in (TALOS_CLUSTER, CONFIG_PATCH):
         # A Sync holds nothing for this, because another one may declare the machines. The rollout checks them.
-        rule = SetRule(kind, find_named_machines, partial(check_machine_names, kind), holds=False)
+        rule = SetRule(kind, find_named_machines, partial(check_patch_targets, kind), holds=False)
         register_set_rule(f"talos-machines-of-{kind.kind}", rule)
     register_hold(TALOS_CLUSTER, check_migration_in_progress)
     register_hold(TALOS_CLUSTER, check_consent)

@@ -8,7 +8,7 @@ from gitops_ctl.clusters.operations.decode import parse_observation
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import IN_PROGRESS
 from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster, parse_config_patch
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
-from gitops_ctl.clusters.operations.messages import describe_left_out
+from gitops_ctl.clusters.operations.messages import describe_duplicate_files, describe_left_out
 from gitops_ctl.clusters.operations.model import MachinePhase, Mode
 from gitops_ctl.clusters.operations.summary import (
     PROBE_STEP,
@@ -153,7 +153,7 @@ def _assess_machine(cluster: JsonObject, changed: ChangedInput) -> Progress:
 
 
 def _describe_left_out(cluster: JsonObject, live: LiveObjects) -> str:
-    """Name what the cluster's newest operation has skipped: machines on hold, and Nodes without a TalosMachine."""
+    """Name what the cluster's newest operation has left: machines on hold, Nodes without a TalosMachine, and faults."""
     namespace, name = get_key(cluster)
     own = [
         operation
@@ -166,7 +166,8 @@ def _describe_left_out(cluster: JsonObject, live: LiveObjects) -> str:
     observed = parse_observation(get_object(newest, "status", "observed"))
     skipped = f"its last operation skipped what was on hold: {format_list(held)}" if held else ""
     undeclared = describe_left_out((), observed.survey if observed is not None else None)
-    return f"{skipped}{undeclared}".removeprefix("; ")
+    duplicates = describe_duplicate_files(observed) if observed is not None else ""
+    return f"{skipped}{undeclared}{duplicates}".removeprefix("; ")
 
 
 def _build_way_back_step(operation: JsonObject) -> NextStep:

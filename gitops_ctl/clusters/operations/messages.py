@@ -114,6 +114,21 @@ def describe_left_out(held: Sequence[str], survey: ObservedSurvey | None) -> str
     return text
 
 
+def describe_duplicate_files(observed: ClusterObservation) -> str:
+    """Return the end of a result, which names each file that a machine's configuration creates more than once."""
+    machines: dict[str, list[str]] = {}
+    for actual in observed.machines.values():
+        for path in actual.duplicate_files:
+            machines.setdefault(path, []).append(actual.name)
+    if not machines:
+        return ""
+    files = format_list([f"{path} on {format_list(names)}" for path, names in machines.items()])
+    return (
+        f"; machine.files creates a file twice, which can stop the next boot: {files}; "
+        "delete both in a patch with `$patch: delete` and add the file again"
+    )
+
+
 def _list_first(names: Sequence[str], count: int) -> str:
     more = f" and {count - len(names)} more" if count > len(names) else ""
     return f"{', '.join(names)}{more}"

@@ -205,6 +205,7 @@ class ObservedMachine(Record, frozen=True):
     pending: tuple[PendingChange, ...] = ()
     etcd_voters: tuple[str, ...] = ()
     removed_settings: tuple[str, ...] = ()
+    duplicate_files: tuple[str, ...] = ()
     prism_healthy: Annotated[bool, lambda obj, _: get_bool(obj, "kubePrism", "healthy")] = False
     prism_port: Annotated[int, lambda obj, _: get_int(obj, "kubePrism", "port")] = 0
     gates: tuple[HealthGate, ...] = ()

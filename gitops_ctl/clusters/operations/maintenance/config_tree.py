@@ -16,6 +16,8 @@ from gitops_ctl.documents.parsing.yaml_parser import BoundedComposer
 ConfigTree: TypeAlias = "str | list[ConfigTree] | dict[str, ConfigTree]"
 ConfigMapping: TypeAlias = dict[str, ConfigTree]
 
+DIRECTIVE: Final = "$patch"
+
 _MAX_DEPTH: Final = 100
 _MAX_VALUES: Final = 200_000
 _NULLS: Final = frozenset({"", "~", "null", "Null", "NULL"})
@@ -37,6 +39,16 @@ class QuotedText(str):
 def is_null(value: ConfigTree) -> bool:
     """Return True if the value is YAML's null."""
     return type(value) is str and value in _NULLS
+
+
+def is_deletion(value: object) -> bool:
+    """Return True if a part of a patch deletes what is at its place."""
+    return isinstance(value, dict) and DIRECTIVE in value
+
+
+def join_path(path: str, key: str) -> str:
+    """Return the dotted path of a key below `path`."""
+    return f"{path}.{key}" if path else key
 
 
 def parse_trees(text: bytes) -> list[ConfigTree]:

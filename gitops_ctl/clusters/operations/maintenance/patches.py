@@ -12,18 +12,20 @@ from copy import deepcopy
 from typing import Final
 
 from gitops_ctl.clusters.operations.maintenance.config_tree import (
+    DIRECTIVE,
     ConfigMapping,
     ConfigTree,
     PatchRefused,
     QuotedText,
+    is_deletion,
     is_null,
+    join_path,
     parse_trees,
 )
+from gitops_ctl.clusters.operations.maintenance.decoding import format_decoded, is_like_omitted, is_same_value
 from gitops_ctl.clusters.talos.limited_effects import LimitedEffect, find_limited_effect
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.documents.parsing.scalars import is_string_scalar
 
-DIRECTIVE: Final = "$patch"
 IDENTITY: Final = ("apiVersion", "kind", "name")
 _MAX_PASSES: Final = 4
 _ZEROS: Final = ("0", "0s")
@@ -89,7 +91,7 @@ def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
         patched = deepcopy(result)
         for index, patch in enumerate(deepcopy(patches)):
             _merge_document(patched, patch, remaining=patches[index:])
-        if is_same_tree(list(patched), list(result)):
+        if is_same_config(patched, result):
             return result
         result = patched
     raise PatchRefused("the patches change the configuration each time they are applied")
@@ -100,21 +102,28 @@ def get_identity(document: ConfigMapping) -> tuple[str, ...]:
     return tuple(str(document.get(name, "")) for name in IDENTITY)
 
 
+def list_written_paths(patch: Sequence[ConfigMapping]) -> list[str]:
+    """Return the dotted path of each part of a patch that is no deletion."""
+    paths = (
+        item for document in patch for item in _list_paths(str(document.get("kind", "")), drop_deletions(document))
+    )
+    return [path for path, _ in paths]
+
+
 def list_limited_effects(patch: Sequence[ConfigMapping]) -> list[LimitedEffect]:
     """Return the sections of a patch that a running cluster does not fully apply."""
     paths = (path for document in patch for path, _ in _list_paths(str(document.get("kind", "")), document))
     return list(dict.fromkeys(filter(None, map(find_limited_effect, paths))))
 
 
-def is_same_tree(left: ConfigTree, right: ConfigTree) -> bool:
-    """Return True if two values are equal. Quotes count only where they change a scalar's type."""
-    if isinstance(left, dict) and isinstance(right, dict):
-        return left.keys() == right.keys() and all(is_same_tree(value, right[key]) for key, value in left.items())
-    if isinstance(left, list) and isinstance(right, list):
-        return len(left) == len(right) and all(map(is_same_tree, left, right))
-    if not isinstance(left, str) or left != right:
-        return False
-    return isinstance(left, QuotedText) == isinstance(right, QuotedText) or is_string_scalar(left)
+def is_same_document(left: ConfigMapping, right: ConfigMapping) -> bool:
+    """Return True if Talos decodes two documents alike."""
+    return is_same_value(str(left.get("kind", "")), left, right)
+
+
+def is_same_config(left: Sequence[ConfigMapping], right: Sequence[ConfigMapping]) -> bool:
+    """Return True if two configurations have the same documents in the same order."""
+    return len(left) == len(right) and all(map(is_same_document, left, right))
 
 
 def _has_identity(document: ConfigMapping) -> bool:
@@ -185,11 +194,12 @@ def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequen
                 _delete(join_path(path, key), base[key], patch[key], remaining=below)
     elif isinstance(base, list) and isinstance(patch, list):
         # What an earlier rollout of these patches added is added again, so it makes no selector ambiguous.
-        added = [item for other in remaining if isinstance(other, list) for item in other]
+        added = {format_decoded(f"{path}[]", item) for other in remaining if isinstance(other, list) for item in other}
         for selector in (item for item in patch if isinstance(item, dict) and is_deletion(item)):
             fields = {key: value for key, value in selector.items() if key != DIRECTIVE}
-            _require_one_item(path, [item for item in base if item not in added], fields)
-            base[:] = [item for item in base if not _has_fields(item, fields)]
+            others = [item for item in base if format_decoded(f"{path}[]", item) not in added]
+            _require_one_item(path, others, fields)
+            base[:] = [item for item in base if not has_fields(f"{path}[]", item, fields)]
 
 
 def _require_one_item(path: str, items: Sequence[ConfigTree], fields: ConfigMapping) -> None:
@@ -198,22 +208,29 @@ def _require_one_item(path: str, items: Sequence[ConfigTree], fields: ConfigMapp
     They are if several `items` match, or if the first field is an identifier such as `name` and an item has its value
     but differs in the other fields. No match is fine.
     """
-    if (count := sum(_has_fields(item, fields) for item in items)) > 1:
+    item_path = f"{path}[]"
+    count = sum(has_fields(item_path, item, fields) for item in items)
+    means_one_file = path == "machine.files" and "path" in fields  # so that a file that is listed twice can go
+    if count > 1 and not means_one_file:
         raise PatchRefused(
             f"{path} has {count} items with this {format_list(list(fields))}; start the selector with a field whose "
             "value only one of them has"
         )
     first = next(iter(fields))
-    named = [item for item in items if first in NAMING_FIELDS and _has_fields(item, {first: fields[first]})]
-    if any(not _has_fields(item, fields) for item in named):
+    named = [item for item in items if first in NAMING_FIELDS and has_fields(item_path, item, {first: fields[first]})]
+    if any(not has_fields(item_path, item, fields) for item in named):
         raise PatchRefused(
             f"{path} has an item with this {first} that differs in the selector's other fields; select by one field "
             "whose value only the item has"
         )
 
 
-def _has_fields(item: ConfigTree, fields: ConfigMapping) -> bool:
-    return isinstance(item, dict) and all(item.get(key) == value for key, value in fields.items())
+def has_fields(path: str, item: ConfigTree, fields: ConfigMapping) -> bool:
+    """Return True if the mapping at `path` has each of the fields, in any spelling."""
+    return isinstance(item, dict) and all(
+        is_same_value(join_path(path, key), item[key], value) if key in item else is_like_omitted(path, key, value)
+        for key, value in fields.items()
+    )
 
 
 def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping) -> None:
@@ -224,7 +241,7 @@ def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping) -> None
             continue
         if key in base and not is_null(base[key]):
             is_zero = value == "" or (not has_text and type(value) is str and value in _ZEROS)
-            if is_zero and value != base[key]:
+            if is_zero and not is_same_value(join_path(path, key), value, base[key]):
                 raise PatchRefused(
                     f"{join_path(path, key)} has a value, which Talos does not replace with an empty one or 0; delete it "
                     "with $patch: delete, and set it in a later patch if it must exist"
@@ -249,11 +266,12 @@ def _merge(path: str, base: ConfigTree, patch: ConfigTree) -> ConfigTree:
 
 
 def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree]) -> list[ConfigTree]:
-    known = list(base)  # the patch itself may repeat an item, as in the arguments of a command
+    # The patch itself may repeat an item, as in the arguments of a command.
+    known = {format_decoded(f"{path}[]", item) for item in base}
     for item in (item for item in patch if not is_deletion(item)):
         if (index := _find_item(path, base, item)) is not None:
             base[index] = _merge(f"{path}[]", base[index], item)
-        elif not any(is_same_tree(item, other) for other in known):
+        elif format_decoded(f"{path}[]", item) not in known:
             base.append(item)
     return base
 
@@ -267,7 +285,7 @@ def _find_item(path: str, items: list[ConfigTree], item: ConfigTree) -> int | No
     key = find_item_key(path, item)
     if key is None or not isinstance(item, dict):
         return None
-    return next((i for i, other in enumerate(items) if isinstance(other, dict) and other.get(key) == item[key]), None)
+    return next((i for i, other in enumerate(items) if has_fields(f"{path}[]", other, {key: item[key]})), None)
 
 
 def drop_deletions(value: ConfigTree) -> ConfigTree:
@@ -280,19 +298,9 @@ def drop_deletions(value: ConfigTree) -> ConfigTree:
     return {key: child for key, child in kept.items() if child or not _has_deletion(value[key])}
 
 
-def is_deletion(value: ConfigTree) -> bool:
-    """Return True if a part of a patch deletes what is at its place."""
-    return isinstance(value, dict) and DIRECTIVE in value
-
-
 def _has_deletion(value: ConfigTree) -> bool:
     return any(is_deleted for _, is_deleted in _list_paths("", value))
 
 
 def _describe_shape(value: ConfigTree) -> str:
     return "a mapping" if isinstance(value, dict) else "a list" if isinstance(value, list) else "a single value"
-
-
-def join_path(path: str, key: str) -> str:
-    """Return the dotted path of a key below `path`."""
-    return f"{path}.{key}" if path else key

@@ -11,8 +11,8 @@ import yaml
 from gitops_ctl.clusters.operations.decode import parse_machine
 from gitops_ctl.clusters.operations.maintenance.added import AddedSettings, parse_added
 from gitops_ctl.clusters.operations.maintenance.config_patches import add_config_patches, get_target_cluster
-from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused
-from gitops_ctl.clusters.operations.maintenance.patches import is_deletion, parse_patch
+from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused, is_deletion
+from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
 from gitops_ctl.clusters.operations.maintenance.settings import HIDDEN, Setting, list_settings
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout, parse_requests
 from gitops_ctl.clusters.operations.model import Machine
@@ -142,17 +142,18 @@ def list_dropped(
     is_changed = outcome is Outcome.REMOVED
     before = _list_settings(old)
     after = _list_settings(new)
-    kept = {setting.id for setting in after}
-    # A key that gets another value is changed, not dropped. An edited item of a list is a new one beside the old.
-    replaced = {setting.steps for setting in after if not setting.is_container}
+    kept = {id for setting in after for id in setting.ids}
+    # A key, file, mount or route that gets another value is changed. Any other edited item is new beside the old.
+    unchanged = {setting.id for setting in before}
+    replaced = {setting.steps for setting in after if not setting.is_container and setting.id not in unchanged}
 
     for setting in before:
-        if setting.is_container or setting.id in kept or setting.id in added:
+        if setting.is_container or setting.id in kept or setting.is_among(added):
             continue
         if not any(setting.steps[:length] in replaced for length in range(len(setting.steps) + 1)):
             yield from _explain_unrecorded(setting, after, is_complete=is_complete or not is_changed)
 
-    earlier = {setting.id for setting in before}
+    earlier = {id for setting in before for id in setting.ids}
     names = {setting.label for setting in after if _may_replace(setting, is_new=setting.id not in earlier)}
     for id, name in sorted(added.items(), key=lambda item: item[1]):
         if name and id not in kept and name not in names and (is_changed or id in earlier):

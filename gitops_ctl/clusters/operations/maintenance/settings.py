@@ -13,9 +13,16 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, ConfigTree, is_null
-from gitops_ctl.clusters.operations.maintenance.patches import (
+from gitops_ctl.clusters.operations.maintenance.config_tree import (
     DIRECTIVE,
+    ConfigMapping,
+    ConfigTree,
+    is_deletion,
+    is_null,
+    join_path,
+)
+from gitops_ctl.clusters.operations.maintenance.decoding import format_decoded, is_like_omitted
+from gitops_ctl.clusters.operations.maintenance.patches import (
     IDENTITY,
     NAMING_FIELDS,
     REPLACED,
@@ -23,8 +30,7 @@ from gitops_ctl.clusters.operations.maintenance.patches import (
     drop_deletions,
     find_item_key,
     get_identity,
-    is_deletion,
-    join_path,
+    has_fields,
 )
 from gitops_ctl.core.conditions import truncate
 
@@ -41,6 +47,15 @@ _PUBLIC_LISTS: Final = re.compile(
 _PUBLIC_FIELDS: Final = frozenset({"network", "gateway", "metric", "subnet", "except", "key", "effect"})
 """The fields that are shown of an item which has no naming field."""
 
+_PLACE_FIELDS: Final = (
+    (re.compile(r"machine\.files"), ("path", "op")),
+    (re.compile(r"machine\.kubelet\.extraMounts"), ("destination",)),
+    (re.compile(r"cluster\.\w+\.extraVolumes"), ("mountPath",)),
+    (re.compile(r"machine\.network\.interfaces\[\](\.vlans\[\])?\.routes"), ("network", "gateway")),
+    (re.compile(r"\w+Config(\.peer)?\.routes"), ("destination", "gateway", "table")),
+)
+"""The lists in which a patch's item takes the place of the machine's item that agrees with it in these fields."""
+
 _ASSIGNED_NAME: Final = re.compile(r"[\w.-]+=(?=[^=])")
 
 
@@ -51,7 +66,8 @@ class Setting:
     Attributes:
         name: for people, such as `machine.network.nameservers[192.0.2.53]`. It has no value that may be secret.
         path: as the rules of a merge spell it, with `[]` for an item.
-        steps: identify the place. A merge leaves at most one setting there.
+        steps: identify the place. Only items with `_PLACE_FIELDS`, and repeated ones, can share one.
+        spelled_steps: the place as releases up to 0.5.0 identified it, by the text of an item.
         header: the fields that identify its document.
         keys: the keys from the top of the document, up to the first list.
         selector: the fields that select the item of that list in which it lies; None if there are none.
@@ -62,6 +78,7 @@ class Setting:
     name: str
     path: str
     steps: tuple[str, ...]
+    spelled_steps: tuple[str, ...]
     header: ConfigMapping
     keys: tuple[str, ...] = ()
     selector: ConfigMapping | None = None
@@ -76,22 +93,36 @@ class Setting:
 
     @property
     def id(self) -> str:
-        """A hash of the place and, unless it is a container, of the value."""
-        value = self.value if is_deletion(self.value) else drop_deletions(self.value)
-        text = _encode([*self.steps, *([] if self.is_container else [value])])
-        return hashlib.sha256(text.encode()).hexdigest()[:16]
+        """A hash of the place and, unless it is a container, of the value. Talos's own spelling has the same one."""
+        if self.is_container:
+            return _hash(self.steps)
+        return _hash([*self.steps, format_decoded(self.path, self._written)])
+
+    @property
+    def ids(self) -> tuple[str, str]:
+        """The ID, and the hash of the text that releases up to 0.5.0 recorded."""
+        return self.id, _hash(self.spelled_steps if self.is_container else [*self.spelled_steps, self._written])
+
+    @property
+    def _written(self) -> ConfigTree:
+        return self.value if is_deletion(self.value) else drop_deletions(self.value)
 
     @property
     def label(self) -> str:
         """The name, cut to what a status stores."""
         return truncate(self.name, limit=MAX_NAME_LENGTH)
 
+    def is_among(self, ids: Collection[str]) -> bool:
+        """Return True if a record with these IDs has the setting."""
+        return any(id in ids for id in self.ids)
+
     def selects_for_deletion(self, item: "Setting") -> bool:
         """Return True if this is a `$patch: delete` in the list of `item`, whose fields that item has."""
         if not (is_deletion(self.value) and isinstance(self.value, dict) and isinstance(item.value, dict)):
             return False
         is_beside = self.path.endswith("[]") and self.steps[:-1] == item.steps[:-1]
-        return is_beside and all(item.value.get(key) == value for key, value in self.value.items() if key != DIRECTIVE)
+        fields = {key: value for key, value in self.value.items() if key != DIRECTIVE}
+        return is_beside and has_fields(item.path, item.value, fields)
 
     def build_deletion(self) -> ConfigMapping:
         """Return the patch that deletes the setting. That may take the whole item or list in which it lies."""
@@ -108,9 +139,35 @@ def list_settings(documents: Iterable[ConfigMapping]) -> list[Setting]:
 
 
 def list_added(base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping]) -> list[Setting]:
-    """Return the settings of `merged` at whose place `base` has nothing."""
-    taken = {setting.steps for setting in list_settings(base)}
-    return [setting for setting in list_settings(merged) if setting.steps not in taken]
+    """Return the settings of `merged` that `base` lacks, and that have taken the place of none of its settings."""
+    before = {setting.id: setting for setting in list_settings(base)}
+    after = {setting.id: setting for setting in list_settings(merged)}
+    overwritten = {setting.steps for id, setting in before.items() if id not in after}
+    return [setting for id, setting in after.items() if id not in before and setting.steps not in overwritten]
+
+
+def replace_items(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]) -> list[ConfigMapping]:
+    """Return a configuration in which each file, mount or route of the patches has replaced its other version.
+
+    An item that the patches have too is never replaced, so they can keep two routes that differ only in their metric.
+    """
+    present = {setting.id for setting in list_settings(documents)}
+    wanted = {item.id: item for item in list_settings(patches) if item.path.endswith("[]") and not item.is_container}
+    successors: dict[tuple[str, ...], list[ConfigTree]] = {}
+    for id, item in wanted.items():
+        if id not in present:
+            successors.setdefault(item.steps, []).append(item.value)
+
+    def rebuild(setting: Setting) -> ConfigTree:
+        if not setting.is_container:
+            is_outdated = successors.get(setting.steps) and setting.id not in wanted
+            return successors[setting.steps].pop(0) if is_outdated else setting.value
+        if isinstance(setting.value, dict):
+            return setting.value | {str(key): rebuild(part) for key, part in _list_parts(setting) if part.is_container}
+        return [rebuild(item) for _, item in _list_parts(setting)]
+
+    rebuilt = (rebuild(_build_root(document)) for document in documents)
+    return [document for document in rebuilt if isinstance(document, dict)]
 
 
 def remove_settings(documents: Sequence[ConfigMapping], ids: Collection[str]) -> list[ConfigMapping]:
@@ -146,24 +203,25 @@ def _restore_lists(setting: Setting, known: Mapping[tuple[str, ...], Setting], i
     items = [item for _, item in _list_parts(setting)]
     earlier = [item for _, item in _list_parts(old)]
     if _differ_only_in_place(earlier, items, ids):
-        by_place = {item.steps: item for item in items}
-        items = [by_place[item.steps] for item in earlier]
+        by_id = {item.id: item for item in items}
+        items = [by_id[item.id] for item in earlier]
     return [_restore_lists(item, known, ids) for item in items]
 
 
 def _differ_only_in_place(old: Sequence[Setting], new: Sequence[Setting], ids: Collection[str]) -> bool:
     """Return True if two lists have the same items, and the patches have not reordered their own."""
-    has_same_items = sorted(item.steps for item in old) == sorted(item.steps for item in new)
-    return has_same_items and [item.id for item in old if item.id in ids] == [item.id for item in new if item.id in ids]
+    has_same_items = sorted(item.id for item in old) == sorted(item.id for item in new)
+    own = [item.id for item in old if item.is_among(ids)]
+    return has_same_items and own == [item.id for item in new if item.id in own]
 
 
 def _remove(setting: Setting, ids: Collection[str]) -> "ConfigTree | None":
     value = setting.value
     if not setting.is_container:
-        return None if setting.id in ids else value
+        return None if setting.is_among(ids) else value
 
     parts = {key: _remove(part, ids) for key, part in _list_parts(setting)}
-    if setting.id in ids and all(part is None for part in parts.values()):
+    if setting.is_among(ids) and all(part is None for part in parts.values()):
         return None
     if isinstance(value, dict):
         return {key: part for key, old in value.items() if (part := parts.get(key, old)) is not None}
@@ -174,7 +232,8 @@ def _build_root(document: ConfigMapping) -> Setting:
     header: ConfigMapping = {key: document[key] for key in IDENTITY if key in document}
     kind = str(document.get("kind", ""))
     name = f"{kind}[{document['name']}]" if "name" in document else kind
-    return Setting(document, name, kind, get_identity(document), header, own_keys=tuple(header))
+    identity = get_identity(document)
+    return Setting(document, name, kind, identity, identity, header, own_keys=tuple(header))
 
 
 def _walk(setting: Setting) -> Iterator[Setting]:
@@ -193,7 +252,9 @@ def _list_parts(container: Setting) -> Iterator[tuple[str | int, Setting]]:
     assert isinstance(container.value, dict)
     has_text = TEXT_MAPS.fullmatch(container.path) is not None
     for key, value in container.value.items():
-        if key not in container.own_keys and (has_text or not is_null(value)):
+        if key in container.own_keys or (isinstance(value, str) and is_like_omitted(container.path, key, value)):
+            continue
+        if has_text or not is_null(value):
             yield key, _build_entry(container, key, "" if is_null(value) else value)
 
 
@@ -204,6 +265,7 @@ def _build_entry(mapping: Setting, key: str, value: ConfigTree) -> Setting:
         name=join_path(mapping.name, key),
         path=join_path(mapping.path, key),
         steps=(*mapping.steps, key),
+        spelled_steps=(*mapping.spelled_steps, key),
         keys=mapping.keys if "[]" in mapping.path else (*mapping.keys, key),
         own_keys=(),
     )
@@ -217,10 +279,20 @@ def _build_item(items: Setting, item: ConfigTree) -> Setting:
         value=item,
         name=f"{items.name}[{_name_item(items.path, item, selector)}]",
         path=f"{items.path}[]",
-        steps=(*items.steps, _encode(selector if key else item)),
+        steps=(*items.steps, _identify_item(items.path, selector if key else item)),
+        spelled_steps=(*items.spelled_steps, _encode(selector if key else item)),
         selector=items.selector if "[]" in items.path else selector or None,
         own_keys=(key,) if key else (),
     )
+
+
+def _identify_item(path: str, item: ConfigTree) -> str:
+    """Return what tells the place of an item in the list at `path`: some of its fields, or its whole value."""
+    names = next((names for pattern, names in _PLACE_FIELDS if pattern.fullmatch(path)), ())
+    # Talos adds each `append` to the file, so one does not take the place of another.
+    if names and isinstance(item, dict) and not is_deletion(item) and item.get("op") != "append":
+        item = {name: item[name] for name in names if name in item}
+    return format_decoded(f"{path}[]", item)
 
 
 def _build_selector(item: ConfigTree, key: str | None) -> ConfigMapping:
@@ -246,6 +318,10 @@ def _name_item(path: str, item: ConfigTree, selector: ConfigMapping) -> str:
 
 def _show(value: ConfigTree) -> str:
     return value if isinstance(value, str) else _encode(value)
+
+
+def _hash(parts: Sequence[ConfigTree]) -> str:
+    return hashlib.sha256(_encode(parts).encode()).hexdigest()[:16]
 
 
 def _encode(value: object) -> str:

@@ -153,7 +153,7 @@ def _describe_success(inputs: StepInputs, observed: ClusterObservation) -> str:
         causes = "; ".join(dict.fromkeys(f"for {limit.path}, {limit.cause}" for limit in limits))
         text = f"{pluralize(count, 'machine')} stored the change, but {causes}; `gitops-ctl check` names the next step"
     held = [machine.name for machine in inputs.machines if machine.held]
-    return text + messages.describe_left_out(held, observed.survey)
+    return text + messages.describe_left_out(held, observed.survey) + messages.describe_duplicate_files(observed)
 
 
 def _list_limits(patch: ConfigPatch, inputs: StepInputs) -> list[LimitedEffect]:

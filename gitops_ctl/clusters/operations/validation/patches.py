@@ -1,5 +1,6 @@
 """Reject machine configuration patches that the cluster worker would refuse, and warn about those without effect."""
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
@@ -12,9 +13,11 @@ from gitops_ctl.clusters.operations.maintenance.config_patches import (
     parse_config_patch,
 )
 from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
-from gitops_ctl.clusters.operations.maintenance.patches import list_limited_effects, parse_patch
+from gitops_ctl.clusters.operations.maintenance.files import require_no_new_duplicate
+from gitops_ctl.clusters.operations.maintenance.patches import list_limited_effects, list_written_paths, parse_patch
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout, parse_requests
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_fields import decode_list
 from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
@@ -23,6 +26,13 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 CONFIG_PATCH: Final = GroupKind(ICHOR_GROUP, "TalosConfigPatch")
+
+_RESTRICTED: Final = re.compile(
+    r"(machine\.nodeTaints|KubeNodeConfig\.taints)(?=\.)"
+    r"|(machine\.nodeLabels|KubeNodeConfig\.labels)\.(node-role|(.*\.)?node-restriction)\.kubernetes\.io/.*"
+)
+"""What Kubernetes forbids a kubelet to change on its Node. Talos sends all labels and taints in one update, which then
+fails as a whole. See "Node Labels and Node Taints" in Talos's manual, and syncOnce in its node_apply.go."""
 
 
 def check_patches(document: Document) -> Iterator[ObjectDiagnostic]:
@@ -111,13 +121,13 @@ def find_named_machines(documents: Sequence[Document]) -> frozenset[ObjectId]:
     )
 
 
-def check_machine_names(kind: GroupKind, documents: Sequence[Document], _namespace: str) -> Iterator[Diagnostic]:
+def check_patch_targets(kind: GroupKind, documents: Sequence[Document], _namespace: str) -> Iterator[Diagnostic]:
     """Yield an error for each name in the `machines` of a patch that is no TalosMachine of its cluster.
 
-    `kind` is that of the documents whose patches are checked.
+    `kind` is that of the documents whose patches are checked. It also warns of settings that a worker may not make.
     """
     known = {
-        (get_str(document.tree, "spec", "clusterRef", "name"), document.id.name)
+        (get_str(document.tree, "spec", "clusterRef", "name"), document.id.name): get_str(document.tree, "spec", "role")
         for document in documents
         if document.id.group_kind == GroupKind(ICHOR_GROUP, "TalosMachine")
     }
@@ -127,6 +137,26 @@ def check_machine_names(kind: GroupKind, documents: Sequence[Document], _namespa
                 if (cluster, name) not in known:
                     problem = _describe_unknown_machine(patch, name, cluster=cluster, known=known)
                     yield document.to_diagnostic(replace(problem, pointer=f"{pointer}/machines/{index}"))
+            roles = {known.get((cluster, name)) for name in patch.machines} or {"worker"}
+            if "worker" in roles and "worker" in (patch.roles or ("worker",)):
+                yield from map(document.to_diagnostic, _check_worker_patch(patch, pointer=pointer))
+
+
+def _check_worker_patch(patch: ConfigPatch, *, pointer: str) -> Iterator[ObjectDiagnostic]:
+    """Warn of the taints and labels in a patch that a worker's kubelet may not set."""
+    try:
+        paths = list_written_paths(parse_patch(patch.patch))
+    except PatchRefused:
+        return  # `_check_text` reports it
+    if names := dict.fromkeys(match[0] for match in map(_RESTRICTED.match, paths) if match):
+        message = (
+            f"the patch {patch.name} sets {format_list(list(names))} on workers, whose kubelet may not change that "
+            "and then sets no label at all"
+        )
+        hint = (
+            "give the patch `roles: [controlplane]`, and use `kubectl label node` or `kubectl taint node` for workers"
+        )
+        yield ObjectDiagnostic(ErrorCode.WITHOUT_EFFECT, message, pointer, hint=hint, severity="warning")
 
 
 def _describe_unknown_machine(
@@ -152,6 +182,8 @@ def _list_patches(document: Document) -> Iterator[tuple[str, str, ConfigPatch]]:
 def _check_text(text: str, *, name: str, pointer: str) -> Iterator[ObjectDiagnostic]:
     try:
         documents = parse_patch(text) if text else []  # the schema reports a missing one
+        for document in documents:
+            require_no_new_duplicate([], [document])
     except PatchRefused as error:
         yield ObjectDiagnostic(error.code, f"the patch {name} is refused: {error.message}", pointer)
         return

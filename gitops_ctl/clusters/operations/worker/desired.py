@@ -15,7 +15,7 @@ from gitops_ctl.api.talos.machine import MachineObservation
 from gitops_ctl.api.talos.observed import Gate, KubePrismObservation, OperationMachine, ProxyPodObservation
 from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.clusters.operations.worker.drain import is_cordoned_by_us
-from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit
+from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit, find_duplicate_files
 from gitops_ctl.clusters.operations.worker.observe.machine import (
     MachineConfigs,
     MachineSnapshot,
@@ -190,6 +190,7 @@ def build_operation_machine(
         hash_wanted=hash_desired,
         pending=pending,
         removed_settings=_list_removed(configuration, desired_mode.edit) or None,
+        duplicate_files=_list_duplicates(configuration) or None,
         etcd_voters=tuple(name[:MAX_NAME_LENGTH] for name in snapshot.etcd_voters[:_MAX_LISTED]) or None,
         cordoned=is_cordoned_by_us(node) or None,
         drain=snapshot.drain,
@@ -205,6 +206,11 @@ def _list_removed(configuration: MachineConfigs | None, edit: MaintenanceEdit | 
     if configuration is None or edit is None or not edit.version:
         return ()
     return tuple(list_removed_settings(configuration.active, edit.version))[:_MAX_LISTED]
+
+
+def _list_duplicates(configuration: MachineConfigs | None) -> tuple[str, ...]:
+    paths = find_duplicate_files(configuration.active) if configuration is not None else ()
+    return tuple(path[:MAX_NAME_LENGTH] for path in paths[:_MAX_LISTED])
 
 
 def _list_edited_paths(active: bytes, desired: bytes) -> tuple[PendingConfigPath, ...]:

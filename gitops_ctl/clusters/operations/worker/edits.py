@@ -7,11 +7,20 @@ from functools import lru_cache
 from gitops_ctl.api.talos.limits import MAX_ADDED_SETTINGS
 from gitops_ctl.clusters.operations.maintenance.added import AddedSettings
 from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused, format_tree, parse_trees
-from gitops_ctl.clusters.operations.maintenance.patches import get_identity, is_same_tree, merge_patches, parse_patch
+from gitops_ctl.clusters.operations.maintenance.decoding import keep_spelling
+from gitops_ctl.clusters.operations.maintenance.files import list_duplicate_files, require_no_new_duplicate
+from gitops_ctl.clusters.operations.maintenance.patches import (
+    get_identity,
+    is_same_config,
+    is_same_document,
+    merge_patches,
+    parse_patch,
+)
 from gitops_ctl.clusters.operations.maintenance.settings import (
     list_added,
     list_settings,
     remove_settings,
+    replace_items,
     restore_order,
 )
 from gitops_ctl.clusters.operations.maintenance.spec import (
@@ -109,7 +118,13 @@ def _name_added(base: Sequence[ConfigMapping], desired: Sequence[ConfigMapping])
 @lru_cache(maxsize=512)
 def list_setting_ids(config: bytes) -> frozenset[str]:
     """Return the IDs of all settings of a machine configuration."""
-    return frozenset(setting.id for setting in list_settings(_parse_config(config)))
+    return frozenset(id for setting in list_settings(_parse_config(config)) for id in setting.ids)
+
+
+@lru_cache(maxsize=512)
+def find_duplicate_files(config: bytes) -> tuple[str, ...]:
+    """Return the paths of the files that a machine configuration creates more than once."""
+    return tuple(list_duplicate_files([document.content for document in split_documents(config)]))
 
 
 def _parse_config(config: bytes) -> list[ConfigMapping]:
@@ -136,15 +151,18 @@ def merge_config(active: bytes, patches: Sequence[ConfigMapping], *, without: Co
     if len(before) != len(texts):
         raise ConfigRefused("the machine configuration has a document twice, or one that is not a mapping")
     trees = [tree for tree, _ in before.values()]
-    merged = merge_patches(remove_settings(trees, without), patches)
+    merged = merge_patches(replace_items(remove_settings(trees, without), patches), patches)
     if without:
         merged = restore_order(trees, merged, without)
-    if is_same_tree(list(merged), list(trees)):
+    if is_same_config(merged, trees):
         return active
+    require_no_new_duplicate(trees, merged)
+
     parts: list[bytes] = []
     for tree in merged:
         old, text = before.get(get_identity(tree), ({}, b""))
-        text = text if is_same_tree(old, tree) else format_tree(tree)
+        if not is_same_document(tree, old):
+            text = format_tree(keep_spelling(str(tree.get("kind", "")), old, tree))
         marker = b"---\n" if parts and not text.startswith(b"---") else b""
         parts.append(marker + text + (b"" if text.endswith(b"\n") else b"\n"))
     return b"".join(parts)

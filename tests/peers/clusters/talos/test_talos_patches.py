@@ -1,7 +1,7 @@
 """A patch gives the configuration that `talosctl machineconfig patch` gives, or is refused."""
 
-import subprocess
 from collections import Counter
+from functools import partial
 
 import pytest
 import yaml
@@ -9,8 +9,9 @@ import yaml
 from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
 from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
 from gitops_ctl.clusters.operations.worker.edits import merge_config
-from tests.support.clusters.talos.patches import FIRST, MERGES, PatchGenerator
-from tools.peers.talosctl import find_talosctl
+from tests.support.clusters.talos.patches import FIRST, MERGES, RESPELLED, PatchGenerator
+from tools.check_talos_patches import Result, check_patch
+from tools.peers.talosctl import find_talosctl, generate_config, patch_config
 
 pytestmark = pytest.mark.slow
 
@@ -22,22 +23,12 @@ def talosctl():
 
 @pytest.fixture(scope="module")
 def generated_config(talosctl):
-    arguments = ["north", "https://192.0.2.10:6443", "--output-types=controlplane", "--output=-"]
-    command = [talosctl, "gen", "config", *arguments, "--with-docs=false", "--with-examples=false"]
-    return subprocess.run(command, capture_output=True, check=True, timeout=60).stdout
+    return generate_config(talosctl)
 
 
 @pytest.fixture
-def patch_with_talosctl(talosctl, tmp_path):
-    def run(config, patch):
-        """Return the patched configuration, or None if talosctl refuses the patch."""
-        (tmp_path / "config.yaml").write_bytes(config)
-        (tmp_path / "patch.yaml").write_text(patch)
-        command = [talosctl, "machineconfig", "patch", "config.yaml", "--patch=@patch.yaml"]
-        done = subprocess.run(command, cwd=tmp_path, capture_output=True, check=False, timeout=60)
-        return done.stdout if done.returncode == 0 else None
-
-    return run
+def patch_with_talosctl(talosctl):
+    return partial(patch_config, talosctl)
 
 
 def compare(patch_with_talosctl, config, patch):
@@ -68,3 +59,17 @@ def test_generated_patches_are_merged_as_talosctl_merges_them(patch_with_talosct
     configs = [generated_config, *[patch_with_talosctl(generated_config, base)] * 24]
     results = Counter(compare(patch_with_talosctl, config, generator.draw_patch()) for config in configs)
     assert results["same"] >= 8, results
+
+
+@pytest.mark.parametrize(("patch", "stored"), RESPELLED)
+def test_talosctl_stores_a_patch_as_the_quick_tests_assume(patch_with_talosctl, patch, stored):
+    bare = b"version: v1alpha1\nmachine: {}\n"
+    theirs = patch_with_talosctl(bare, patch)
+    assert theirs is not None
+    assert theirs == patch_with_talosctl(bare, stored)
+    assert merge_config(theirs, parse_patch(patch)) == theirs
+
+
+def test_a_patch_that_talosctl_has_applied_changes_nothing(talosctl, generated_config):
+    patches = [FIRST, *(PatchGenerator(seed).draw_base() for seed in range(3))]
+    assert {check_patch(talosctl, generated_config, patch) for patch in patches} == {(Result.UNCHANGED, "")}

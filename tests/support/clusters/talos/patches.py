@@ -67,6 +67,37 @@ MERGES = [
     ),
 ]
 
+INTERFACE = "machine: {network: {interfaces: [{interface: eth0, %s}]}}"
+LINK = "{apiVersion: v1alpha1, kind: LinkConfig, name: eth0, %s}"
+CONTAINERD = "/etc/cri/conf.d/20-customization.part"
+RESPELLED = [
+    (template % written, template % stored)
+    for template, written, stored in [
+        (f"machine: {{files: [{{path: {CONTAINERD}, op: create, content: a%s}}]}}", "", ", permissions: 0o0"),
+        ("machine: {files: [{path: /var/a, op: append, content: a, permissions: %s}]}", "0644", "0o644"),
+        ("machine: {files: [{path: /var/a, op: create, content: a, permissions: %s}]}", "384", "0o600"),
+        ("machine: {kubelet: {extraMounts: [{destination: /a%s}]}}", ", options: [], type: ''", ""),
+        ("cluster: {apiServer: {extraVolumes: [{hostPath: /a, mountPath: /a%s}]}}", ", readonly: false", ""),
+        (INTERFACE, "routes: [{gateway: 192.0.2.1, metric: 0}]", "routes: [{network: '', gateway: 192.0.2.1}]"),
+        (INTERFACE, "dhcp: yes, dhcpOptions: {ipv6: True}", "dhcp: true, dhcpOptions: {routeMetric: 0, ipv6: true}"),
+        (
+            INTERFACE % "wireguard: {peers: [{publicKey: a, persistentKeepaliveInterval: %s}]}",
+            "90s",
+            "1m30s",
+        ),
+        ("machine: {disks: [{device: /dev/sdb, partitions: [{mountpoint: /var/a, size: %s}]}]}", "1GiB", "1073741824"),
+        ("machine: {logging: {destinations: [{endpoint: 'tcp://192.0.2.9:514'%s}]}}", "", ", format: ''"),
+        ("machine: {env: {DEBUG: %s}}", "1", "'1'"),
+        ("machine: {time: {bootTimeout: %s}}", "2m", "2m0s"),
+        ("machine: {kernel: {modules: [{name: zfs%s}]}}", ", parameters: []", ""),
+        ("machine: {pods: [{kind: Pod, spec: {mode: %s}}]}", "0o644", "420"),
+        ('cluster: {inlineManifests: [{name: a, contents: "%skind: Namespace"}]}', "\\n", ""),
+        (LINK, "addresses: [{address: '2001:DB8:0::1/64'}]", "addresses: [{address: '2001:db8::1/64'}]"),
+        (RULE + "portSelector: {ports: [%s], protocol: tcp}}", "'80-80'", "80"),
+    ]
+]
+"""Patches, each with the spelling in which Talos stores it."""
+
 
 class PatchGenerator:
     """Draws patches from few names and values, so that they often meet what an earlier one has set."""

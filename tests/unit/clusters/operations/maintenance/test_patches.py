@@ -65,7 +65,7 @@ def test_patches_that_replace_an_item_one_after_the_other_are_repeatable():
     "patch",
     [
         "machine: {kubelet: {extraMounts: [{type: bind, $patch: delete}]}}",
-        "machine: {files: [{path: /var/a, permissions: 420, $patch: delete}]}",
+        "machine: {files: [{path: /var/a, permissions: 384, $patch: delete}]}",
         "machine: {kubelet: {extraArgs: {v: ''}}}",
         "machine: {sysctls: {vm.swappiness: ''}}",
         "machine: {sysctls: {vm.swappiness: null}}",

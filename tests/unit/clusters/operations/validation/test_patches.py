@@ -100,3 +100,36 @@ def test_a_patch_may_name_only_the_machines_of_its_cluster(name, expected):
 )
 def test_a_rollout_without_patches_must_say_so(rollout, expected):
     assert check(build("TalosCluster", "north", machineConfig=rollout)) == expected
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "machine: {nodeTaints: {gpu: 'true:NoSchedule'}}",
+        "machine: {nodeLabels: {node-role.kubernetes.io/worker: ''}}",
+        "{apiVersion: v1alpha1, kind: KubeNodeConfig, taints: {gpu: 'true:NoSchedule'}}",
+    ],
+)
+def test_a_taint_or_role_label_gets_a_warning_only_if_a_worker_gets_it(text):
+    machines = [
+        build("TalosMachine", name, clusterRef={"name": "north"}, role=role)
+        for name, role in (("cp-1", "controlplane"), ("w-1", "worker"))
+    ]
+
+    def check_selection(**selection):
+        cluster = build("TalosCluster", "north", machineConfig={"patches": [{"name": "a", "patch": text, **selection}]})
+        return check(cluster, *machines)
+
+    assert check_selection() == check_selection(roles=["worker"]) == [WITHOUT_EFFECT]
+    assert check_selection(machines=["cp-1", "w-1"]) == [WITHOUT_EFFECT]
+    assert check(build_cluster(), build_patch(text=text, rollOut=True)) == [WITHOUT_EFFECT]
+    assert check_selection(roles=["controlplane"]) == check_selection(machines=["cp-1"]) == []
+
+
+def test_an_ordinary_label_and_the_deletion_of_a_taint_get_no_warning():
+    assert check(build_cluster("machine: {nodeLabels: {rack: a}, nodeTaints: {gpu: {$patch: delete}}}")) == []
+
+
+def test_a_patch_that_creates_a_file_twice_is_an_error():
+    text = "machine: {files: [{path: /var/a, op: create, content: a}, {path: /var/a, op: create, content: b}]}"
+    assert check(build_cluster(text)) == [(ErrorCode.MACHINE_PATCH_REFUSED, "error")]
