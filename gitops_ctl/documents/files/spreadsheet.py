@@ -4,7 +4,7 @@ import codecs
 import csv
 import io
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -81,16 +81,22 @@ def split_rows(text: str, separator: str, path: Path, *, code: ErrorCode) -> Ite
     line = 1
     try:
         for cells in reader:
-            cleaned = [_clean_cell(cell) for cell in cells]
-            while cleaned and not cleaned[-1]:
-                cleaned.pop()
-            if cleaned:
-                yield CsvRow(line, tuple(cleaned))
+            row = build_row(line, cells)
+            if row.cells:
+                yield row
             line = reader.line_num + 1
     except csv.Error:
         raise Refused(
             "a cell is too long", code=code, subject=f"{path}:{line}", hint="close the quote in this line"
         ) from None
+
+
+def build_row(line: int, cells: Iterable[str]) -> CsvRow:
+    """Return a row without the empty cells at its end. It may have none left."""
+    cleaned = [_clean_cell(cell.translate(_INVISIBLE)) for cell in cells]
+    while cleaned and not cleaned[-1]:
+        cleaned.pop()
+    return CsvRow(line, tuple(cleaned))
 
 
 def _clean_cell(cell: str) -> str:

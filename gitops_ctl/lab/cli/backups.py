@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
@@ -13,11 +14,13 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
-from gitops_ctl.devices.model.neighbors import NeighborRole
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
+from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
 from gitops_ctl.lab.devices.cabling.matching import plan_cabling
 from gitops_ctl.lab.devices.cabling.records import TwinCabling
+from gitops_ctl.lab.devices.cabling.report import encode_cabling
 from gitops_ctl.lab.devices.cabling.sources import read_cable_sources
+from gitops_ctl.lab.devices.state import LabSwitch
 from gitops_ctl.lab.devices.twins import SwitchTwin, plan_twins
 
 _LIMITS: Final = (
@@ -28,8 +31,6 @@ _LIMITS: Final = (
     "  - the real secrets and serial numbers: its own are made up.",
 )
 _FIRST_WITH_NETCONF: Final = 16
-_CABLE_KEYS: Final = ("device", "interface", "neighbor", "remoteInterface")
-_MAX_SHOWN_PROBLEMS: Final = 20
 
 
 def load_twins(path: Path) -> tuple[list[SwitchTwin], TwinCabling, JsonObject]:
@@ -43,10 +44,10 @@ def load_twins(path: Path) -> tuple[list[SwitchTwin], TwinCabling, JsonObject]:
         planned = plan_twins(folder.backups)
     twins = [item for item in planned if isinstance(item, SwitchTwin)]
 
-    sources = read_cable_sources(folder)
-    cabling = plan_cabling(twins, sources)
-    skipped = {file: cause for file, cause in folder.skipped.items() if file not in sources.files}
-    skipped |= {
+    directory = TwinDirectory([twin.ports for twin in twins])
+    sources = read_cable_sources(folder, directory)
+    cabling = plan_cabling(directory, sources)
+    skipped = sources.skipped | {
         backup.file: item for backup, item in zip(folder.backups, planned, strict=True) if isinstance(item, str)
     }
 
@@ -57,18 +58,15 @@ def load_twins(path: Path) -> tuple[list[SwitchTwin], TwinCabling, JsonObject]:
     report: JsonObject = {
         "backups": list(map(_build_entry, twins)),
         "skipped": [{"file": str(file), "message": cause} for file, cause in skipped.items()],
-        "cables": [dict(zip(_CABLE_KEYS, cable, strict=True)) for cable in cabling.cables],
-        "otherNeighbors": [
-            dict(zip(_CABLE_KEYS, (name, item.port, item.name, item.far_port), strict=True)) | {"role": item.role}
-            for name, neighbors in cabling.outside.items()
-            for item in neighbors
-        ],
-        "cablingProblems": [
-            {"file": str(item.file), "line": item.line, "reason": item.reason.value, "message": item.message}
-            for item in cabling.problems
-        ],
+        **encode_cabling(cabling),
     }
     return twins, cabling, report
+
+
+def connect_twin(twin: SwitchTwin, cabling: TwinCabling) -> LabSwitch:
+    """Return the switch of a twin, with its neighbors that have no twin, and its ports that have no link."""
+    name = twin.switch.name
+    return replace(twin.switch, outside=cabling.outside.get(name, ()), unlinked=cabling.unlinked.get(name, ()))
 
 
 def _build_entry(twin: SwitchTwin) -> JsonObject:
@@ -89,28 +87,6 @@ def describe_twins(twins: Sequence[SwitchTwin]) -> Iterator[str]:
     if notes := group_by_cause((twin.switch.name, note) for twin in twins for note in _list_notes(twin)):
         yield from (*notes, "")
     yield from (*_LIMITS, "")
-
-
-def describe_cabling(twins: Sequence[SwitchTwin], cabling: TwinCabling) -> Iterator[str]:
-    """Yield how many cables were found, which twins have none, and the input that had no effect."""
-    others = [item for neighbors in cabling.outside.values() for item in neighbors]
-    routers = [item.name for item in others if item.role == NeighborRole.NETWORK]
-    hosts = len(others) - len(routers)
-    yield f"Cables: {len(cabling.cables)} between twins, {len(routers)} to other switches or routers, {hosts} to hosts."
-    if routers:
-        yield f"  No twin, so taken for a switch or router that is not managed: {format_list(sorted(set(routers)))}"
-
-    cabled = {name for cable in cabling.cables for name in cable[::2]} | cabling.outside.keys()
-    if alone := [twin.switch.name for twin in twins if twin.switch.name not in cabled]:
-        yield f"  No cable is known for {format_list(alone)}, so a change that cuts such a twin off is not held."
-        yield "  Add `show cdp neighbors detail` to the files, or a CSV file with the columns device,port,neighbor,neighbor port."
-        yield "  Do that before `onboard`: afterwards the controller takes up to 20 minutes to see new cables."
-
-    for problem in cabling.problems[:_MAX_SHOWN_PROBLEMS]:
-        yield f"  {problem.file}:{problem.line}: {problem.message}"
-    if len(cabling.problems) > _MAX_SHOWN_PROBLEMS:
-        yield f"  {len(cabling.problems) - _MAX_SHOWN_PROBLEMS} more; -o json lists them"
-    yield ""
 
 
 def _list_notes(twin: SwitchTwin) -> Iterator[str]:

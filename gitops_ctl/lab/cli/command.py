@@ -2,7 +2,6 @@
 
 import secrets
 import shlex
-from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -23,10 +22,11 @@ from gitops_ctl.devices.drivers.netconf import select_mode
 from gitops_ctl.devices.recording.file import read_recording, write_report
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.lab.cli import failures
-from gitops_ctl.lab.cli.backups import describe_cabling, describe_twins, load_twins
+from gitops_ctl.lab.cli.backups import connect_twin, describe_twins, load_twins
 from gitops_ctl.lab.cli.controller_command import controller
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration
+from gitops_ctl.lab.devices.cabling.report import describe_cabling
 from gitops_ctl.lab.devices.control import start_switches
 from gitops_ctl.lab.devices.example import EXAMPLE_CABLES, EXAMPLE_PASSWORD, EXAMPLE_VERSION, build_example_switches
 from gitops_ctl.lab.devices.state import Cable, LabDirectory, LabPlan, LabSwitch
@@ -124,10 +124,9 @@ def _start_backups(path: Path, output: OutputFormat) -> None:
     twins, cabling, report = load_twins(path)
     directory = LabDirectory("backups")
     run_async(stop_lab(directory))
-    switches = (replace(twin.switch, outside=cabling.outside.get(twin.switch.name, ())) for twin in twins)
-    _serve_switches(directory, tuple(switches), cabling.cables)
+    _serve_switches(directory, tuple(connect_twin(twin, cabling) for twin in twins), cabling.cables)
     if output.is_table:
-        echo(*describe_twins(twins), *describe_cabling(twins, cabling))
+        echo(*describe_twins(twins), *describe_cabling([twin.ports for twin in twins], cabling), "")
     suggestion = f"gitops-ctl ticket {twins[0].switch.name} 'vlan 30' 'name printers'  # then commit --enforce"
     _report_login(directory, output, suggestion, more=report)
 

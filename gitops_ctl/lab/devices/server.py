@@ -60,6 +60,9 @@ def build_switch(planned: LabSwitch) -> SimulatedSwitch:
         switch.operational |= {"interfaces": [], "cdp": []}
     if planned.ports is not None:
         switch.set_ports(planned.ports)
+    for port in switch.operational["interfaces"]:
+        if port["name"] in planned.unlinked:
+            port["oper"] = "down"
     for fields in planned.outside:
         connect_outside(switch, OutsideNeighbor(*fields))
     with switch.access() as datastores:

@@ -35,6 +35,7 @@ class LabSwitch:
         driver: `XR` for a router, which ignores `platform` and `mode`.
         outside: its neighbors that are not simulated, each with the fields of `OutsideNeighbor`.
         ports: for the twin of a backup, the full names of all its physical ports. Otherwise None.
+        unlinked: those of `ports` that have no link.
         text_only: for the twin of a backup, the lines that only its `show running-config` has. Otherwise None.
     """
 
@@ -49,6 +50,7 @@ class LabSwitch:
     text_only: Sequence[Sequence[str]] | None = None
     outside: Sequence[Sequence[Any]] = ()
     ports: Sequence[str] | None = None
+    unlinked: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)

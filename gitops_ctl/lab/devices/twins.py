@@ -8,9 +8,13 @@ from typing import Any, Final
 from lxml import etree
 
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.devices.access.config_text.backups import Backup
+from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
+from gitops_ctl.devices.drivers.iosxe.config.ports import list_ports
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine, list_text_only
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_commands
 from gitops_ctl.devices.drivers.model import TransactionMode
@@ -19,6 +23,7 @@ from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.nac.secrets import find_secret_key
 from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.lab.devices.cabling.records import TwinPorts
 from gitops_ctl.lab.devices.seed import invent_secrets, render_seed
 from gitops_ctl.lab.devices.state import LabSwitch
 
@@ -31,17 +36,14 @@ class SwitchTwin:
     """The simulated switch for a backup, and the lines of the text that it does not have.
 
     Attributes:
-        interfaces: the full names of its ports and other interfaces.
-        discovery: the protocols that it runs, of `cdp` and `lldp`.
+        origins: the line of the text for each key of its data.
     """
 
     backup: Backup
     switch: LabSwitch
     left_out: Sequence[TextOnlyLine]
-    interfaces: tuple[str, ...]
-    shut_ports: frozenset[str]
-    addresses: tuple[str, ...]
-    discovery: frozenset[str]
+    ports: TwinPorts
+    origins: Sequence[KeyOrigin]
 
 
 def plan_twins(backups: Sequence[Backup]) -> list[SwitchTwin | str]:
@@ -64,7 +66,7 @@ def plan_twin(backup: Backup) -> SwitchTwin:
     lookup = look_up_commands(saved.text, guesses_parents=False, profile=profile)
     configuration = dict(lookup.configuration)
     _drop_unsupported(configuration, profile)
-    native = render_seed(configuration, profile, invent_secrets(configuration, _find_secrets(configuration), profile))
+    native = render_seed(configuration, profile, invent_secrets(configuration, find_secrets(configuration), profile))
 
     root = etree.fromstring(native)
     left_out = list_text_only(saved.text, root, profile, lookup.lines)
@@ -86,15 +88,26 @@ def plan_twin(backup: Backup) -> SwitchTwin:
         ports=tuple(filter(is_physical_port, interfaces)),
     )
     addresses = root.iterfind("{*}interface/*/{*}ip/{*}address/{*}primary/{*}address")
-    return SwitchTwin(
-        backup,
-        switch,
-        left_out,
+    ports = TwinPorts(
+        backup.name,
+        saved.hostname,
         interfaces=tuple(interfaces),
         shut_ports=frozenset(name for name, entry in interfaces.items() if entry.find("{*}shutdown") is not None),
+        trunks=tuple(_list_switch_trunks(configuration)),
         addresses=tuple(leaf.text or "" for leaf in addresses),
         discovery=frozenset(_list_discovery(root)),
     )
+    return SwitchTwin(backup, switch, left_out, ports, lookup.origins)
+
+
+def _list_switch_trunks(configuration: JsonObject) -> Iterator[str]:
+    """Yield the trunks that are meant for a switch or router. PortFast or BPDU guard says that a host is on a port."""
+    declared = {port.name: port.data for port in list_ports(configuration, "ethernets")}
+    for name, port in read_switch(configuration).list_ports():
+        spanning_tree = get_object(declared[name], "spanning_tree")
+        has_portfast = port.is_edge_trunk or spanning_tree.get("portfast") or spanning_tree.get("portfast_edge")
+        if port.mode == "trunk" and not has_portfast and not port.guards_trunk:
+            yield name
 
 
 def _list_discovery(native: etree._Element) -> Iterator[str]:
@@ -104,7 +117,7 @@ def _list_discovery(native: etree._Element) -> Iterator[str]:
         yield "lldp"
 
 
-def _find_secrets(configuration: dict[str, Any]) -> dict[str, str]:
+def find_secrets(configuration: JsonObject) -> dict[str, str]:
     """Return the key of each `!env` reference, by its JSON pointer."""
     keys = {leaf.pointer: find_secret_key(str(leaf.value)) for leaf in walk_leaves(configuration)}
     return {pointer: key for pointer, key in keys.items() if key}
@@ -113,7 +126,7 @@ def _find_secrets(configuration: dict[str, Any]) -> dict[str, str]:
 def _drop_unsupported(configuration: dict[str, Any], profile: Profile) -> None:
     """Remove the values that the model of this release and platform does not take, and those that need them."""
     while True:
-        found = validate_configuration(configuration, profile, secret_pointers=_find_secrets(configuration))
+        found = validate_configuration(configuration, profile, secret_pointers=find_secrets(configuration))
         pointers = {tuple(parse_pointer(item.pointer)) for item in found if item.severity == "error"}
         if not pointers:
             return

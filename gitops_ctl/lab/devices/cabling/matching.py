@@ -5,30 +5,34 @@ first. A later one either agrees, or is named as a contradiction.
 """
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Sequence, Set
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.object_names import build_object_name
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
-from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import expand_interface_type
-from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface, split_interface
-from gitops_ctl.devices.model.neighbors import Announcement, DeviceAliases, DeviceDirectory, NeighborRole
+from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
+from gitops_ctl.devices.model.neighbors import NeighborRole
+from gitops_ctl.lab.devices.cabling.directory import TwinDirectory, expand_port
 from gitops_ctl.lab.devices.cabling.records import (
     TABLE,
+    TABLE_HINT,
     CableSources,
     CablingProblem,
     ListedCable,
     ProblemKind,
     TwinCabling,
 )
-from gitops_ctl.lab.devices.twins import SwitchTwin
 from gitops_ctl.lab.simulators.cables import OutsideNeighbor
 
 _SOURCES: Final = ("cdp", "lldp", TABLE)
 """In the order of trust. What a switch has seen counts more than what someone has written down."""
+_UNDERSTOOD: Final = (ProblemKind.NOT_REPORTED, ProblemKind.NOT_CONNECTED, ProblemKind.UNKNOWN_STATUS)
+"""A line with such a problem still says where a cable is, or is not."""
 
 
 class _End(NamedTuple):
@@ -47,8 +51,12 @@ class _Unusable(Exception):
         self.reason = reason
 
 
-def plan_cabling(twins: Sequence[SwitchTwin], sources: CableSources) -> TwinCabling:
-    """Return the cables between the twins, their other neighbors, and the lines that had no effect."""
+def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
+    """Return the cables between the twins, their other neighbors, and the lines that had no effect.
+
+    Raises:
+        Refused: a spreadsheet names a twin and one of its ports, but gives no cable.
+    """
     planner = _CablePlanner(twins, sources.listed)
     problems = list(sources.problems)
     for listed in sorted(sources.listed, key=_rank_line):
@@ -56,6 +64,7 @@ def plan_cabling(twins: Sequence[SwitchTwin], sources: CableSources) -> TwinCabl
             planner.add(listed)
         except _Unusable as error:
             problems.append(CablingProblem(listed.file, listed.line, error.reason, str(error)))
+    _require_cables(sources, problems)
 
     # A cause that many lines of a file share is named once.
     first = {(item.file, item.message): item for item in sorted(problems, reverse=True)}
@@ -63,7 +72,19 @@ def plan_cabling(twins: Sequence[SwitchTwin], sources: CableSources) -> TwinCabl
     outside: dict[str, list[OutsideNeighbor]] = {}
     for end, neighbors in sorted(planner.outside.items()):
         outside.setdefault(end.twin, []).extend(neighbors)
-    return TwinCabling(cables, outside, sorted(first.values()))
+    return TwinCabling(cables, outside, planner.find_unlinked(sources.planned), sorted(first.values()))
+
+
+def _require_cables(sources: CableSources, problems: Sequence[CablingProblem]) -> None:
+    """Refuse a spreadsheet of which no row was understood. Without its cables, an outage would pass for harmless."""
+    failed = [item for item in problems if item.reason not in _UNDERSTOOD]
+    rows = Counter(item.file for item in (*sources.listed, *sources.planned))
+    rows.subtract(item.file for item in failed if item.reason is not ProblemKind.UNREADABLE)
+    for file in sorted(sources.sheets):
+        if not rows[file]:
+            reasons = [f"line {item.line}: {item.message}" for item in sorted(failed) if item.file == file]
+            message = "\n".join(("this sheet names switches and their ports, but gives no cable", *reasons[:5]))
+            raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=f"correct that; {TABLE_HINT}")
 
 
 def _rank_line(listed: ListedCable) -> tuple[int, bool, int]:
@@ -75,23 +96,24 @@ def _rank_line(listed: ListedCable) -> tuple[int, bool, int]:
 class _CablePlanner:
     """Collects cables, of which a port has at most one."""
 
-    def __init__(self, twins: Sequence[SwitchTwin], listed: Sequence[ListedCable]) -> None:
+    def __init__(self, twins: TwinDirectory, listed: Sequence[ListedCable]) -> None:
         self.far_ends: dict[_End, _End] = {}
         self.outside: dict[_End, list[OutsideNeighbor]] = {}
         self._origins: dict[_End, ListedCable] = {}
-        self._twins = {twin.switch.name: twin for twin in twins}
-        self._directory = DeviceDirectory((name, _build_aliases(twin)) for name, twin in self._twins.items())
+        self._twins = twins.twins
+        self._directory = twins
+        self._in_tables: set[str] = set()
         self._listed_by: dict[str, list[ObservedNeighbor]] = defaultdict(list)
         for item in listed:
-            for name in self._find_device(item.device):
+            for name in self._directory.find(item.device):
                 self._listed_by[name].append(item.neighbor)
 
     def add(self, listed: ListedCable) -> None:
         """Add the cable of one line. Raises _Unusable if it has no effect, or the twins will not report it."""
-        owners = self._find_device(listed.device)
+        owners = self._directory.find(listed.device)
         if not owners and listed.neighbor.source == TABLE:  # the twin may be in either column
             listed = _swap_ends(listed)
-            owners = self._find_device(listed.device)
+            owners = self._directory.find(listed.device)
         if not owners:
             names = [listed.neighbor.id, listed.device] if listed.neighbor.source == TABLE else [listed.device]
             raise _Unusable(ProblemKind.NO_TWIN, f"no twin is named {' or '.join(names)}")
@@ -102,15 +124,30 @@ class _CablePlanner:
         else:
             self._add_outside(near, listed)
 
-    def _find_device(self, name: str) -> Set[str]:
-        return {name} if name in self._twins else self._directory.find(Announcement(name))
+    def find_unlinked(self, planned: Sequence[ListedCable]) -> dict[str, list[str]]:
+        """Return by twin the ports without a link. Call it after all lines were added.
 
-    def _find_twins(self, neighbor: ObservedNeighbor) -> Set[str]:
-        return self._directory.find(Announcement(neighbor.id, neighbor.role, addresses=neighbor.addresses))
+        Who lists the cables of a switch lists its uplinks, so its other trunks are spare. CDP and LLDP do not tell
+        that: a firewall often runs neither.
+        """
+        ends = {_End(name, port) for name in self._in_tables for port in self._twins[name].trunks}
+        for listed in (*planned, *map(_swap_ends, planned)):
+            for name in self._directory.find(listed.device):
+                ends.add(_End(name, self._directory.find_interface(name, listed.neighbor.interface)))
+
+        unlinked: dict[str, list[str]] = {}
+        for end in sorted(ends - self.far_ends.keys() - self.outside.keys(), key=lambda end: split_numbers(str(end))):
+            if is_physical_port(end.port):
+                unlinked.setdefault(end.twin, []).append(end.port)
+        return unlinked
+
+    def _note_table(self, listed: ListedCable, *ends: _End) -> None:
+        if listed.neighbor.source == TABLE:
+            self._in_tables.update(end.twin for end in ends)
 
     def _find_peers(self, near: _End, neighbor: ObservedNeighbor) -> Set[str]:
         """Return the twins that a neighbor may be. Of several, as for a cut name, those that list this cable too."""
-        peers = self._find_twins(neighbor)
+        peers = self._directory.find_neighbor(neighbor)
         if len(peers) < 2:
             return peers
         if near in self.far_ends and self.far_ends[near].twin in peers:
@@ -121,7 +158,7 @@ class _CablePlanner:
             for back in self._listed_by[peer]
             if is_same_interface(back.interface, neighbor.remote_interface)
             and is_same_interface(back.remote_interface, near.port)
-            and near.twin in self._find_twins(back)
+            and near.twin in self._directory.find_neighbor(back)
         }
         return confirmed or peers
 
@@ -129,22 +166,21 @@ class _CablePlanner:
         """Return the port of a twin that a name such as `Gig 1/0/1` stands for. A subinterface stands for its port."""
         if not port:
             raise _Unusable(ProblemKind.NO_PORT, f"the port of {twin} is not given")
-        wanted = port.partition(".")[0]
-        found = [name for name in self._twins[twin].interfaces if is_same_interface(name, wanted)]
-        if len(found) != 1:
-            found = [name for name in self._twins[twin].interfaces if name == _expand_port(wanted)]
+        found = self._directory.find_interface(twin, port)
         if not found:
             raise _Unusable(ProblemKind.NO_PORT, f"the configuration of {twin} has no port {port}")
-        if not is_physical_port(found[0]):
-            raise _Unusable(ProblemKind.NO_PORT, f"{twin} {found[0]} takes no cable; only Ethernet ports are cabled")
-        return _End(twin, found[0])
+        if not is_physical_port(found):
+            raise _Unusable(ProblemKind.NO_PORT, f"{twin} {found} takes no cable; only Ethernet ports are cabled")
+        return _End(twin, found)
 
     def _add_cable(self, near: _End, peer: str, listed: ListedCable) -> None:
         known = self.far_ends.get(near)
         if known and known.twin == peer and not listed.neighbor.remote_interface:
+            self._note_table(listed, near, known)
             return
         far = self._find_end(peer, listed.neighbor.remote_interface)
         if known == far:
+            self._note_table(listed, near, far)
             return
         if far == near:
             raise _Unusable(ProblemKind.CONTRADICTION, f"{near} cannot be cabled to itself")
@@ -154,6 +190,7 @@ class _CablePlanner:
 
         self.far_ends |= {near: far, far: near}
         self._origins |= {near: listed, far: listed}
+        self._note_table(listed, near, far)
         self._require_reported(near, far)
 
     def _has_outside_switch(self, end: _End) -> bool:
@@ -169,6 +206,7 @@ class _CablePlanner:
                 return
             raise self._build_contradiction(near, f"{neighbor.id} {far_port}".strip())
         if any(_is_same_neighbor(item, neighbor) for item in known):
+            self._note_table(listed, near)
             return
         if known and neighbor.source == TABLE:
             raise self._build_contradiction(near, f"{neighbor.id} {far_port}".strip())
@@ -176,10 +214,11 @@ class _CablePlanner:
         protocol = "cdp" if neighbor.source == TABLE else neighbor.source
         # The table of CDP abbreviates a port that the neighbor announces in full.
         if re.fullmatch(r"[A-Z][a-z]{2} [0-9/.:]+", far_port):
-            far_port = _expand_port(far_port)
+            far_port = expand_port(far_port)
         added = OutsideNeighbor(near.port, neighbor.id, far_port, neighbor.role.value, protocol, neighbor.addresses)
         self.outside[near] = [*known, added]
         self._origins.setdefault(near, listed)
+        self._note_table(listed, near)
         self._require_reported(near)
 
     def _build_contradiction(self, end: _End, claimed: str) -> _Unusable:
@@ -200,10 +239,6 @@ class _CablePlanner:
             raise _Unusable(ProblemKind.NOT_REPORTED, message)
 
 
-def _build_aliases(twin: SwitchTwin) -> DeviceAliases:
-    return DeviceAliases((build_object_name(twin.backup.configuration.hostname),), addresses=twin.addresses)
-
-
 def _select_one(name: str, twins: Set[str]) -> str:
     if len(twins) > 1:
         message = f"{name} may be {format_list(sorted(twins))}; add `show cdp neighbors detail`, or a table of cables"
@@ -215,12 +250,6 @@ def _swap_ends(listed: ListedCable) -> ListedCable:
     old = listed.neighbor
     new = replace(old, id=listed.device, interface=old.remote_interface, remote_interface=old.interface)
     return listed._replace(device=old.id, neighbor=new)
-
-
-def _expand_port(port: str) -> str:
-    kind, number = split_interface(port)
-    full = expand_interface_type(kind) if kind else ""
-    return full + number if full else port
 
 
 def _is_same_neighbor(known: OutsideNeighbor, other: ObservedNeighbor) -> bool:

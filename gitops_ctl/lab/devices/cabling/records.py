@@ -12,6 +12,26 @@ from gitops_ctl.lab.simulators.cables import OutsideNeighbor
 
 TABLE: Final = "table"
 """The `source` of a neighbor from a table of cables."""
+TABLE_HINT: Final = "give it the columns device,port,neighbor,neighbor port, or move it out of the folder"
+
+
+@dataclass(frozen=True, slots=True)
+class TwinPorts:
+    """What the cabling needs to know of a twin.
+
+    Attributes:
+        interfaces: the full names of its ports and other interfaces.
+        trunks: the ports that are trunks without PortFast, and so are meant for a switch or router.
+        discovery: the protocols that it runs, of `cdp` and `lldp`.
+    """
+
+    name: str
+    hostname: str
+    interfaces: tuple[str, ...]
+    shut_ports: frozenset[str]
+    trunks: tuple[str, ...]
+    addresses: tuple[str, ...]
+    discovery: frozenset[str]
 
 
 class ProblemKind(StrEnum):
@@ -23,6 +43,8 @@ class ProblemKind(StrEnum):
     NO_PORT = "NoPort"
     CONTRADICTION = "Contradiction"
     NOT_REPORTED = "NotReported"
+    NOT_CONNECTED = "NotConnected"
+    UNKNOWN_STATUS = "UnknownStatus"
 
 
 class CablingProblem(NamedTuple):
@@ -46,17 +68,31 @@ class ListedCable(NamedTuple):
 
 @dataclass(slots=True)
 class CableSources:
-    """All that a folder says about cables, and the files that say it."""
+    """All that a folder says about cables, and the files that say it.
+
+    Attributes:
+        sheets: the spreadsheets among those files in which a row names a twin and one of its ports.
+        planned: the cables that a table lists as not connected.
+        skipped: for each file that is neither a backup nor about cables, why it is not.
+    """
 
     files: set[Path] = field(default_factory=set)
+    sheets: set[Path] = field(default_factory=set)
     listed: list[ListedCable] = field(default_factory=list)
+    planned: list[ListedCable] = field(default_factory=list)
+    skipped: dict[Path, str] = field(default_factory=dict)
     problems: list[CablingProblem] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
 class TwinCabling:
-    """The cables between twins, and by twin the neighbors that have none."""
+    """The cables between twins, and by twin the neighbors that have none.
+
+    Attributes:
+        unlinked: by twin, the ports that have no link: its spare trunks, and those whose cable is only planned.
+    """
 
     cables: tuple[Cable, ...]
     outside: Mapping[str, Sequence[OutsideNeighbor]]
+    unlinked: Mapping[str, Sequence[str]]
     problems: Sequence[CablingProblem]

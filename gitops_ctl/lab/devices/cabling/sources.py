@@ -8,23 +8,29 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.config_text.backups import Backup, BackupFolder, read_saved_text
 from gitops_ctl.devices.access.config_text.neighbors import NeighborListing, read_neighbors
+from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES
+from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
 from gitops_ctl.lab.devices.cabling.records import CableSources, CablingProblem, ListedCable, ProblemKind
 from gitops_ctl.lab.devices.cabling.table import read_cable_table
 
 
-def read_cable_sources(folder: BackupFolder) -> CableSources:
+def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSources:
     """Read the neighbors in the backups and in the other files of their folder, and its tables of cables."""
     sources = CableSources()
     by_file = {backup.file: backup for backup in folder.backups}
     for file in (*by_file, *folder.skipped):
         try:
-            listing = read_neighbors(read_saved_text(file))
+            is_workbook = file.suffix.lower() in WORKBOOK_SUFFIXES
+            listing = NeighborListing() if is_workbook else read_neighbors(read_saved_text(file))
             if listing.has_output:
                 _add_listing(sources, file, listing, by_file.get(file) or _find_backup_beside(file, folder.backups))
             elif file not in by_file:
-                read_cable_table(file, sources)
-        except Refused:
-            continue  # it stays among the skipped files, with the cause
+                read_cable_table(file, twins, sources)
+        except Refused as error:
+            sources.skipped[file] = error.message
+    sources.skipped = {
+        file: sources.skipped.get(file, cause) for file, cause in folder.skipped.items() if file not in sources.files
+    }
     return sources
 
 

@@ -1,110 +1,173 @@
-"""Reads a table of cables, as a spreadsheet or NetBox saves it: two devices with a port each."""
+"""Reads a table of cables, as people keep it or NetBox exports it: two devices in each row, with their ports."""
 
 import re
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.config_text.saved import split_saved_lines
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.neighbors import NeighborRole
 from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
-from gitops_ctl.lab.devices.cabling.records import TABLE, CableSources, CablingProblem, ListedCable, ProblemKind
+from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES, read_workbook
+from gitops_ctl.lab.devices.cabling.columns import PORT_HEADING, CableColumns, find_columns
+from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
+from gitops_ctl.lab.devices.cabling.records import (
+    TABLE,
+    TABLE_HINT,
+    CableSources,
+    CablingProblem,
+    ListedCable,
+    ProblemKind,
+)
 
-# Headings are in lower case and without punctuation. Each may name its end of the cable before or after.
-_END: Final = (
-    r"(?:side|end)?(?:[abz12]|local|remote|near|far|from|to|source|src|destination|dest|dst|target|peer|neighbou?r)?"
-    r"(?:side|end)?"
-)
-_PORT_HEADING: Final = re.compile(
-    rf"{_END}(?:device|switch)?{_END}(?:port|interface|intf|intrfce|int|if|termination)(?:id|name)?{_END}|side[ab]name"
-)
-_DEVICE_HEADING: Final = re.compile(rf"{_END}(?:device|switch|router|host|node|system)?(?:id|name)?{_END}")
-_ROLE_HEADING: Final = re.compile(rf"{_END}(?:device)?role{_END}")
-_NO_DEVICE_HEADINGS: Final = ("", "id", "1", "2")
-_PORT: Final = re.compile(r"[A-Za-z-]{1,30} ?[0-9]+(?:/[0-9]+)+")
+_SHEET_SUFFIXES: Final = (".csv", ".tsv", *WORKBOOK_SUFFIXES)
+"""These are meant as tables. Any other file may be prose that happens to name a switch and a port."""
 _HOST_ROLE: Final = re.compile(r"\b(?:host|server|pc|printer|camera|ap|access.?point)\b", re.IGNORECASE)
-_MARKDOWN: Final = re.compile(r"[-: ]+|```\w*")
+_MARKDOWN: Final = re.compile(r"[-:+= ]+|```\w*")
 """The line below the header of a table, or the fence around it."""
-_MAX_TITLE_ROWS: Final = 20
+_END_IN_ONE_CELL: Final = re.compile(r"(\S+?)(?: *: *| +| - )([A-Za-z-]{1,30} ?[0-9]+(?:/[0-9]+)+)")
+"""`dist-1 Te1/0/1` or `dist-1:Te1/0/1`."""
+_MIN_HEADER_CELLS: Final = 2
+
+# NetBox has Connected, Planned and Decommissioning. A cable that is being decommissioned is still plugged in.
+_CONNECTED: Final = re.compile(
+    r"(?:connected|decommissioning|active|up|installed|patched|in use|in service|live|done|ok|yes)?"
+)
+_NOT_CONNECTED: Final = re.compile(
+    r"plan\w*|future|proposed|ordered|pending|reserved|spare|unused|not ?\w+|disconnected|unplugged|removed|retired"
+    r"|decommissioned|inactive|down|no"
+)
 
 
-class _Columns(NamedTuple):
-    device: int
-    port: int
-    neighbor: int
-    far_port: int
-    role: int | None = None
+def read_cable_table(file: Path, twins: TwinDirectory, sources: CableSources) -> None:
+    """Add the rows of a file to `sources`, if it is a table of cables. Raises Refused if it is no text or workbook."""
+    suffix = file.suffix.lower()
+    if suffix in WORKBOOK_SUFFIXES:
+        _add_sheets(file, read_workbook(file, code=ErrorCode.USAGE), twins, sources)
+    else:
+        _add_sheets(file, [_split_text(file, twins)], twins, sources)
+    if suffix in _SHEET_SUFFIXES and file not in sources.files:
+        raise Refused(
+            "no row names a switch of this folder and one of its ports", code=ErrorCode.USAGE, hint=TABLE_HINT
+        )
 
 
-def read_cable_table(file: Path, sources: CableSources) -> None:
-    """Add the rows of a file to `sources`, if it is a table of cables. Raises Refused if it is no text."""
+def _split_text(file: Path, twins: TwinDirectory) -> list[CsvRow]:
+    """Return the rows of a text, split at the separator with which the most cells name a twin."""
     text = read_text_file(file, code=ErrorCode.USAGE)
-    for separator in ",;\t| ":
-        rows = list(split_rows(text, separator, file, code=ErrorCode.USAGE))
-        if found := _find_columns(rows):
+
+    def count_twins(rows: list[CsvRow]) -> int:
+        return sum(bool(twins.find(cell)) for row in rows if row.cells[1:] for cell in _split_ends(row).cells)
+
+    tables = [list(split_rows(text, separator, file, code=ErrorCode.USAGE)) for separator in ",;\t|"]
+    # A sentence has spaces too, so only lines of exactly four words count.
+    tables.append([row for row in split_rows(text, " ", file, code=ErrorCode.USAGE) if len(row.cells) == 4])
+    return max(tables, key=count_twins)
+
+
+def _add_sheets(file: Path, sheets: Sequence[Sequence[CsvRow]], twins: TwinDirectory, sources: CableSources) -> None:
+    is_sheet = file.suffix.lower() in _SHEET_SUFFIXES
+    for header, rows in (table for sheet in sheets for table in _split_tables(sheet, twins)):
+        with_port = next((row for row in rows if _names_port(row, twins)), None)
+        columns = find_columns(header, rows, twins) if with_port or is_sheet else None
+        if with_port and is_sheet:
+            sources.sheets.add(file)
+
+        if columns is not None:
             sources.files.add(file)
-            for row in found[1]:
-                _add_row(sources, file, row, found[0])
-            return
-
-    if file.suffix.lower() in (".csv", ".tsv"):
-        sources.files.add(file)
-        message = "it is no table of cables; start it with the header device,port,neighbor,neighbor port"
-        sources.problems.append(CablingProblem(file, 1, ProblemKind.UNREADABLE, message))
+            for row in rows:
+                _add_row(sources, file, row, header, columns)
+        elif with_port and is_sheet:
+            sources.files.add(file)
+            message = "no column has the device at the other end"
+            sources.problems.append(CablingProblem(file, with_port.line, ProblemKind.UNREADABLE, message))
 
 
-def _find_columns(rows: list[CsvRow]) -> tuple[_Columns, list[CsvRow]] | None:
-    """Return the columns of a table and its rows of cables, or None if it is no table of cables."""
-    for position, header in enumerate(rows[:_MAX_TITLE_ROWS]):
-        if columns := _read_header(header):
-            below = [row for row in rows[position + 1 :] if row.headings != header.headings]
-            return columns, [row for row in below if header.cells[0] == "#" or not row.is_comment]
-
-    # Without a header, the first row must show the order: device, port, device, port.
-    rows = [row for row in rows if not row.is_comment]
-    if rows and len(rows[0].cells) == 4 and _PORT.fullmatch(rows[0].get(1)) and not _PORT.fullmatch(rows[0].get(2)):
-        return _Columns(0, 1, 2, 3), rows
-    return None
-
-
-def _read_header(header: CsvRow) -> _Columns | None:
-    headings = {column: text for column, text in enumerate(header.headings) if text not in _NO_DEVICE_HEADINGS}
-    ports = [column for column, text in headings.items() if _PORT_HEADING.fullmatch(text)]
-    devices = [column for column, text in headings.items() if _DEVICE_HEADING.fullmatch(text) and column not in ports]
-    if len(devices) > 2:  # `name` beside two devices is that of the cable
-        devices = [column for column in devices if headings[column] != "name"]
-    if len(ports) != 2 or len(devices) != 2:
-        return None
-
-    # The columns may be in any order, so each device gets the port that names the same end.
-    devices.sort(key=lambda column: _rank_end(headings[column]))
-    ports.sort(key=lambda column: _rank_end(headings[column]))
-    roles = [column for column, text in headings.items() if _ROLE_HEADING.fullmatch(text)]
-    return _Columns(devices[0], ports[0], devices[1], ports[1], roles[-1] if roles else None)
+def _split_tables(rows: Sequence[CsvRow], twins: TwinDirectory) -> Iterator[tuple[tuple[str, ...], list[CsvRow]]]:
+    """Yield the headings and the rows of each table. A sheet or a page may have several, or repeat its header."""
+    tables: dict[tuple[str, ...], list[CsvRow]] = {}
+    headings: tuple[str, ...] = ()
+    has_hash_column = False
+    for row in map(_split_ends, rows):
+        if _MARKDOWN.fullmatch("".join(row.cells)):
+            continue
+        if _is_header(row, twins, is_first=not tables):
+            headings = tuple(row.headings)
+            has_hash_column = row.cells[0] == "#"
+        elif sum(map(bool, row.cells)) > 1 and (has_hash_column or not row.is_comment):
+            tables.setdefault(headings, []).append(row)
+    return iter(tables.items())
 
 
-def _rank_end(heading: str) -> bool:
-    """Return True if a heading names the far end of the cable."""
-    end = re.sub(r"device|switch|router|host|node|system|port|interface|intf|termination|name|side|end|id", "", heading)
-    return re.fullmatch(r"[bz2]|remote|far|to|dest\w*|dst|target|peer|neighbou?r", end) is not None
+def _is_header(row: CsvRow, twins: TwinDirectory, *, is_first: bool) -> bool:
+    """Return True for a row of headings. Above the first cable, they may be in any language."""
+    if sum(map(bool, row.cells)) < _MIN_HEADER_CELLS:
+        return False
+    if any(
+        twins.find(cell) or re.search(r"[0-9]/[0-9]|[a-z][0-9]+$", cell) for cell in row.cells if not _is_title(cell)
+    ):
+        return False
+    return is_first or any(map(PORT_HEADING.search, row.headings))
 
 
-def _add_row(sources: CableSources, file: Path, row: CsvRow, columns: _Columns) -> None:
-    device, port, name, far_port = (_clean_cell(row.get(column)) for column in columns[:4])
-    if _MARKDOWN.fullmatch("".join(row.cells)):
-        return
+def _is_title(cell: str) -> bool:
+    """Return True for a heading that looks like a name, such as `Switch` beside a twin that has the default name."""
+    return re.fullmatch(r"(?:switch|router|device|host|port|interface)[12]?", cell, re.IGNORECASE) is not None
+
+
+def _split_ends(row: CsvRow) -> CsvRow:
+    """Return a row with two cells for each that has a device and its port, if it has two such cells."""
+    ends = [_END_IN_ONE_CELL.fullmatch(cell) for cell in row.cells]
+    if sum(map(bool, ends)) != 2:
+        return row
+    # They go to the end, so that the other cells stay below their headings.
+    others = ("" if end else cell for cell, end in zip(row.cells, ends, strict=True))
+    return CsvRow(row.line, (*others, *(part for end in ends if end for part in end.groups())))
+
+
+def _names_port(row: CsvRow, twins: TwinDirectory) -> bool:
+    return any(twins.has_port(name, port) for name in row.cells if twins.find(name) for port in row.cells)
+
+
+def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[str], columns: CableColumns) -> None:
+    device, port, name, far_port = (_clean_cell(row.get(column)) for column in columns)
     if not (device and name and (port or far_port)):
         message = "a cable needs two devices and their ports"
         sources.problems.append(CablingProblem(file, row.line, ProblemKind.UNREADABLE, message))
         return
-    neighbor = ObservedNeighbor(TABLE, name, port, role=_read_role(row.get(columns.role)), remote_interface=far_port)
-    sources.listed.append(ListedCable(file, row.line, device, neighbor))
+
+    roles = _select_cells(row, headings, "role")
+    neighbor = ObservedNeighbor(
+        TABLE, name, port, role=_read_role(roles[-1] if roles else ""), remote_interface=far_port
+    )
+    listed = ListedCable(file, row.line, device, neighbor)
+
+    # `Planned` is clear under any heading.
+    statuses = [
+        *_select_cells(row, headings, "status|state"),
+        *(cell for cell in row.cells if cell.lower() == "planned"),
+    ]
+    if status := next((text for text in statuses if _NOT_CONNECTED.fullmatch(text.lower())), ""):
+        sources.planned.append(listed)
+        message = f"the cable on {device} {port} has the status {status}, so it is no path"
+        sources.problems.append(CablingProblem(file, row.line, ProblemKind.NOT_CONNECTED, message))
+        return
+    if status := next((text for text in statuses if not _CONNECTED.fullmatch(text.lower())), ""):
+        message = f"the status {status} is taken for Connected; write Planned for a cable that is not there"
+        sources.problems.append(CablingProblem(file, row.line, ProblemKind.UNKNOWN_STATUS, message))
+    sources.listed.append(listed)
+
+
+def _select_cells(row: CsvRow, headings: Sequence[str], pattern: str) -> list[str]:
+    return [_clean_cell(row.get(column)) for column, heading in enumerate(headings) if re.search(pattern, heading)]
 
 
 def _clean_cell(cell: str) -> str:
-    """Return a cell on one line, without control characters, which no device can announce."""
-    return " ".join(" ".join(split_saved_lines(cell)).split())
+    """Return a cell on one line, without control characters, which no device can announce, and Markdown's marks."""
+    return " ".join(" ".join(split_saved_lines(cell)).split()).strip("`*")
 
 
 def _read_role(text: str) -> NeighborRole:

@@ -2,6 +2,7 @@
 
 import enum
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject
 
@@ -54,6 +55,13 @@ class LineAnswer:
     is_default: bool = False
 
 
+class KeyOrigin(NamedTuple):
+    """The steps of a key in the data, such as `vlan` and `vlans[id=30]`, and the number of the line that has set it."""
+
+    key: tuple[str, ...]
+    line: int
+
+
 @dataclass(frozen=True, slots=True)
 class CommandLookup:
     """The results for a text, and the data of all lines that were found.
@@ -68,3 +76,4 @@ class CommandLookup:
     commands: tuple[str, ...]
     secrets: tuple[str, ...]
     notes: tuple[str, ...]
+    origins: tuple[KeyOrigin, ...]

@@ -10,7 +10,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, 
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine, split_commands
 from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import Reading
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
-from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import Step, find_nearest_step
+from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import Step, find_nearest_step, list_origins
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
 from gitops_ctl.devices.drivers.iosxe.config.tickets.walk import WalkResult, walk_commands
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
@@ -50,6 +50,7 @@ def look_up_commands(text: str, *, guesses_parents: bool = True, profile: Device
         commands,
         tuple(dict.fromkeys(filter(None, keys))),
         tuple(dict.fromkeys(notes)),
+        tuple(list_origins(walk.steps)),
     )
 
 

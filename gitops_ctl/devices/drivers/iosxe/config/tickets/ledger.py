@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import PlacedLine
-from gitops_ctl.devices.drivers.iosxe.config.lookup.model import LookupResult
+from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin, LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import LineSearch, Reading
 from gitops_ctl.devices.drivers.iosxe.config.tickets.editor import DataLine
@@ -88,6 +88,12 @@ def find_nearest_step(steps: Sequence[Step], key: DataKey) -> Step | None:
 
     changing = (step for step in reversed(steps) if step.changed)
     return max(changing, key=lambda step: max(map(count_shared, step.changed)), default=None)
+
+
+def list_origins(steps: Iterable[Step]) -> Iterator[KeyOrigin]:
+    """Yield each key that a step has changed, with the number of its line."""
+    for step in steps:
+        yield from (KeyOrigin(tuple(part.text for part in key), step.line.number) for key in step.changed)
 
 
 def _identify(line: DataLine) -> _Setting:
