@@ -88,6 +88,10 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "ticket": (".commands.ticket:ticket", "Edit the data of switches with IOS commands."),
     "topology": (".scheduling.import_command:topology", "Import the racks of a cluster, and create its job queues."),
     "trust": (".commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
+    "try": (
+        "gitops_ctl.lab.trial.command:try_change",
+        "Say who would lose the network by a change, from your backups.",
+    ),
     "ui": (".commands.ui:ui", "Serve a live, read-only web view, to you or to a team."),
     "up": (".commands.up:up", "Run the controller on this machine, without a cluster."),
     "upgrade": (".upgrade.command:upgrade", "Upgrade switches to an IOS-XE image, canaries first."),
@@ -105,14 +109,14 @@ OLD_SPELLINGS: Mapping[str, str] = {
 
 # The sections of `--help`, with their commands in the order of use.
 EVERYDAY: Mapping[str, tuple[str, ...]] = {
-    "Get started": ("demo", "lab", "onboard", "up", "down"),
+    "Get started": ("try", "demo", "lab", "onboard", "up", "down"),
     "Change switches": ("ticket", "plan", "commit", "follow", "review", "upgrade", "pause", "resume"),
     "See what happens": ("status", "history", "explain", "doctor"),
 }
 
 # The sections of `--help-all`.
 SECTIONS: Mapping[str, tuple[str, ...]] = {
-    "Get started": ("demo", "lab", "selftest", "onboard", "up", "down", "server"),
+    "Get started": ("try", "demo", "lab", "selftest", "onboard", "up", "down", "server"),
     "Change switches": (
         "ticket",
         "plan",
@@ -244,7 +248,11 @@ def cli(no_color: bool, render_plugins: str | None) -> None:
     """Configure switches, and the Kubernetes clusters next to them, from signed Git commits.
 
     \b
-    Start here, in an empty directory:
+    Start here; it touches nothing. Then name your own backups in place of `example`:
+      gitops-ctl try example dist-1 'interface Te1/0/2' 'switchport trunk allowed vlan 30'
+
+    \b
+    To manage switches, in an empty directory:
       gitops-ctl onboard sw1=192.0.2.1  # read your switches; changes nothing
       gitops-ctl commit --enforce       # review and sign an edit of data/
       gitops-ctl follow                 # watch it reach each switch

@@ -1,0 +1,190 @@
+"""Works out what a ticket, or a second folder, changes on each switch. No I/O."""
+
+import difflib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from gitops_ctl.api.object_names import build_object_name
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.validation.configuration import check_mapping
+from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
+from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
+from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
+from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, assign_lines, build_refusal
+from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import list_origins
+from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
+from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data
+from gitops_ctl.devices.yang.data.tree import build_data_tree
+from gitops_ctl.documents.shape import ObjectDiagnostic
+from gitops_ctl.lab.devices.twins import find_secrets
+from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
+from gitops_ctl.workflows.tickets.sections import GLOBAL
+
+
+@dataclass(frozen=True)
+class SwitchChange:
+    """The change of one switch.
+
+    Attributes:
+        before: None for a switch that only the second folder has.
+        source: what `origins` has the lines of: the ticket, or the second text.
+        unjudged: the lines that differ between two texts and are not in the data, each with its file and line.
+    """
+
+    name: str
+    before: BackupSwitch | None
+    after: JsonObject
+    source: str
+    origins: Sequence[KeyOrigin]
+    is_ticket: bool
+    notes: Sequence[str] = ()
+    unjudged: Sequence[str] = ()
+
+    @cached_property
+    def diff(self) -> DataDiff:
+        before = build_data_tree(TABLES, self.before.configuration if self.before else {})
+        after = build_data_tree(TABLES, self.after)
+        return DataDiff(before, after, tuple(diff_data(before, after)), IOS_XE)
+
+
+def apply_to_switches(
+    folder: SwitchFolder, targets: Sequence[str], lines: Sequence[TypedLine], *, source: str
+) -> list[SwitchChange]:
+    """Return what a ticket does to some switches.
+
+    Raises:
+        NotFound: the folder lacks one of them.
+        Refused: `gitops-ctl ticket` would refuse a line too.
+    """
+    switches = _select_switches(folder, targets)
+    prompts = {name: (name, switch.backup.configuration.hostname) for name, switch in switches.items()}
+    secrets = SecretNames(())
+    changes = []
+    for name, own in assign_lines(lines, prompts).items():
+        try:
+            changes.append(_apply_to_switch(switches[name], own, secrets, source))
+        except Refused as error:
+            error.subject = name
+            raise
+    return changes
+
+
+def _select_switches(folder: SwitchFolder, targets: Sequence[str]) -> Mapping[str, BackupSwitch]:
+    selected: dict[str, BackupSwitch] = {}
+    for target in targets:
+        name = build_object_name(target)
+        backup = None if name in folder.switches else folder.files.find(target, target)
+        name = backup.name if backup else name
+        if name in folder.switches:
+            selected[name] = folder.switches[name]
+        elif name == GLOBAL:
+            selected |= folder.switches
+        elif backup is not None:
+            hint = "save its `show running-config` again"
+            raise Refused(folder.unread[backup.file], code=ErrorCode.USAGE, subject=str(backup.file), hint=hint)
+        else:
+            close = difflib.get_close_matches(name, folder.switches, n=1)
+            hint = f"did you mean {close[0]}?" if close else f"name one of {format_list(list(folder.switches))}"
+            raise NotFound(f"no backup is that of a switch {target[:60]!r}", subject=str(folder.path), hint=hint)
+    return selected
+
+
+def _apply_to_switch(
+    switch: BackupSwitch, lines: Sequence[TypedLine], secrets: SecretNames, source: str
+) -> SwitchChange:
+    before = switch.configuration
+    result = apply_ticket(before, lines, secrets, switch.profile)
+    after = result.configuration
+
+    found = [*_list_new_findings(before, after, switch.profile), *IOS_XE.check_edit(before, after)]
+    if errors := [item for item in found if item.severity == "error"]:
+        tree = build_data_tree(TABLES, after)
+        problems = [(result.find_line(tree.find_by_pointer(item.pointer).key), item.message) for item in errors]
+        raise build_refusal(problems, hint=errors[0].hint or "correct the line, or take it out of the ticket")
+
+    notes = [
+        *(f"line {number}: {note}" for number, note in result.notes),
+        *_describe_findings(found),
+        *IOS_XE.describe_effects(before, after),
+    ]
+    origins = list(list_origins(result.steps))
+    return SwitchChange(switch.backup.name, switch, after, source, origins, is_ticket=True, notes=notes)
+
+
+def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
+    """Return what `check` would report for the new data, and not for the old."""
+    found = _check_data(after, profile)
+    known = {item.message for item in _check_data(before, profile)} if found else set()
+    return [item for item in found if item.message not in known]
+
+
+def _check_data(configuration: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
+    secrets = find_secrets(configuration)
+    found = list(check_mapping(configuration, secret_pointers=secrets, profile=profile))
+    # A definition with an error would make each of its uses look dangling.
+    if all(item.severity != "error" for item in found):
+        found += IOS_XE.check_data(configuration, profile, secrets)
+    return found
+
+
+def _describe_findings(found: Sequence[ObjectDiagnostic]) -> list[str]:
+    return list(dict.fromkeys(item.message for item in found))
+
+
+def pair_switches(before: SwitchFolder, after: SwitchFolder) -> dict[str, BackupSwitch]:
+    """Return the switches of the second folder, by the names that they have in the first.
+
+    A switch is the same if its host name is. One that gets another host name is known by its file.
+
+    Raises:
+        Refused: the new text of a switch cannot be read. Taking it for unchanged would hide its change.
+    """
+    by_file = {_get_relative(before, switch.backup.file): name for name, switch in before.switches.items()}
+    for file, cause in {**after.files.skipped, **after.unread}.items():
+        name = by_file.get(_get_relative(after, file))
+        if name is not None and name not in after.switches:
+            hint = "correct the file, or remove it to leave that switch as it is"
+            message = f"the new text of {name} cannot be read: {cause}"
+            raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=hint)
+
+    paired = {}
+    for name, switch in after.switches.items():
+        former = by_file.get(_get_relative(after, switch.backup.file), name)
+        is_renamed = name not in before.switches and former not in after.switches
+        paired[former if is_renamed else name] = switch
+    return paired
+
+
+def _get_relative(folder: SwitchFolder, file: Path) -> Path:
+    return Path(file.name) if file == folder.path else file.relative_to(folder.path)
+
+
+def compare_switches(before: Mapping[str, BackupSwitch], after: Mapping[str, BackupSwitch]) -> Iterator[SwitchChange]:
+    """Yield the change of each switch in `after` whose text says something else than that in `before`."""
+    for name, new in after.items():
+        old = before.get(name)
+        if old is not None and old.summary is new.summary:
+            continue
+        notes = ["it is new, so only the switches that were there are judged"]
+        unjudged = []
+        if old is not None:
+            found = _list_new_findings(old.configuration, new.configuration, new.profile)
+            notes = [*_describe_findings(found), *IOS_XE.describe_effects(old.configuration, new.configuration)]
+            unjudged = [*_list_other_lines(old, new, "-"), *_list_other_lines(new, old, "+")]
+
+        source = str(new.backup.file)
+        change = SwitchChange(name, old, new.configuration, source, new.origins, False, notes, unjudged)
+        if change.diff.changes or unjudged:
+            yield change
+
+
+def _list_other_lines(own: BackupSwitch, other: BackupSwitch, sign: str) -> Iterator[str]:
+    """Yield the lines that only one text has, and that the data cannot express."""
+    shared = {line.path for line in other.summary.left_out}
+    lines = [line for line in own.summary.left_out if line.path not in shared]
+    return (f"{sign} {' / '.join(line.path)} ({own.backup.file}:{line.number})" for line in lines)

@@ -1,0 +1,143 @@
+"""Asks the model of the network about the switches of a folder, and about their change."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.devices.consequences.analysis import find_consequences
+from gitops_ctl.devices.consequences.cabling import NetworkCabling, build_network_cabling, select_in_band
+from gitops_ctl.devices.consequences.disagreements import (
+    Disagreement,
+    list_link_disagreements,
+    list_routed_disagreements,
+)
+from gitops_ctl.devices.consequences.model import Consequence, Level
+from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
+from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
+from gitops_ctl.lab.devices.cabling.matching import plan_cabling
+from gitops_ctl.lab.devices.cabling.records import ProblemKind, TwinCabling, TwinPorts
+from gitops_ctl.lab.devices.cabling.samples import build_samples
+from gitops_ctl.lab.devices.cabling.sources import read_cable_sources
+from gitops_ctl.lab.trial.changes import SwitchChange, compare_switches, pair_switches
+from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
+
+
+@dataclass(frozen=True, slots=True)
+class BackupSite:
+    """The switches of a folder with their cables.
+
+    Attributes:
+        skipped: for each file without effect, why it has none.
+        notes: what else the answer rests on.
+    """
+
+    switches: Mapping[str, BackupSwitch]
+    ports: Sequence[TwinPorts]
+    cabling: TwinCabling
+    skipped: Mapping[Path, str]
+    notes: Sequence[str] = ()
+
+    def build_cabling(self) -> NetworkCabling:
+        return build_network_cabling(build_samples(self.ports, self.cabling))
+
+
+@dataclass(frozen=True, slots=True)
+class TrialVerdict:
+    """What a change makes worse. Without a change, `changes` is None, and `mistakes` has those between devices."""
+
+    site: BackupSite
+    changes: Sequence[SwitchChange] | None
+    consequences: Sequence[Consequence] = ()
+    mistakes: Sequence[Disagreement] = ()
+
+    @property
+    def has_outage(self) -> bool:
+        return any(item.level is Level.OUTAGE for item in self.consequences)
+
+
+def read_site(folder: SwitchFolder) -> BackupSite:
+    """Return the switches of a folder with their cables. Raises Refused if a sheet of cables cannot be used."""
+    ports = [switch.summary.ports for switch in folder.switches.values()]
+    cabling, skipped = _read_cabling(folder, ports)
+    return BackupSite(folder.switches, ports, cabling, skipped)
+
+
+def _read_cabling(folder: SwitchFolder, ports: Sequence[TwinPorts]) -> tuple[TwinCabling, dict[Path, str]]:
+    directory = TwinDirectory(ports)
+    sources = read_cable_sources(folder.files, directory)
+    cabling = plan_cabling(directory, sources)
+    # Only running twins need CDP or LLDP to know of a cable.
+    problems = [item for item in cabling.problems if item.reason is not ProblemKind.NOT_REPORTED]
+    return replace(cabling, problems=problems), {**sources.skipped, **folder.unread}
+
+
+def check_site(site: BackupSite) -> TrialVerdict:
+    """Return the mistakes between the switches as they are."""
+    switches = {name: switch.summary.switch for name, switch in site.switches.items()}
+    network = Network(switches, select_in_band(site.build_cabling(), switches))
+    mistakes = [*list_link_disagreements(network.links), *list_routed_disagreements(switches)]
+    # The members of a port channel repeat its mistake.
+    return TrialVerdict(site, None, mistakes=list({item.message: item for item in mistakes}.values()))
+
+
+def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVerdict:
+    """Return what the changes make worse, if they reach all their switches at once."""
+    before = {name: switch.summary.switch for name, switch in site.switches.items()}
+    after = {change.name: IOS_XE.read_switch(change.after) for change in changes}
+    return TrialVerdict(site, changes, find_consequences(before, after, site.build_cabling()))
+
+
+def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:
+    """Return what gets worse if the switches of one folder get the texts of another."""
+    site = read_site(first)
+    paired = pair_switches(first, second)
+    changes = list(compare_switches(first.switches, paired))
+
+    new_ports = {name: replace(switch.summary.ports, name=name) for name, switch in paired.items()}
+    old_ports = {ports.name: ports for ports in site.ports}
+    cabling, skipped = _read_cabling(second, list((old_ports | new_ports).values()))
+    site = replace(site, ports=list((new_ports | old_ports).values()), skipped={**site.skipped, **skipped})
+    site = _add_cables(site, cabling)
+
+    if missing := [name for name in first.switches if name not in paired]:
+        note = f"{second.path} has no text of {format_list(missing)}, so nothing changes there"
+        site = replace(site, notes=[*site.notes, note])
+    return judge_changes(site, changes)
+
+
+def _add_cables(site: BackupSite, later: TwinCabling) -> BackupSite:
+    """Return a site that also has the cables which a second folder puts on free ports.
+
+    The model compares configurations on one cabling. So a cable that is moved or pulled is only named.
+    """
+    own = site.cabling
+    taken = {end for cable in own.cables for end in (cable[:2], cable[2:])}
+    taken |= {(name, item.port) for name, others in own.outside.items() for item in others}
+
+    cables = [cable for cable in later.cables if taken.isdisjoint((cable[:2], cable[2:]))]
+    outside = {name: list(others) for name, others in own.outside.items()}
+    for name, others in later.outside.items():
+        outside.setdefault(name, []).extend(item for item in others if (name, item.port) not in taken)
+    taken |= {end for cable in cables for end in (cable[:2], cable[2:])}
+    taken |= {(name, item.port) for name, others in outside.items() for item in others}
+
+    unlinked = {
+        name: [port for port in ports if (name, port) not in taken]
+        for name, ports in {**later.unlinked, **own.unlinked}.items()
+    }
+    problems = {item.message: item for item in (*later.problems, *own.problems)}
+    cabling = replace(
+        own, cables=(*own.cables, *cables), outside=outside, unlinked=unlinked, problems=sorted(problems.values())
+    )
+
+    # A folder with only some texts has no cables, or only those of its switches.
+    known = {name for cable in later.cables for name in cable[::2]}
+    gone = [cable for cable in own.cables if cable not in later.cables and known.issuperset(cable[::2])]
+    notes = [
+        f"the second folder lacks the cable from {' '.join(cable[:2])} to {' '.join(cable[2:])}; "
+        "to judge its removal, shut one of those ports"
+        for cable in gone
+    ]
+    return replace(site, cabling=cabling, notes=notes)
