@@ -80,6 +80,7 @@ nav:
           - reference/ios-commands.md
           - reference/previews.md
           - reference/consequences.md
+          - reference/link-rules.md
           - reference/waves.md
           - reference/network-checks.md
           - reference/history.md

@@ -44,30 +44,17 @@ class Effect(StrEnum):
 
 
 class Fault(StrEnum):
-    """A setting that causes a consequence. `text.py` has the words for each, and the key of the data."""
+    """A setting that causes a consequence. `text.py` or `link_rules.py` has its words, and the key of the data."""
 
     SHUT_DOWN = "ShutDown"
     VLAN_NOT_ALLOWED = "VlanNotAllowed"
     VLAN_NOT_ON_PORT = "VlanNotOnPort"
-    NOT_A_TRUNK = "NotATrunk"
-    NOT_SWITCHED = "NotSwitched"
-    NATIVE_VLAN_DIFFERS = "NativeVlanDiffers"
-    SPEED_DIFFERS = "SpeedDiffers"
-    NO_LACP_PARTNER = "NoLacpPartner"
-    TOO_FEW_MEMBERS = "TooFewMembers"
-    BPDU_GUARD = "BpduGuard"
     BPDU_FILTER = "BpduFilter"
     ROOT_GUARD = "RootGuard"
-    PORT_SECURITY = "PortSecurity"
-    AUTHENTICATION = "Authentication"
-    SPAN_DESTINATION = "SpanDestination"
     CLOSED_LIST = "ClosedList"
     VLAN_DELETED = "VlanDeleted"
     VLAN_DELETED_BY_VTP = "VlanDeletedByVtp"
-    VLAN_FILTERED = "VlanFiltered"
-    ARP_NOT_TRUSTED = "ArpNotTrusted"
     NO_BINDINGS = "NoBindings"
-    DHCP_NOT_TRUSTED = "DhcpNotTrusted"
     OPTION_82 = "Option82"
     DHCP_NOT_SERVED = "DhcpNotServed"
     DHCP_POOL_GONE = "DhcpPoolGone"
@@ -87,13 +74,14 @@ class Cause(NamedTuple):
     """One setting of one switch that leads to a consequence.
 
     Attributes:
+        fault: a `Fault`, or the reason of a row of `link_rules.py`.
         interface: empty for a global setting. For a member of a port channel, it is usually the channel.
         pointer: of the interface or the global setting, in the switch's configuration.
         detail: a value that the words of `fault` name, such as an access list.
         peer, peer_interface: the far end, if the interface is cabled.
     """
 
-    fault: Fault
+    fault: str
     device: str
     interface: str = ""
     pointer: str = ""

@@ -33,6 +33,7 @@ class Port(_Summary, frozen=True):
         negotiates: it sends DTP.
         differs_from_channel: it has a mode or VLANs of its own, and they are not those of its port channel.
         guards_access, guards_trunk: BPDU guard is on while it is an access port, or a trunk.
+        is_edge: it has PortFast while it is an access port.
         is_edge_trunk: `portfast trunk` says that a host is on it.
         authenticates: it has 802.1X or MAB, so RADIUS can give it a VLAN and an access list.
         is_closed: it forwards nothing until that login, unlike a port in monitor mode.
@@ -59,6 +60,7 @@ class Port(_Summary, frozen=True):
     guards_trunk: bool = False
     guards_root: bool = False
     filters_bpdus: bool = False
+    is_edge: bool = False
     is_edge_trunk: bool = False
     authenticates: bool = False
     is_closed: bool = False
