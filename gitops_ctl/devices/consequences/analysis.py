@@ -11,6 +11,7 @@ from gitops_ctl.devices.consequences.disagreements import (
     list_link_disagreements,
     list_routed_disagreements,
 )
+from gitops_ctl.devices.consequences.filters.logins import list_narrowed_logins
 from gitops_ctl.devices.consequences.hosts import HostJudge
 from gitops_ctl.devices.consequences.management import list_management_losses
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level, sort_consequences
@@ -62,6 +63,9 @@ def find_consequences(
         *list_protocol_risks(change),
         *list_retagged_exits(paths),
     ]
+
+    locked = {item.device for item in found if item.effect is Effect.LOGIN_LOST and item.level is Level.OUTAGE}
+    found += (item for item in list_narrowed_logins(before, change.edited) if item.device not in locked)
 
     # A port that is the cause of an outage needs no second line.
     explained = {

@@ -27,6 +27,7 @@ class Effect(StrEnum):
     DHCP_LOST = "DhcpLost"
     MANAGEMENT_LOST = "ManagementLost"
     LOGIN_LOST = "LoginLost"
+    LOGINS_NARROWED = "LoginsNarrowed"
     POSSIBLE_USERS_CUT = "PossibleUsersCut"
     REDUNDANT_PATH_LOST = "RedundantPathLost"
     MST_PATH_LOST = "MstPathLost"

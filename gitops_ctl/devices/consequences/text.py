@@ -33,6 +33,7 @@ _EFFECTS: Final = {
     Effect.DHCP_LOST: "{ports} in {vlans} {may}lose{s} DHCP",
     Effect.MANAGEMENT_LOST: "{may}lose{s} {their} management{in_vlans}",
     Effect.LOGIN_LOST: "{may}lose{s} {their} logins",
+    Effect.LOGINS_NARROWED: "no longer admit{s} logins from {detail}",
     Effect.POSSIBLE_USERS_CUT: "hosts on {ports} lose {vlans}, if they use that",
     Effect.REDUNDANT_PATH_LOST: "lose{s} one of {their} paths{in_vlans}",
     Effect.MST_PATH_LOST: "lose{s} one of {their} paths{in_vlans}; under MST, that is an outage if this link forwards",

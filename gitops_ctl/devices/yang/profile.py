@@ -30,6 +30,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 if TYPE_CHECKING:
     from gitops_ctl.devices.consequences.switch import Switch
+    from gitops_ctl.devices.consequences.unjudged import UnjudgedEdit
     from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
@@ -202,6 +203,10 @@ class Dialect:
     def read_switch(self, configuration: JsonObject) -> "Switch | None":
         """Hook to summarize valid data for the model of the network. Default: None, and the device is not modelled."""
         return None
+
+    def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterable["UnjudgedEdit"]:
+        """Hook for the parts of an edit that can disturb traffic, and that `read_switch` leaves out. Default: none."""
+        return ()
 
     def suggest_removal(self, removal: str) -> str:
         """Return the hint for a key that cannot be written: the advice `removal`, and another way to configure it.

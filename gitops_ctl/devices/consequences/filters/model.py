@@ -99,6 +99,7 @@ class ListUse(_Summary, frozen=True):
     Attributes:
         place: the full name of an interface, a range of lines such as `vty 0 4`, or a service such as `SNMP`.
         pointer: of the key that names the list.
+        lines: the first and the last number of those vty lines.
     """
 
     name: str
@@ -106,3 +107,4 @@ class ListUse(_Summary, frozen=True):
     place: str
     direction: Literal["in", "out"]
     pointer: str
+    lines: tuple[int, int] | None = None

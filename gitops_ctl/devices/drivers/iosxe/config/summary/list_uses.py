@@ -6,6 +6,7 @@ from typing import Final, Literal
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.filters.model import ListUse
 from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
+from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 
 _DIRECTIONS: Final[tuple[Literal["in", "out"], ...]] = ("in", "out")
 _INTERFACE_TYPES: Final = {
@@ -73,10 +74,12 @@ def _list_interface_uses(
 def _list_vty_uses(configuration: JsonObject) -> Iterator[ListUse]:
     for position, line in enumerate(get_objects(configuration, "line", "vtys")):
         place = " ".join(("vty", *(str(line[key]) for key in ("number_from", "number_to") if key in line)))
+        first = read_number(line.get("number_from"))
+        lines = (first, read_number(line.get("number_to"), first))
         for index, item in enumerate(get_objects(line, "access_classes")):
             direction: Literal["in", "out"] = "out" if item.get("direction") == "out" else "in"
             pointer = f"/line/vtys/{position}/access_classes/{index}/access_list"
-            yield ListUse(str(item.get("access_list")), "vty", place, direction, pointer)
+            yield ListUse(str(item.get("access_list")), "vty", place, direction, pointer, lines)
 
 
 def _list_service_uses(configuration: JsonObject) -> Iterator[ListUse]:
