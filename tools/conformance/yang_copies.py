@@ -15,6 +15,7 @@ from pathlib import Path
 from pyang import context, repository, statements, yang_parser
 
 from tools.yang.module_sets import read_module_sets
+from tools.yang.schema import SERVICES_MODULE, add_services_module
 
 _PREFIX = "Cisco-IOS-XE-"
 _STATUS = re.compile(r"^\s*status (deprecated|current);\n", re.MULTILINE)
@@ -77,7 +78,8 @@ def copy_for_netconfd(modules: YangModules) -> YangModules:
     """Copy the modules without the statements that netconfd cannot load or evaluates wrongly."""
     # netconfd brings its own revisions of the IETF modules.
     files = [file for file in sorted(modules.directory.glob("*.yang")) if not file.name.startswith("ietf-")]
-    return YangModules(_copy_once("netconfd", files, _patch_for_netconfd), modules.load_order)
+    files = add_services_module(files)
+    return YangModules(_copy_once("netconfd", files, _patch_for_netconfd), _extend_load_order(modules))
 
 
 def copy_xr_for_netconfd(modules: YangModules) -> YangModules:
@@ -95,10 +97,16 @@ def _patch_xr_for_netconfd(text: str) -> str:
 
 def copy_for_libyang(modules: YangModules) -> YangModules:
     """Copy the modules without what libyang refuses: `status`, as current nodes refer to deprecated ones, and cycles."""
-    files = sorted(modules.directory.glob("*.yang"))
-    return replace(
-        modules, directory=_copy_once("libyang", files, lambda text: _CYCLIC_WHEN.sub("", _STATUS.sub("", text)))
-    )
+    files = add_services_module(sorted(modules.directory.glob("*.yang")))
+    directory = _copy_once("libyang", files, lambda text: _CYCLIC_WHEN.sub("", _STATUS.sub("", text)))
+    return replace(modules, directory=directory, load_order=_extend_load_order(modules))
+
+
+def _extend_load_order(modules: YangModules) -> tuple[str, ...]:
+    """Return the modules to load, with that for the access lists of NETCONF if they configure IOS-XE."""
+    if f"{_PREFIX}native" in modules.load_order and SERVICES_MODULE.stem not in modules.load_order:
+        return (*modules.load_order, SERVICES_MODULE.stem)
+    return modules.load_order
 
 
 def _copy_once(judge: str, files: list[Path], patch: Callable[[str], str]) -> Path:

@@ -8,7 +8,7 @@ import hashlib
 import os
 import pickle
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -19,7 +19,9 @@ from gitops_ctl.devices.yang.facts import OTHER_PLATFORM
 from tools.yang.module_sets import read_module_sets
 
 DATA_KEYWORDS = {"container", "list", "leaf", "leaf-list"}
-_TELEMETRY = (f"{MODULE_PREFIX}mdt-cfg", "mdt-config-data")
+SERVICES_MODULE = Path(__file__).with_name("modules") / f"{MODULE_PREFIX}yang-interfaces-cfg.yang"
+"""Describes the access lists of NETCONF for an input that lacks Cisco's module."""
+_OTHER_ROOTS = {"mdt-config-data": f"{MODULE_PREFIX}mdt-cfg", "yang-interfaces-cfg-data": SERVICES_MODULE.stem}
 _SKIPPED = {"description", "reference", "revision", "must", "when", "contact", "organization"}
 
 
@@ -57,6 +59,14 @@ class Change:
     module: str
 
 
+def add_services_module(paths: Collection[Path]) -> list[Path]:
+    """Return the files of a release, with SERVICES_MODULE if they are of IOS-XE and lack that module."""
+    names = {path.stem for path in paths}
+    if f"{MODULE_PREFIX}native" in names and SERVICES_MODULE.stem not in names:
+        return [*paths, SERVICES_MODULE]
+    return list(paths)
+
+
 class Modules:
     """All files of one release of IOS-XE."""
 
@@ -68,7 +78,8 @@ class Modules:
         if not any(directory.glob("*.yang")):
             directory = max((path.parent for path in directory.glob("*/*.yang")), default=directory)
         self.release = directory.name
-        self.files = _parse_files(sorted({path for pattern in self.patterns for path in directory.glob(pattern)}))
+        paths = {path for pattern in self.patterns for path in directory.glob(pattern)}
+        self.files = _parse_files(sorted(add_services_module(paths)))
         self.module_sets = read_module_sets(directory)
         self._definitions = {
             (file.module, child.keyword, child.argument): child for file in self.files for child in file.children
@@ -127,7 +138,7 @@ class Modules:
 
     @cached_property
     def native(self) -> "SchemaNode":
-        """With the telemetry subscriptions as a child, as gitops_ctl/devices/drivers/iosxe/config/roots.py has them."""
+        """With the other top-level nodes as children, as gitops_ctl/devices/drivers/iosxe/config/roots.py has them."""
         changes = self.list_changes()
 
         def build_root(module: str, name: str, parent: SchemaNode | None) -> SchemaNode:
@@ -135,8 +146,9 @@ class Modules:
             return SchemaNode(self, self._definitions[module, "container", name], parent, place)
 
         native = build_root(f"{MODULE_PREFIX}native", "native", None)
-        if (_TELEMETRY[0], "container", _TELEMETRY[1]) in self._definitions:
-            native.children[_TELEMETRY[1]] = build_root(*_TELEMETRY, native)
+        for name, module in _OTHER_ROOTS.items():
+            if (module, "container", name) in self._definitions:
+                native.children[name] = build_root(module, name, native)
         return native
 
 

@@ -23,8 +23,8 @@ def load_schema(profile: Profile | None = None) -> YangNode:
         name: YangNode(name, native.namespace, "leaf", type=(YangType("string"),)) for name in ("version", "hostname")
     }
     children = {**own, **native.children, **_build_snmp_nodes(native.children["snmp-server"])}
-    telemetry = children.pop("mdt-config-data")
-    roots = {"native": replace(native, children=children), telemetry.name: telemetry}
+    other_roots = {name: children.pop(name) for name in ("mdt-config-data", "yang-interfaces-cfg-data")}
+    roots = {"native": replace(native, children=children), **other_roots}
     return YangNode("config", NETCONF, "container", children=roots)
 
 

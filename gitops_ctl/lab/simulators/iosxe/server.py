@@ -153,8 +153,11 @@ class SwitchServer:
             del self._connections[connection]
 
     def _is_open(self, switch: SimulatedSwitch | SimulatedRouter) -> bool:
+        """Return True if either service admits the client. One port stands for both, so its request decides later."""
         logins = self.logins.get(switch.name)
-        return switch.is_powered and switch.is_reachable() and not (logins and logins.is_quiet())
+        if not switch.is_powered or (logins and logins.is_quiet()):
+            return False
+        return switch.is_reachable() or (isinstance(switch, SimulatedSwitch) and switch.admits_command_line())
 
     def _serve_ssh(self, switch: SimulatedSwitch | SimulatedRouter, connection: socket.socket) -> None:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -167,14 +170,14 @@ class SwitchServer:
             if channel is None or not login.has_request.wait(_CLOSE_TIMEOUT_S):
                 return
             if login.command is not None:
-                if isinstance(switch, SimulatedRouter):
+                if isinstance(switch, SimulatedRouter) or not switch.admits_command_line():
                     return
                 # As on IOS, the connection ends with its one command: https://github.com/paramiko/paramiko/issues/2230
                 _run_command(switch, login.command, channel)
                 channel.send_exit_status(0)
                 channel.close()
                 transport.join(_CLOSE_TIMEOUT_S)  # closing first could reset the connection before all is read
-            else:
+            elif switch.is_reachable():
                 # With paramiko's own timeout, each idle session wakes ten times a second. `_disconnect` ends the wait.
                 connection.settimeout(_IDLE_WAKE_S)
                 # A session is a reference cycle, and paramiko's file prints an error if it is collected in one.

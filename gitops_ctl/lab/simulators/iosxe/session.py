@@ -50,7 +50,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         }
 
     def _list_capabilities(self) -> list[str]:
-        modules = ("native", "mdt-cfg", *OPERATIONAL_MODULES)
+        modules = ("native", "mdt-cfg", "yang-interfaces-cfg", *OPERATIONAL_MODULES)
         return [
             "urn:ietf:params:netconf:capability:validate:1.0",
             f"{CISCO_IA}?module=cisco-ia",

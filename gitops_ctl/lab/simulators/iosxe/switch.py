@@ -6,7 +6,7 @@ The modules `ios`, `rewrites` and `sequenced_lists` do what users report of real
 """
 
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any, Final
@@ -375,11 +375,18 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         return follow_switch_links(super().observe(), self.peek_running().get("native", {}))
 
     def is_reachable(self) -> bool:
+        return self._admits(ManagementPath.admits_netconf)
+
+    def admits_command_line(self) -> bool:
+        """Return True if the running configuration lets a new SSH connection in to a vty line."""
+        return self._admits(ManagementPath.admits_command_line)
+
+    def _admits(self, is_open: Callable[[ManagementPath, Tree], bool]) -> bool:
         self.advance_software()
         if self._is_reloading:
             return False
         with self.access() as datastores:
-            return self.management is None or self.management.is_open(datastores.show_entered().get("native", {}))
+            return self.management is None or is_open(self.management, datastores.show_entered())
 
     def _select_cabled(self, running: Tree) -> Tree:
         native: Tree = running.get("native", {})

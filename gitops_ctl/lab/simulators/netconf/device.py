@@ -103,7 +103,7 @@ class SimulatedDevice(ABC, Generic[D]):
 
     @abstractmethod
     def is_reachable(self) -> bool:
-        """Return True if the running configuration lets a new connection in."""
+        """Return True if the running configuration lets a new NETCONF connection in."""
 
     def _select_cabled(self, running: Tree) -> Tree:
         """Return the part of the running configuration that is passed to `network.configure`; by default all of it."""

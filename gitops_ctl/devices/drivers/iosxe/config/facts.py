@@ -39,7 +39,9 @@ NAMESPACE_PREFIX: Final = f"http://cisco.com/ns/yang/{MODULE_PREFIX}"
 NATIVE_MODULE: Final = f"{MODULE_PREFIX}native"
 NATIVE_TAG: Final = f"{{{NAMESPACE_PREFIX}native}}native"
 TELEMETRY_TAG: Final = f"{{{NAMESPACE_PREFIX}mdt-cfg}}mdt-config-data"
-"""A top-level node, which the facts have below `native`; see roots.py."""
+SERVICES_TAG: Final = f"{{{NAMESPACE_PREFIX}yang-interfaces-cfg}}yang-interfaces-cfg-data"
+OTHER_ROOT_TAGS: Final = (TELEMETRY_TAG, SERVICES_TAG)
+"""The top-level nodes that the facts have below `native`; see roots.py."""
 _IRREGULAR_NAMESPACES: Final = {name: f"http://cisco.com/ns/yang/ios-xe/{name}" for name in ("sisf", "template")}
 # YANG orders these by user, but their order has no effect and a device prints them in its own: line transports, communities.
 _SETS: Final = frozenset(

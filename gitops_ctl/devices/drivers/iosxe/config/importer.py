@@ -9,7 +9,7 @@ from lxml import etree
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.importing import NetconfImporter
 from gitops_ctl.devices.drivers.iosxe.config.driver import IosXeDriver
-from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_MODULE, NATIVE_TAG, TELEMETRY_TAG, load_facts
+from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_MODULE, NATIVE_TAG, OTHER_ROOT_TAGS, load_facts
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native, read_known_nodes
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import (
     IMPLIED,
@@ -36,7 +36,7 @@ class NativeImporter(NetconfImporter):
     unread = (
         "private keys, certificates, SNMPv3 users and learned sticky MAC addresses",
         "the VLANs of a VTP server or client, and the priorities of stack members",
-        "settings outside the native YANG model, such as app-hosting, netconf-yang, NACM, smart licensing and wireless",
+        "settings outside the native YANG model, such as app-hosting, NACM, smart licensing and wireless",
     )
     reads_text = True
 
@@ -44,7 +44,7 @@ class NativeImporter(NetconfImporter):
         found: list[etree._Element] = list(document.iter(NATIVE_TAG))
         if len(found) != 1:
             raise ValueError(f"the file has {len(found)} <native> elements of {NATIVE_MODULE}; one is required")
-        join_roots([native := found[0], *document.iter(TELEMETRY_TAG)])
+        join_roots([native := found[0], *document.iter(*OTHER_ROOT_TAGS)])
         return native, self.build_profile(native.findtext("{*}version", ""), "").add_shown_nodes(native)
 
     def parse(self, running: etree._Element | None, profile: DeviceProfile) -> ConfigNode:

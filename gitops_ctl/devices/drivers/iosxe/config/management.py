@@ -26,6 +26,8 @@ _ACCESS: Final = (
     "control-plane",
     "netconf",
     "netconf-yang",
+    "yang-interfaces",
+    "yang-interfaces-cfg-data",
     "tacacs",
     "tacacs-server",
     "radius",

@@ -1,25 +1,30 @@
-"""Moves the telemetry subscriptions into `native` after a read, and out of it before an edit.
+"""Moves the telemetry subscriptions and the access lists of NETCONF into `native` after a read, and out before an edit.
 
-A device has them in a second top-level node. With this move, tables, ownership records and the history have one root,
-and keep the paths that earlier versions stored.
+A device has them in top-level nodes of their own. With this move, tables, ownership records and the history have one
+root, and keep the paths that earlier versions stored.
 """
 
 from collections.abc import Iterable
 from copy import deepcopy
+from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.editor import Datastore, NetconfEditor
 from gitops_ctl.devices.access.netconf.reply import BASE
-from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG, TELEMETRY_TAG
+from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG, OTHER_ROOT_TAGS, SERVICES_TAG
+
+_SERVICE_PARTS: Final = tuple(f"{{{etree.QName(SERVICES_TAG).namespace}}}{name}" for name in ("acl", "aaa"))
+"""The access lists and method lists of NETCONF. The rest of their root has an SNMP community, and defaults that are no commands."""
 
 
 class NativeEditor(NetconfEditor):
-    """A NETCONF editor that reads and edits the telemetry subscriptions as if they were below the `native` node."""
+    """A NETCONF editor that reads and edits the other top-level nodes as if they were below the `native` node."""
 
     async def read(self, source: Datastore, subtree: etree._Element) -> etree._Element | None:
-        if subtree.tag == NATIVE_TAG and not len(subtree) and self._has_telemetry:
-            roots = select_roots()
+        is_whole = subtree.tag == NATIVE_TAG and not len(subtree)
+        if is_whole and (offered := self._list_offered_roots()):
+            roots = select_roots(offered)
         elif (roots := split_roots(subtree)) is subtree:
             return await super().read(source, subtree)
         found = await super().read(source, roots)
@@ -28,53 +33,61 @@ class NativeEditor(NetconfEditor):
     async def edit(self, target: Datastore, element: etree._Element) -> None:
         await super().edit(target, split_roots(element))
 
-    @property
-    def _has_telemetry(self) -> bool:
-        """True unless the NETCONF hello lists the native module without the telemetry module.
+    def _list_offered_roots(self) -> list[str]:
+        """Return the tags of the other top-level nodes that the device has.
 
-        Since 17.12 it lists neither.
+        Since 17.12 the NETCONF hello lists none of these modules, nor the native one, and the device has them all.
         """
-        native, telemetry = (self.session.offers(tag[1:].partition("}")[0]) for tag in (NATIVE_TAG, TELEMETRY_TAG))
-        return telemetry or not native
+        lists_modules = self._offers(NATIVE_TAG)
+        return [tag for tag in OTHER_ROOT_TAGS if not lists_modules or self._offers(tag)]
+
+    def _offers(self, tag: str) -> bool:
+        return self.session.offers(etree.QName(tag).namespace or "")
 
 
-def select_roots() -> etree._Element:
-    """Return a NETCONF filter that selects all of `native` and of the telemetry subscriptions."""
+def select_roots(tags: Iterable[str] = OTHER_ROOT_TAGS) -> etree._Element:
+    """Return a NETCONF filter that selects all of `native`, and the other top-level nodes with these tags."""
     config = etree.Element(f"{BASE}config")
     etree.SubElement(config, NATIVE_TAG)
-    etree.SubElement(config, TELEMETRY_TAG)
+    for tag in tags:
+        root = etree.SubElement(config, tag)
+        if tag == SERVICES_TAG:
+            root.extend([etree.Element(part) for part in _SERVICE_PARTS])
     return config
 
 
 def split_roots(native: etree._Element) -> etree._Element:
-    """Move the telemetry subscriptions out of `native`, and return a `config` element with both roots.
+    """Move the other top-level nodes out of `native`, and return a `config` element with all roots.
 
-    Without subscriptions, return the argument itself. It can be a filter, an edit or a tree, and is not changed.
+    Without any, return the argument itself. It can be a filter, an edit or a tree, and is not changed.
     """
-    if native.tag != NATIVE_TAG or native.find(TELEMETRY_TAG) is None:
+    if native.tag != NATIVE_TAG or next(native.iterchildren(*OTHER_ROOT_TAGS), None) is None:
         return native
     native = deepcopy(native)
     config = etree.Element(f"{BASE}config", nsmap={None: BASE[1:-1]})  # type: ignore[dict-item]
-    config.extend(native.findall(TELEMETRY_TAG))
+    config.extend(list(native.iterchildren(*OTHER_ROOT_TAGS)))
     if len(native):
         config.insert(0, native)
     return config
 
 
 def list_roots(native: etree._Element) -> list[etree._Element]:
-    """Return copies of the top-level elements that `native` stands for: itself and its telemetry subscriptions."""
+    """Return copies of the top-level elements that `native` stands for: itself and those that were moved into it."""
     return [deepcopy(native)] if (config := split_roots(native)) is native else list(config)
 
 
 def join_roots(roots: Iterable[etree._Element]) -> etree._Element | None:
-    """Return the `native` element among `roots`, with the telemetry subscriptions moved into it.
+    """Return the `native` element among `roots`, with the other top-level nodes moved into it.
 
-    The element is created if there are only subscriptions. None if there is neither.
+    The element is created if there are only those. None if there is neither.
     """
     by_tag = {root.tag: root for root in roots}
+    if (services := by_tag.get(SERVICES_TAG)) is not None:
+        services[:] = list(services.iterchildren(*_SERVICE_PARTS))
+
     native = by_tag.get(NATIVE_TAG)
-    telemetry = by_tag.get(TELEMETRY_TAG)
-    if telemetry is not None and len(telemetry):
-        native = etree.Element(NATIVE_TAG) if native is None else native
-        native.append(telemetry)
+    for root in map(by_tag.get, OTHER_ROOT_TAGS):
+        if root is not None and len(root):
+            native = etree.Element(NATIVE_TAG) if native is None else native
+            native.append(root)
     return native

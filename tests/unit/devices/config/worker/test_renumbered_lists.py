@@ -34,16 +34,12 @@ pytestmark = pytest.mark.ci
 
 OLD = build_list("extended", number(REPLIES, NO_SMB, REST))
 NEW = build_list("extended", number(NO_SMB, REPLIES, REST))
-LINE = {
-    "line": {
-        "vtys": [{"number_from": 0, "number_to": 4, "access_classes": [{"direction": "in", "access_list": "EDGE"}]}]
-    }
-}
+ON_NETCONF = {"system": {"netconf_access_list": "EDGE"}}
 
 
 def read_ios(rig):
     """Return the entries that IOS has, whatever the datastore shows."""
-    return read_entries(etree.fromstring(render_xml(rig.switch._datastores.show_entered())))
+    return read_entries(etree.fromstring(render_xml({"native": rig.switch._datastores.show_entered()["native"]})))
 
 
 def list_actions(rig):
@@ -158,9 +154,11 @@ def test_a_missing_secret_in_an_entry_is_reported_in_place_of_the_steps(tmp_path
 def test_the_entry_of_the_worker_moves_without_cutting_its_session(tmp_path):
     async def scenario(rig):
         rig.switch.cuts_open_sessions = True
-        await commit(rig, build_list("standard", number(permit_host(1), NOBODY_ELSE)) | LINE)
-        assert "<access-list>EDGE" in rig.read_xml()
-        status = await commit(rig, build_list("standard", number(permit_host(7), permit_host(1), NOBODY_ELSE)) | LINE)
+        await commit(rig, build_list("standard", number(permit_host(1), NOBODY_ELSE)) | ON_NETCONF)
+        assert "<ipv4-acl-name>EDGE" in rig.read_xml()
+        status = await commit(
+            rig, build_list("standard", number(permit_host(7), permit_host(1), NOBODY_ELSE)) | ON_NETCONF
+        )
         assert (status["phase"], list(read_ios(rig))) == ("InSync", [10, 20, 30])
 
     run_with_worker(tmp_path, scenario)
@@ -191,9 +189,9 @@ def test_the_timer_restores_a_list_whose_new_order_cuts_the_worker_off(tmp_path)
 
     async def scenario(rig):
         rig.switch.cuts_open_sessions = True
-        await commit(rig, build_list("standard", number(office, guests)) | LINE)
+        await commit(rig, build_list("standard", number(office, guests)) | ON_NETCONF)
         before = read_ios(rig)
-        await commit(rig, build_list("standard", number(guests, office)) | LINE)
+        await commit(rig, build_list("standard", number(guests, office)) | ON_NETCONF)
         status = await rig.wait_for(lambda status: "attempt" not in status, within_s=1500)
         assert (status["outcome"]["reason"], read_ios(rig)) == ("ManagementPathLost", before)
 

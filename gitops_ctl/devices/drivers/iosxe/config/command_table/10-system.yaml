@@ -23,6 +23,8 @@ system:
   login_delay: login delay | {.}
   login_block: {$command: "login block-for | {seconds} attempts {attempts} within {within}"}
   login_quiet_mode_access_class: login quiet-mode access-class | {.}
+  netconf_access_list: netconf-yang ssh ipv4 access-list name | {.}
+  netconf_ipv6_access_list: netconf-yang ssh ipv6 access-list name | {.}
   login_on_failure: login on-failure | {login_on_failure_log?log}
   login_on_success: login on-success | {login_on_success_log?log}
   privilege_levels: {commands: {$line: "privilege {mode} level {level} {.}", $each: true}}

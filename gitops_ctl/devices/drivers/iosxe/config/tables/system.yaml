@@ -74,6 +74,8 @@ login_on_success_log: login/on-success/log
   attempts: attempts
   within: within
 +login_quiet_mode_access_class: login/quiet-mode/access-class
++netconf_access_list: yang-interfaces-cfg-data/acl/netconf-yang-ssh/ipv4-acl-name
++netconf_ipv6_access_list: yang-interfaces-cfg-data/acl/netconf-yang-ssh/ipv6-acl-name
 +privilege_levels:
   $list: privilege/mode[name={mode}]/level[privilege={level}]
   commands: {$items: "command-list[command={.}]"}

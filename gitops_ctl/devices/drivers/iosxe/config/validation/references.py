@@ -61,12 +61,12 @@ TARGETS: Final = (
         r"ipv4\.access_group_(in|out)|(access_classes|rp_addresses|data_multicast)\.access_list|access_groups"
         r"|ipv4_(address|next_hop)_access_lists|ntp\.access_group_\w+_acl|ipv4_acl|(access_)?standard_acl"
         r"|access[._]acl_name|admin_distances\.acl|rp_candidates\.group_list|http\.access_class"
-        r"|(in|out|filter)_access_list|inside_source_pools\.id|maps\.match_address",
+        r"|(in|out|filter)_access_list|inside_source_pools\.id|maps\.match_address|netconf_access_list",
     ),
     ReferenceTarget(
         "IPv6 access list",
         ("access_lists.ipv6.name",),
-        r"ipv6_access_classes\.access_list|ipv6\.(traffic_filter|access_group)_(in|out)",
+        r"ipv6_access_classes\.access_list|ipv6\.(traffic_filter|access_group)_(in|out)|netconf_ipv6_access_list",
     ),
     ReferenceTarget("crypto map", ("crypto.maps.name",), r"crypto_map"),
     ReferenceTarget(

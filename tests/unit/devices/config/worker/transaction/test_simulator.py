@@ -45,29 +45,40 @@ INBOUND = management("<ip><access-group><in><acl><acl-name>M</acl-name><in/></ac
 ACCESS_CLASS = vty(
     "<access-class><acccess-list><direction>in</direction><access-list>M</access-list></acccess-list></access-class>"
 )
+NETCONF_LIST = (
+    f'<yang-interfaces-cfg-data xmlns="{CISCO}yang-interfaces-cfg">'
+    "<acl><netconf-yang-ssh><ipv4-acl-name>M</ipv4-acl-name></netconf-yang-ssh></acl></yang-interfaces-cfg-data>"
+)
 
 
 @pytest.mark.parametrize(
-    ("change", "is_reachable"),
+    ("change", "has_netconf", "has_command_line"),
     [
-        (management("<description>uplink</description>"), True),
-        (management("<shutdown/>"), False),
-        (management('<ip><address nc:operation="remove"/></ip>'), False),
-        (management("<ip><address><primary><address>192.0.2.99</address></primary></address></ip>"), False),
-        (INBOUND, True),
-        (INBOUND + acl("standard", standard("permit", "198.51.100.0")), False),
-        (INBOUND + acl("extended", extended("deny", 23), extended("permit", 830)), True),
-        (INBOUND + acl("extended", extended("deny", 830), extended("permit", 830)), False),
-        (ACCESS_CLASS + acl("standard", standard("permit", "192.0.2.0")), True),
-        (ACCESS_CLASS + acl("standard", standard("deny", "192.0.2.0")), False),
-        (vty("<transport><input><input>ssh</input></input></transport>"), True),
-        (vty("<transport><input><input>telnet</input></input></transport>"), False),
+        (management("<description>uplink</description>"), True, True),
+        (management("<shutdown/>"), False, False),
+        (management('<ip><address nc:operation="remove"/></ip>'), False, False),
+        (management("<ip><address><primary><address>192.0.2.99</address></primary></address></ip>"), False, False),
+        (INBOUND, True, True),
+        (INBOUND + acl("standard", standard("permit", "198.51.100.0")), False, False),
+        (INBOUND + acl("extended", extended("deny", 23), extended("permit", 830)), True, False),
+        (
+            INBOUND + acl("extended", extended("deny", 830), extended("permit", 830), extended("permit", 22)),
+            False,
+            True,
+        ),
+        (ACCESS_CLASS + acl("standard", standard("permit", "192.0.2.0")), True, True),
+        (ACCESS_CLASS + acl("standard", standard("deny", "192.0.2.0")), True, False),
+        (NETCONF_LIST + acl("standard", standard("permit", "192.0.2.0")), True, True),
+        (NETCONF_LIST + acl("standard", standard("permit", "198.51.100.0")), False, True),
+        (vty("<transport><input><input>ssh</input></input></transport>"), True, True),
+        (vty("<transport><input><input>telnet</input></input></transport>"), True, False),
+        (vty("<no-exec><exec>false</exec></no-exec>"), True, False),
     ],
 )
-def test_the_running_configuration_decides_whether_the_switch_is_reachable(change, is_reachable):
+def test_the_running_configuration_decides_which_service_admits_a_client(change, has_netconf, has_command_line):
     switch = SimulatedSwitch("access-1")
     switch.edit(change)
-    assert switch.is_reachable() == is_reachable
+    assert (switch.is_reachable(), switch.admits_command_line()) == (has_netconf, has_command_line)
 
 
 async def test_new_connections_fail_until_the_management_path_is_back_and_open_ones_go_on(make_device):
