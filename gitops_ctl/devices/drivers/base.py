@@ -163,6 +163,19 @@ class ReadMatcher(Protocol):
     def matches_filtered_read(self, whole: Payload | None, filtered: Payload | None, subtree: Payload) -> bool: ...
 
 
+@runtime_checkable
+class LockoutFinder(Protocol):
+    """Optional for a driver: rules for what only people's logins use. Without it, only `has_login` protects them."""
+
+    def may_lock_out(self, change: Change) -> bool:
+        """Return False for a change that the rules cannot object to, so that the whole configuration is not read."""
+
+    def list_lockout_risks(
+        self, before: ConfigNode, after: ConfigNode, profile: DeviceProfile, address: str
+    ) -> list[str]:
+        """Return a phrase for each difference that may admit fewer people, while the worker still reaches `address`."""
+
+
 class ManagementPath(Protocol):
     """The parts of a running configuration through which the worker and administrators reach the device."""
 

@@ -16,12 +16,15 @@ from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
+from gitops_ctl.devices.drivers.base import LockoutFinder
+from gitops_ctl.devices.drivers.lockouts import describe_lockout
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.yang.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _NEEDS_CONSENT: Final = "so it will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
+_WAITS_FOR_CONSENT: Final = "It will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +92,9 @@ def _forecast_management_consent(
     not_new = (change for change in changes if change.operation != "create")
 
     # A rollback protects only the worker's own access, and not that of people. So a login needs a consent even with one.
-    if any(load_driver(write.new.driver).is_login_change(change) for change in not_new):
+    if risks := _list_lockout_risks(write):
+        yield WriteObstacle("ManagementChange", f"{describe_lockout(risks)}. {_WAITS_FOR_CONSENT}")
+    elif any(load_driver(write.new.driver).is_login_change(change) for change in not_new):
         yield WriteObstacle("ManagementChange", f"this replaces or removes a login, {_NEEDS_CONSENT}")
     # Any other change that cuts the worker off is undone by the device's timer, if one runs.
     elif lacks_rollback and _risks_access(write, changes, blocks):
@@ -115,6 +120,18 @@ def _forecast_mass_removal(
     # The limit of `ConfigPlan.is_mass_removal`, with the entries in Git in place of those that the worker owns.
     if removed > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
         yield WriteObstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {_NEEDS_CONSENT}")
+
+
+def _list_lockout_risks(write: PlannedWrite) -> list[str]:
+    driver = load_driver(write.new.driver)
+    if not isinstance(driver, LockoutFinder) or not any(map(driver.may_lock_out, write.diff.changes)):
+        return []
+    before = _render(write.old or write.new)
+    after = _render(write.new)
+    if before is None or after is None:
+        return []
+    address = view_as(CiscoDevice, write.device).spec.address
+    return driver.list_lockout_risks(before, after, write.new.profile, address)
 
 
 def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:

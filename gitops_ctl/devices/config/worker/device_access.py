@@ -19,11 +19,12 @@ from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.lockouts import ManagementRead
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
 from gitops_ctl.devices.config.worker.transaction.retries import Retries
 from gitops_ctl.devices.config.worker.transaction.run import read_running
-from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ConfigSession, ManagementPath, digest_payload
+from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ConfigSession, digest_payload
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.drivers.registry import find_driver
@@ -162,8 +163,8 @@ class DeviceAccess:
                     if not await retries.wait(error):
                         raise
 
-    async def read_management_path(self) -> ManagementPath:
-        """Return the parts of the configuration that the worker needs to reach the device; raises ConfigBlocked.
+    async def read_management(self) -> ManagementRead:
+        """Return the configuration, and its parts that the worker needs to reach the device; raises ConfigBlocked.
 
         It reads the whole configuration, because a reference can lead anywhere. It also reloads the device's
         credentials: it precedes each change of a login, whose next password may have been stored a moment ago.
@@ -175,7 +176,8 @@ class DeviceAccess:
             self.endpoint = credentials.endpoint or self.endpoint
         endpoint = self.endpoint
         find = self.driver.find_management_path
-        return await asyncio.to_thread(find, running.payload, endpoint.address, endpoint.login.username)
+        path = await asyncio.to_thread(find, running.payload, endpoint.address, endpoint.login.username)
+        return ManagementRead(path, running.payload, endpoint.address)
 
     async def identify(self, observation: RunningConfig, check: ChassisCheck) -> None:
         """Verify the chassis serial number after a read, unless `check` holds a valid result; raises ConfigBlocked.

@@ -394,8 +394,8 @@ class ConfigPipeline:
 
         comparison = await planner.compare(observed.running)
         management = None
-        if planner.may_risk_access(comparison):
-            management = await device.read_management_path()
+        if await planner.may_risk_access(comparison):
+            management = await device.read_management()
 
         self._schedule.lacks_rollback = comparison.lacks_rollback
         self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)

@@ -27,6 +27,7 @@ from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.removals import list_done, list_due, render_removals
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
+from gitops_ctl.devices.config.worker.lockouts import ManagementRead, list_plan_risks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues, list_secret_blockers
 from gitops_ctl.devices.config.worker.short_work import run_by_size
@@ -37,7 +38,8 @@ from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock,
 from gitops_ctl.devices.config.worker.undeclared import count_undeclared
 from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import describe_unlisted_foreign, is_accepted
-from gitops_ctl.devices.drivers.base import ManagementPath
+from gitops_ctl.devices.drivers.base import LockoutFinder, ManagementPath
+from gitops_ctl.devices.drivers.lockouts import describe_lockout
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 from gitops_ctl.devices.drivers.section_parser import SectionParser
 from gitops_ctl.devices.yang.lists.foreign import ListPolicy, plan_foreign_entries
@@ -241,14 +243,32 @@ class ConfigPlanner:
         )
         return replace(comparison, plan=plan, changes=hide(comparison.changes), unverified=hide(comparison.unverified))
 
-    def may_risk_access(self, comparison: DeviceComparison) -> bool:
-        """Return True if the change has no rollback or changes a login, so that its management path must be checked."""
-        return comparison.lacks_rollback or any(map(self._driver.is_login_change, comparison.changes))
+    async def may_risk_access(self, comparison: DeviceComparison) -> bool:
+        """Return True if the change has no rollback or may concern a login, so that its management must be checked."""
+        if comparison.lacks_rollback or any(map(self._driver.is_login_change, comparison.changes)):
+            return True
+        return await self._may_lock_out(comparison)
 
-    async def publish(self, comparison: DeviceComparison, management: ManagementPath | None) -> PublishedPlan:
+    async def _may_lock_out(self, comparison: DeviceComparison) -> bool:
+        """Return True if a plan changes what people's logins may use, unless it only restores what Git had applied."""
+        driver = self._driver
+        if not isinstance(driver, LockoutFinder) or not any(map(driver.may_lock_out, comparison.changes)):
+            return False
+        status = self._store.status
+        has_same_secrets = status.outcome is not None and status.outcome.secrets_version == self.secrets_version
+        is_repair = has_same_secrets and status.last_applied_hash == await self.hash_spec()
+        return not is_repair
+
+    def _list_lockout_risks(self, comparison: DeviceComparison, management: ManagementRead) -> list[str]:
+        assert isinstance(self._driver, LockoutFinder)
+        plan = self._plan_read(comparison.observation.payload)
+        running = self._driver.parse(management.running, self.mask, self._profile)
+        return list_plan_risks(self._driver, plan, running, self._profile, management.address)
+
+    async def publish(self, comparison: DeviceComparison, management: ManagementRead | None) -> PublishedPlan:
         """Build `status.plan` from a comparison: its counts, the consents that it needs, and its blockers.
 
-        `management` is the configuration that the worker needs to reach the device. Pass it if `may_risk_access`.
+        Pass `management` if `may_risk_access`.
 
         Raises:
             InvalidSpec: status cannot hold the record of what the plan would own.
@@ -259,9 +279,18 @@ class ConfigPlanner:
         if plan.changes and self._store.spec.drift_policy == "revert":
             _require_within_limit(plan.pending_length)
 
-        # A person must sign for a plan that removes much, or that may cut the worker off from the device.
+        notes = plan.notes
+        lockout_risks: list[str] = []
+        if management is not None and await self._may_lock_out(comparison):
+            lockout_risks = await self._run_in_thread(lambda: self._list_lockout_risks(comparison, management))
+        if lockout_risks:
+            notes = limit_notes([self.mask.redact_referenced(describe_lockout(lockout_risks)), *notes])
+
+        # A person must sign for a plan that removes much, or that may cut people or the worker off from the device.
         consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
-        if management is not None and await self._run(lambda: _risks_access(comparison, management)):
+        if management is not None and (
+            lockout_risks or await self._run(lambda: _risks_access(comparison, management.path))
+        ):
             consents.append("ManagementChange")
 
         # A save that is still due from the last write is a write too, so the plan announces it even without changes.
@@ -280,7 +309,7 @@ class ConfigPlanner:
             saves_startup=bool(is_written and self._store.spec.write_startup and self._profile.dialect.has_startup)
             or None,
             blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
-            notes=plan.notes or None,
+            notes=notes or None,
         )
 
     def _is_harmless(self, comparison: DeviceComparison) -> bool:

@@ -79,6 +79,7 @@ def plan_foreign_entries(
             replan_with_record(plan, desired, observed, record),
             foreign=paths,
             foreign_names=tuple(judge.removed_names),
+            added_by_hand=tuple(tuple(list_ids(trail)) for trail in judge.added_by_hand),
             # Git never had these entries, so they count neither as owned nor towards a mass removal.
             previous_ownership=plan.previous_ownership,
             owned_entries=plan.owned_entries,
@@ -110,6 +111,7 @@ class _ListJudge:
         self.records: dict[str, ListRecord] = {}
         self.removed: list[Trail] = []
         self.removed_names: list[str] = []
+        self.added_by_hand: list[Trail] = []
         self.held: list[HeldEntry] = []
 
     def judge_section(self, node_id: tuple[str, ...]) -> None:
@@ -175,6 +177,8 @@ class _ListJudge:
             if is_removable or entry.id in self._policy.signed:
                 self._claim_entry(found, trail, was_equal=was_equal)
                 self.removed_names.append(entry.name)
+                if was_equal and is_removable:
+                    self.added_by_hand.append(trail)
             else:
                 self.held.append(entry)
 

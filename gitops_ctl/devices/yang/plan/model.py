@@ -11,6 +11,7 @@ import msgspec
 
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.plan.ownership import ListRecord, NodePath, Ownership
+from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 MASS_REMOVAL_ENTRIES: Final = 5
@@ -241,6 +242,7 @@ class ConfigPlan:
         foreign, held, lists: the foreign entries that it removes and those that it leaves, and the record of each
             list after the write, as `lists.foreign.plan_foreign_entries` found them.
         foreign_names: those of `foreign` for people, such as `GUEST 5`.
+        added_by_hand: the paths of those of `foreign` whose list has been equal to Git.
     """
 
     changes: tuple[Change, ...]
@@ -259,6 +261,7 @@ class ConfigPlan:
     losses: tuple[WordLoss, ...] = ()
     foreign: tuple[NodePath, ...] = ()
     foreign_names: tuple[str, ...] = ()
+    added_by_hand: tuple[tuple[NodeId, ...], ...] = ()
     held: tuple[HeldEntry, ...] = ()
     lists: Mapping[str, ListRecord] = field(default_factory=dict)
 

@@ -13,6 +13,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG
 from gitops_ctl.devices.drivers.iosxe.config.impact import assess_impact
 from gitops_ctl.devices.drivers.iosxe.config.listing.builder import build_listing, digest_listing_rules
 from gitops_ctl.devices.drivers.iosxe.config.listing.defaults import list_implied
+from gitops_ctl.devices.drivers.iosxe.config.lockouts.rules import list_lockout_risks, may_lock_out
 from gitops_ctl.devices.drivers.iosxe.config.management import (
     NativeManagementPath,
     find_management_path,
@@ -80,6 +81,8 @@ class IosXeDriver(NetconfDriver):
     build_listing = staticmethod(build_listing)
     digest_listing_rules = staticmethod(digest_listing_rules)
     list_implied = staticmethod(list_implied)
+    may_lock_out = staticmethod(may_lock_out)
+    list_lockout_risks = staticmethod(list_lockout_risks)
 
     def split_edit(self, edit: EditNode) -> EditStages:
         return SequencedStages(edit)

@@ -12,6 +12,7 @@ from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.iosxr.config.facts import find_namespace
 from gitops_ctl.devices.drivers.iosxr.config.impact import assess_impact
+from gitops_ctl.devices.drivers.iosxr.config.lockouts import list_lockout_risks, may_lock_out
 from gitops_ctl.devices.drivers.iosxr.config.management import (
     RouterManagementPath,
     find_management_path,
@@ -44,6 +45,7 @@ class IosXrDriver(NetconfDriver):
     profile_type = XrProfile
     session_type = IosXrSession
     digest_sections = staticmethod(digest_sections)
+    may_lock_out = staticmethod(may_lock_out)
 
     def __init__(self, clock: Clock | None = None) -> None:
         self._clock = clock
@@ -85,6 +87,11 @@ class IosXrDriver(NetconfDriver):
 
     def is_login_change(self, change: Change) -> bool:
         return is_login_change(change)
+
+    def list_lockout_risks(
+        self, before: ConfigNode, after: ConfigNode, profile: DeviceProfile, address: str
+    ) -> list[str]:
+        return list_lockout_risks(before, after)
 
     def find_management_path(self, running: etree._Element | None, address: str, username: str) -> RouterManagementPath:
         return find_management_path(running, address, username)
