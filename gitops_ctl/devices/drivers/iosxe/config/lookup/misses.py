@@ -39,6 +39,12 @@ _BEFORE_SECRET: Final = re.compile(r"pas|sec|.*key|com|auth(?:entication)?$|priv
 _WITH_ADVICE: Final = {
     r"switchport port-security mac-address sticky \w{4}\.": "the switch learns sticky addresses; leave the address out",
     r"spanning-tree (?:vlan|mst) \S+ root": "IOS stores it as a priority; write `priority 24576` for the primary root",
+    r"macro (?:global )?(?:apply|trace) ": "what a macro runs is known only to the switch; write its commands instead",
+    r"macro name |define interface-range ": "a macro is not stored as data; write its commands or ports where it is used",
+    r"int\w* range macro ": "the ports of a macro are known only to the switch; write them after `interface range`",
+    r"auto (?:secure|qos global)|macro auto ": "it writes many lines, which differ by switch; give those lines instead",
+    r"(?:conform|exceed|violate)-action ": "the actions of a policer must follow its `police` line directly",
+    r"police .*violate-action ": "the data has no violate-action; send this policy map with a CLI template",
     r"(?:username|enable) .*algorithm-type": "IOS stores only the hash; leave out algorithm-type to get scrypt",
     r"(?:radius|tacacs)-server host": "use the newer `radius server NAME` or `tacacs server NAME`",
     r"server [0-9.]+$": "define the server with `radius server NAME` or `tacacs server NAME`, and write `server name NAME`",

@@ -38,6 +38,8 @@ _CONFIGURATION_HEADS: Final = ("Building configuration", "Current configuration"
 _TYPESET_RANGE: Final = re.compile(r"int\w* +range ", re.IGNORECASE)
 _CONSOLE_TEXT: Final = re.compile(
     r"%.*|\^|\^Z|\[OK\].*|\[confirm\].*|Password:.*|Enter configuration commands.*|Enter TEXT message.*"
+    r"|Configuring from terminal, memory, or network.*|switchport mode will be set to access"
+    r"|spanning-tree portfast will be enabled|channel group will be disabled"
     r"|Destination filename.*|Compressed configuration from.*|Creating a port-channel interface.*|Warning:.*|WARNING:.*"
     r"|Interface \S+ set to default configuration|The name for the keys will be.*|Choose the size of the key.*"
     r"|General Purpose Keys\..*|a few minutes\.|How many bits in the modulus.*|Please create RSA keys.*"
@@ -48,6 +50,11 @@ _CONSOLE_TEXT: Final = re.compile(
 _REJECTION: Final = re.compile(r"% ?(?:Invalid input|Incomplete command|Ambiguous command)|Command rejected")
 _KEY_ANSWER: Final = re.compile(r"y|yes|512|1024|2048|3072|4096", re.IGNORECASE)
 """What is typed in reply to the questions of `crypto key generate`."""
+
+_CONFIGURE_ANSWER: Final = re.compile(r"t(?:e|er|erm|ermi|ermin|ermina|erminal)?", re.IGNORECASE)
+"""What is typed when `configure` asks where the commands come from."""
+_POLICER_ACTION: Final = re.compile(r"(?:conf(?:orm)?|exc(?:eed)?|viol(?:ate)?)-a\w* ", re.IGNORECASE)
+"""`police` opens a mode for its actions, and `show running-config` may print each on a line of its own."""
 
 _COMMENT: Final = re.compile(r"(?<! ) +(?:[!#]|//|<-+ |\((?=[^()]*\)$))")
 _SET_OFF_COMMENT: Final = re.compile(r"(?<! )(?: +(?:[!#]|//)(?: |$)|  +(?:[!#]|//|\((?=[^()]*\)$)))")
@@ -102,7 +109,24 @@ def split_commands(text: str) -> list[TypedLine]:
     for number, raw in splitter.lines:
         splitter.add(number, raw)
     require_few_commands(len(splitter.commands))
-    return splitter.commands
+    return _join_policers(splitter.commands)
+
+
+def _join_policers(lines: Sequence[TypedLine]) -> list[TypedLine]:
+    """Return the lines with the actions of each policer on its `police` line, which means the same to IOS."""
+    joined: list[TypedLine] = []
+    is_in_policer = False
+    for line in lines:
+        if is_in_policer and _POLICER_ACTION.match(line.text):
+            policer = joined[-1]
+            is_rejected = policer.is_rejected or line.is_rejected
+            joined[-1] = replace(policer, text=f"{policer.text} {line.text}", is_rejected=is_rejected)
+        elif is_in_policer and line.text.lower() in ("ex", "exi", "exit") and _POLICER_ACTION.search(joined[-1].text):
+            is_in_policer = False  # it leaves the mode of the policer, and not the class
+        else:
+            joined.append(line)
+            is_in_policer = line.text.lower().startswith("police ")
+    return joined
 
 
 class _CommandSplitter:
@@ -163,11 +187,14 @@ class _CommandSplitter:
 
         if _BEFORE_CERTIFICATE_DATA.match(self._previous) and _CERTIFICATE_DATA.fullmatch(command):
             return True
-        if _KEY_ANSWER.fullmatch(command) and (
-            self._previous.startswith("cry") or _KEY_ANSWER.fullmatch(self._previous)
-        ):
-            return True
-        return _NO_SETTING.fullmatch(_strip_comment(command)) is not None
+        return self._is_answer(command) or _NO_SETTING.fullmatch(_strip_comment(command)) is not None
+
+    def _is_answer(self, text: str) -> bool:
+        """Return True if a line answers a question of the command before it."""
+        if _KEY_ANSWER.fullmatch(text):
+            return self._previous.startswith("cry") or _KEY_ANSWER.fullmatch(self._previous) is not None
+        is_after_configure = re.fullmatch(r"conf\w*", self._previous, re.IGNORECASE) is not None
+        return is_after_configure and _CONFIGURE_ANSWER.fullmatch(text) is not None
 
     def _note_reply(self, reply: str) -> None:
         is_to_last_command = bool(self.commands) and self._previous.startswith(self.commands[-1].text)

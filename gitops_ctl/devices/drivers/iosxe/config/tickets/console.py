@@ -110,6 +110,9 @@ class DataConsole:
             raise LineRefused(describe_miss(replace(self.step.line, text=spelling), search).message)
         command = readings[0].line[-1] if readings else f"no {_choose_removal(search.removals).command}"
 
+        if macro := habits.find_macro(command):
+            self._run_macro(macro, parents)
+            return [readings[0].line]
         if self._change_list(command, parents):
             return ()
         if not readings:
@@ -197,6 +200,13 @@ class DataConsole:
 
     # Settings
 
+    def _run_macro(self, macro: habits.Macro, parents: PlacedLine) -> None:
+        for text in macro.expansion:
+            removed = text.removeprefix("no ")
+            if text == removed or any(line.startswith(removed) for line in self._list_texts(parents)):
+                self.enter(text, parents)
+        self._note(f"as in IOS, it stands for {', '.join(f'`{text}`' for text in macro.expansion)}")
+
     def _enter_mode(self, reading: Reading) -> Sequence[PlacedLine]:
         *above, mode = reading.line
         parents = tuple(above)
@@ -241,6 +251,11 @@ class DataConsole:
             self._note(f"as in IOS, it removes `{lost[0]}`")
         self.step.reading = self.step.reading or new.reading
         self._follow_defaults(new, self._edit([*removed, *self._list_replaced(new)], [new]))
+
+        if command.startswith("auto qos "):
+            self.step.data_notes.append(
+                "IOS also generates class maps and service policies, which the data does not get"
+            )
 
         # IOS creates a port channel with its first `channel-group`.
         if command.startswith("channel-group "):
@@ -301,7 +316,8 @@ class DataConsole:
         # A member takes its VLANs from its port channel. With a list of its own that differs, IOS would suspend it.
         is_relative = re.match(f"{ALLOWED} (?:add|remove) ", command) is not None
         if is_relative and not any(line.startswith(ALLOWED) for line in present):
-            for channel in (line.split()[1] for line in present if line.startswith("channel-group ")):
+            channel = next((line.split()[1] for line in present if line.startswith("channel-group ")), "")
+            if channel:
                 raise LineRefused(f"this port has the VLANs of Port-channel{channel}; change them there")
 
         change = combine_lists(command, present, is_whole=not self._secrets) or effects.change_passive(command, present)

@@ -283,6 +283,28 @@ LOCAL_COMMANDS: Final = (
 
 
 @dataclass(frozen=True)
+class Macro:
+    """A command that IOS never stores. It runs the commands of `expansion` in the same mode."""
+
+    name: str
+    command: str
+    expansion: tuple[str, ...]
+    example: str
+
+
+MACROS: Final = (
+    # http://www.hiddenone.net/general/switchport-host-command/
+    Macro(
+        "a port for one host",
+        "switchport host",
+        ("no channel-group", "switchport mode access", "spanning-tree portfast"),
+        f"{_PORT};switchport host",
+    ),
+)
+"""What the other macros run depends on the switch, so they are refused: see `_WITH_ADVICE` in lookup/misses.py."""
+
+
+@dataclass(frozen=True)
 class ActionRule:
     """A command that does something once, and is no configuration. It may follow `do`, and be abbreviated."""
 
@@ -314,6 +336,11 @@ def find_rule(rules: tuple[ModeRule, ...], text: str, parents: PlacedLine) -> re
     return next(
         (found for rule in rules if (found := rule.pattern.fullmatch(spaced)) and rule.holds_below(parents)), None
     )
+
+
+def find_macro(command: str) -> Macro | None:
+    """Return the macro that a command is, or None."""
+    return next((macro for macro in MACROS if macro.command == command), None)
 
 
 def is_action(text: str) -> bool:
