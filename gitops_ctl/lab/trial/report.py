@@ -9,6 +9,7 @@ from gitops_ctl.core.conditions import format_list, group_by_cause, pluralize
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.text import format_commands
 from gitops_ctl.devices.consequences.encoding import encode_consequence
+from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
 from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.consequences.text import MAX_GROUPS, describe_consequences
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
@@ -44,7 +45,8 @@ class TrialReport:
         limit = len(consequences) if self._is_wide else MAX_GROUPS
         for line in describe_consequences(consequences, self._lines.find_cause, limit=limit):
             yield line.replace("`gitops-ctl plan -o json`", "-o wide")
-        if consequences:
+        yield from describe_list_edits(self._verdict.list_edits)
+        if consequences or self._verdict.list_edits:
             yield ""
         yield self._summarize(self._verdict.changes)
 
@@ -99,6 +101,7 @@ class TrialReport:
         return {
             "outage": verdict.has_outage,
             "consequences": [encode_consequence(item, self._lines.find_cause) for item in verdict.consequences],
+            "accessLists": [encode_list_edit(edit) for edit in verdict.list_edits],
             "devices": [_encode_change(change) for change in verdict.changes or ()],
             "mistakes": [
                 {

@@ -12,8 +12,10 @@ from gitops_ctl.devices.consequences.disagreements import (
     list_link_disagreements,
     list_routed_disagreements,
 )
-from gitops_ctl.devices.consequences.model import Consequence, Level
+from gitops_ctl.devices.consequences.filters.edits import ListEdit, find_list_edits
+from gitops_ctl.devices.consequences.model import Consequence, Level, sort_consequences
 from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
 from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
 from gitops_ctl.lab.devices.cabling.matching import plan_cabling
@@ -50,6 +52,7 @@ class TrialVerdict:
     site: BackupSite
     changes: Sequence[SwitchChange] | None
     consequences: Sequence[Consequence] = ()
+    list_edits: Sequence[ListEdit] = ()
     mistakes: Sequence[Disagreement] = ()
 
     @property
@@ -86,7 +89,16 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     """Return what the changes make worse, if they reach all their switches at once."""
     before = {name: switch.summary.switch for name, switch in site.switches.items()}
     after = {change.name: IOS_XE.read_switch(change.after) for change in changes}
-    return TrialVerdict(site, changes, find_consequences(before, after, site.build_cabling()))
+    found = find_consequences(before, after, site.build_cabling())
+    unjudged = (_find_unjudged(change, found) for change in changes)
+    consequences = sort_consequences([*found, *filter(None, unjudged)])
+    return TrialVerdict(site, changes, consequences, find_list_edits(before, after))
+
+
+def _find_unjudged(change: SwitchChange, found: Sequence[Consequence]) -> Consequence | None:
+    if change.before is None:
+        return None
+    return build_unjudged(change.name, IOS_XE.list_unjudged(change.before.configuration, change.after), found)
 
 
 def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:

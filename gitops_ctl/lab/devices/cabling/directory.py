@@ -8,7 +8,7 @@ from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import expand_interface_type
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface, split_interface
 from gitops_ctl.devices.model.neighbors import Announcement, DeviceAliases, DeviceDirectory
-from gitops_ctl.lab.devices.cabling.records import TwinPorts
+from gitops_ctl.lab.devices.cabling.records import TABLE, TwinPorts
 
 
 class TwinDirectory:
@@ -27,12 +27,14 @@ class TwinDirectory:
 
     def find(self, name: str) -> Set[str]:
         """Return the twins that a name may stand for."""
-        if name in self.twins:
-            return {name}
+        if name.lower() in self.twins:
+            return {name.lower()}
         return self._find_announced(Announcement(name)) if name else set()
 
     def find_neighbor(self, neighbor: ObservedNeighbor) -> Set[str]:
         """Return the twins that a neighbor may be, also by its addresses."""
+        if neighbor.source == TABLE:
+            return self.find(neighbor.id)
         return self._find_announced(Announcement(neighbor.id, neighbor.role, addresses=neighbor.addresses))
 
     def find_interface(self, twin: str, port: str) -> str:

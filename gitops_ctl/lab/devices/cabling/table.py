@@ -1,7 +1,7 @@
 """Reads a table of cables, as people keep it or NetBox exports it: two devices in each row, with their ports."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Final
 
@@ -30,7 +30,7 @@ _MARKDOWN: Final = re.compile(r"[-:+= ]+|```\w*")
 """The line below the header of a table, or the fence around it."""
 _END_IN_ONE_CELL: Final = re.compile(r"(\S+?)(?: *: *| +| - )([A-Za-z-]{1,30} ?[0-9]+(?:/[0-9]+)+)")
 """`dist-1 Te1/0/1` or `dist-1:Te1/0/1`."""
-_MIN_HEADER_CELLS: Final = 2
+_ENDS: Final = 2
 
 # NetBox has Connected, Planned and Decommissioning. A cable that is being decommissioned is still plugged in.
 _CONNECTED: Final = re.compile(
@@ -91,37 +91,58 @@ def _split_tables(rows: Sequence[CsvRow], twins: TwinDirectory) -> Iterator[tupl
     tables: dict[tuple[str, ...], list[CsvRow]] = {}
     headings: tuple[str, ...] = ()
     has_hash_column = False
+    owners: dict[int, str] = {}
+    above_rule = {row.line - 1 for row in rows if all(cell.strip(":").startswith("---") for cell in row.cells if cell)}
     for row in map(_split_ends, rows):
         if _MARKDOWN.fullmatch("".join(row.cells)):
             continue
-        if _is_header(row, twins, is_first=not tables):
+        if _is_header(row, twins, is_expected=not tables or row.line in above_rule):
             headings = tuple(row.headings)
             has_hash_column = row.cells[0] == "#"
+            owners = _find_owners(row, twins)
         elif sum(map(bool, row.cells)) > 1 and (has_hash_column or not row.is_comment):
-            tables.setdefault(headings, []).append(row)
+            tables.setdefault(headings, []).append(_add_owners(row, owners, len(headings)))
     return iter(tables.items())
 
 
-def _is_header(row: CsvRow, twins: TwinDirectory, *, is_first: bool) -> bool:
-    """Return True for a row of headings. Above the first cable, they may be in any language."""
-    if sum(map(bool, row.cells)) < _MIN_HEADER_CELLS:
+def _find_owners(header: CsvRow, twins: TwinDirectory) -> dict[int, str]:
+    """Return by column the twin whose ports it has, in a table such as `core-1 port | core-2 port`."""
+    names = {column: cell.rpartition(" ")[0] for column, cell in enumerate(header.cells)}
+    owners = {
+        column: name
+        for column, name in names.items()
+        if twins.find(name) and PORT_HEADING.search(header.headings[column])
+    }
+    return owners if len(owners) == _ENDS else {}
+
+
+def _add_owners(row: CsvRow, owners: Mapping[int, str], width: int) -> CsvRow:
+    """Return a row that also names the twins which only its header has."""
+    if not owners:
+        return row
+    return CsvRow(row.line, (*map(row.get, range(width)), *owners.values()))
+
+
+def _is_header(row: CsvRow, twins: TwinDirectory, *, is_expected: bool) -> bool:
+    """Return True for a row of headings. Where one is expected, as above the first cable, it may have any words."""
+    if sum(map(bool, row.cells)) < _ENDS:
         return False
     if any(
         twins.find(cell) or re.search(r"[0-9]/[0-9]|[a-z][0-9]+$", cell) for cell in row.cells if not _is_title(cell)
     ):
         return False
-    return is_first or any(map(PORT_HEADING.search, row.headings))
+    return is_expected or any(map(PORT_HEADING.search, row.headings))
 
 
 def _is_title(cell: str) -> bool:
     """Return True for a heading that looks like a name, such as `Switch` beside a twin that has the default name."""
-    return re.fullmatch(r"(?:switch|router|device|host|port|interface)[12]?", cell, re.IGNORECASE) is not None
+    return re.fullmatch(r"(?:switch|router|device|host|port|interface) ?[12]?", cell, re.IGNORECASE) is not None
 
 
 def _split_ends(row: CsvRow) -> CsvRow:
     """Return a row with two cells for each that has a device and its port, if it has two such cells."""
     ends = [_END_IN_ONE_CELL.fullmatch(cell) for cell in row.cells]
-    if sum(map(bool, ends)) != 2:
+    if sum(map(bool, ends)) != _ENDS:
         return row
     # They go to the end, so that the other cells stay below their headings.
     others = ("" if end else cell for cell, end in zip(row.cells, ends, strict=True))
