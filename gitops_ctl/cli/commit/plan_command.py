@@ -67,8 +67,8 @@ def plan_commit(  # noqa: PLR0913 - one for each option
 ) -> int:
     """Show what `gitops-ctl commit` would send to each device, if it were given the same options.
 
-    It starts with who would lose the network. The data is resolved and checked, but no file, branch or device changes.
-    If Git names a signing key, the change is also tried against the trust policy. `gitops-ctl nac diff -o cli` prints the edits as IOS commands.
+    It starts with who would lose the network, and shows each edit as data and as IOS commands. The data is resolved
+    and checked, but no file, branch or device changes. If Git names a signing key, the change is also tried against the trust policy.
 
     Exit code: 2 if there is something to commit, 0 if there is nothing, 1 if it would be refused.
     """

@@ -48,7 +48,7 @@ def print_review(
         warnings = (f"! {line}" for line in (*plan.risks, *plan.consents))
         echo(f"{plan.subject}:", *(f"  {line}" for line in (*warnings, *effects)), "")
     if preview.diffs or not plans:
-        print_diffs(preview.diffs)
+        print_diffs(preview.diffs, with_commands=True)
     for line in preview.caveats:
         echo(line)
 

@@ -1,21 +1,38 @@
 """Prints the configuration diffs of devices, as text or in a format for scripts."""
 
 from collections.abc import Sequence
+from typing import Final
 
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_device_heading, write_result
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, DiffForm, fold_diffs, format_diff, name_devices
+from gitops_ctl.devices.config.explain.text import (
+    RENDERING_NOTE,
+    DiffForm,
+    fold_diffs,
+    format_commands,
+    format_diff,
+    name_devices,
+)
 from gitops_ctl.devices.yang.data.diff import format_data_json
 from gitops_ctl.workflows.projects.stale import StaleDirectory
 
+_MAX_COMMANDS: Final = 200
+"""More than this is an import or a change of each port, whose diff is long enough."""
+
 
 def print_diffs(
-    diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True, stale: Sequence[str] = ()
+    diffs: Sequence[DeviceDiff],
+    *,
+    form: DiffForm = "data",
+    fold: bool = True,
+    stale: Sequence[str] = (),
+    with_commands: bool = False,
 ) -> None:
     """Print each device's diff, a count of the devices that differ, and the warnings in `stale`.
 
-    With `fold`, devices that share a change are listed together.
+    With `fold`, devices that share a change are listed together. `with_commands` adds the IOS commands of each change.
     """
     named = zip(name_devices(diffs), diffs, strict=True)
     groups = fold_diffs(diffs, form) if fold else [([name], format_diff(diff, form)) for name, diff in named]
@@ -23,6 +40,8 @@ def print_diffs(
         echo(f"! {RENDERING_NOTE}", "")
     for devices, lines in groups:
         echo(*format_device_heading(devices), *(f"  {line}" for line in lines), "")
+    if with_commands:
+        _print_commands(diffs)
     failed = sum(bool(diff.error) for diff in diffs)
     count = len(diffs) - failed
     parts = (
@@ -33,6 +52,30 @@ def print_diffs(
     if failed:
         parts.append(f"{failed} {'device' if failed == 1 else 'devices'} could not be compared")
     echo(*([f"{'; '.join(parts)}."] if parts else []), *(f"! {message}" for message in stale))
+
+
+def _print_commands(diffs: Sequence[DeviceDiff]) -> None:
+    names_by_commands: dict[tuple[str, ...], list[str]] = {}
+    for name, diff in zip(name_devices(diffs), diffs, strict=True):
+        if commands := _list_commands(diff):
+            names_by_commands.setdefault(tuple(commands), []).append(name)
+
+    shown = 0
+    for position, (lines, names) in enumerate(names_by_commands.items()):
+        shown += len(lines)
+        if shown > _MAX_COMMANDS:
+            rest = sum(map(len, list(names_by_commands.values())[position:]))
+            echo(
+                f"The IOS commands of {pluralize(rest, 'device')} are too long to repeat; `plan -o json` has them.", ""
+            )
+            return
+        echo(f"As IOS commands, on {format_list(names)}:", *(f"  {line}" for line in lines), "")
+
+
+def _list_commands(diff: DeviceDiff) -> list[str]:
+    """Return the commands that the web view shows for a diff; none for a platform that has no such rendering."""
+    dialect = diff.data.dialect
+    return format_commands(diff.data) if dialect is not None and dialect.shows_commands else []
 
 
 def write_diffs(diffs: Sequence[DeviceDiff], *, form: OutputFormat, stale: Sequence[StaleDirectory] = ()) -> None:
@@ -63,5 +106,6 @@ def encode_diff(diff: DeviceDiff) -> JsonObject:
         "notes": list(diff.notes),
         "changes": changes,
         "data": format_data_json(diff.data_changes),
+        "commands": list(_list_commands(diff)),
         "error": diff.error,
     }
