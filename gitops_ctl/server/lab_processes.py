@@ -26,6 +26,8 @@ class LabProcesses:
         self.kind = kind
         self.path = get_state_home() / "lab" / kind
         self.lock = self.path / "lock"
+        self.known_hosts = self.path / "known_hosts"
+        self.password_file = self.path / "password"
         self.log = self.path / ("controller.log" if kind == "controller" else "switches.log")
         self.system = SystemDirectory(self.path / "system")
 

@@ -6,8 +6,11 @@
 2. It fetches the host key of each device, without a login.
 3. It refuses a key that differs from a pinned one, and asks about unknown keys.
 4. It asks for the user name and the password.
+
+Nothing is asked about the switches that `gitops-ctl lab` simulates: it has made their keys and their login.
 """
 
+import os
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -25,12 +28,14 @@ from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, Unavailab
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint, parse_login
+from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.onboarding.cluster_objects import name_jump_secret
 from gitops_ctl.devices.onboarding.host_keys import STORED_LOGIN, KnownHosts, PinnedKeys, scan_host_keys
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice, StoredSecrets, get_login_secret
+from gitops_ctl.server.lab_processes import LAB_KINDS, LabProcesses
 
 _PARALLEL: Final = 32
 _PARALLEL_THROUGH_JUMP_HOST: Final = 8
@@ -102,11 +107,45 @@ def prepare_access(devices: Sequence[OnboardedDevice], options: AccessOptions, s
             device.error = result
     if not answered:
         return
+    lab = None if options.is_replacement else _find_own_lab([(server, key) for _, server, key, _ in answered], options)
+    if lab is not None:
+        echo("These are the simulated switches of `gitops-ctl lab`, so their host keys and login are known.", err=True)
+        answered = [(device, server, key, _add_lab_key(pinned, key)) for device, server, key, pinned in answered]
+        options = _add_lab_login(options, lab, [device for device, *_ in answered], stored)
     confirm_host_keys([entry[1:] for entry in answered], options)
     login = _ask_login([device for device, *_ in answered], options, stored)
     for device, server, key, _ in answered:
         own = replace(login, username=_find_username(device, options, stored) or login.username)
         device.endpoint = replace(server, host_keys=(key,), login=own)
+
+
+def _find_own_lab(servers: Sequence[tuple[SshEndpoint, HostKey]], options: AccessOptions) -> LabProcesses | None:
+    """Return this user's running lab if each of the servers is on this machine, and presents the key that it made."""
+    if options.known_hosts or any(server.address != LAB_ADDRESS or server.jump_host for server, _ in servers):
+        return None
+    for lab in map(LabProcesses, LAB_KINDS):
+        if lab.known_hosts.is_file() and lab.password_file.is_file() and lab.find_server():
+            known = KnownHosts(lab.known_hosts)
+            if all(key in known.find_optional(server.address, server.port) for server, key in servers):
+                return lab
+    return None
+
+
+def _add_lab_key(pinned: PinnedKeys, key: HostKey) -> PinnedKeys:
+    """Trust the key of a simulated switch, unless another is pinned for it, as after `lab replace`."""
+    return pinned if pinned.keys else PinnedKeys((key,))
+
+
+def _add_lab_login(
+    options: AccessOptions, lab: LabProcesses, devices: Sequence[OnboardedDevice], stored: StoredSecrets
+) -> AccessOptions:
+    """Return the options with the lab's login, in place of what the user would be asked for."""
+    has_password = options.password_file or options.private_key or os.environ.get(PASSWORD_VARIABLE)
+    # The example switches take a new password. The first one would then count as a failed login.
+    first = read_password_file(str(lab.password_file)).encode()
+    is_changed = any(stored.get(get_login_secret(item.spec), {}).get("password", first) != first for item in devices)
+    password_file = options.password_file if has_password or is_changed else str(lab.password_file)
+    return replace(options, username=options.username or LAB_USERNAME, password_file=password_file)
 
 
 def _describe_server(

@@ -20,6 +20,7 @@ from gitops_ctl.cli.onboard.setup import SetupRequest
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import OutputFormat, echo, output_option
 from gitops_ctl.cli.setup.options import git_options
+from gitops_ctl.cli.short_help import ShortHelpCommand
 from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
@@ -67,7 +68,10 @@ class _OnboardOptions:
     owns: bool | None
 
 
-@click.command()
+@click.command(
+    cls=ShortHelpCommand,
+    everyday=("--csv", "--netbox", "--group", "--username", "--password-file", "--known-hosts", "--jump-host", "--yes"),
+)
 @click.argument("devices", nargs=-1, metavar="[NAME=HOST[:PORT]... | NAME=URL]")
 @click.option(
     "--csv",

@@ -170,7 +170,7 @@ def _report_login(
     has further keys for the JSON output.
     """
     device_list = directory.path / "switches.csv"
-    password_file = directory.path / "password"
+    password_file = directory.password_file
     rows = (f"{name},{LAB_ADDRESS},{port},{LAB_USERNAME}\n" for name, port in directory.read_ports().items())
     device_list.write_text("".join(("name,host,port,username\n", *rows)))
     password_file.write_text(f"{EXAMPLE_PASSWORD}\n")

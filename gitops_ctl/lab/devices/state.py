@@ -74,7 +74,6 @@ class LabDirectory(LabProcesses):
     def __init__(self, kind: LabKind) -> None:
         super().__init__(kind)
         self.ports_file = self.path / "ports.json"
-        self.known_hosts = self.path / "known_hosts"
         self.requests = self.path / "requests"
         self.checkout = self.path / "checkout"
         self.recording = self.path / "device.json"
