@@ -18,6 +18,7 @@ from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
 from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
 from gitops_ctl.clusters.operations.worker.edits import merge_config
 from gitops_ctl.clusters.talos.config_diff import list_changed_paths
+from gitops_ctl.clusters.talos.errors import ConfigRefused
 from tools.peers.talosctl import find_talosctl, generate_config, patch_config
 
 _BLOCK = re.compile(r"^ *```ya?ml[^\n]*\n(.*?)^ *```|<< ?'?EOF'?[^\n]*\n(.*?)^ *EOF", re.MULTILINE | re.DOTALL)
@@ -50,7 +51,7 @@ def check_patch(talosctl: Path, config: bytes, patch: str) -> tuple[Result, str]
         return Result.INVALID, ""
     try:
         again = merge_config(applied, parse_patch(patch))
-    except PatchRefused as error:
+    except (PatchRefused, ConfigRefused) as error:
         return Result.REFUSED, error.message
     return (Result.UNCHANGED, "") if again == applied else (Result.CHANGED, str(list_changed_paths(applied, again)))
 

@@ -36,6 +36,7 @@ from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.documents.loader import DocumentKey
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.attribution.introducers import KnownOrigins
 from gitops_ctl.trust.budget import BudgetExhausted, CommitBudget
@@ -99,6 +100,8 @@ class VerdictCache:
         self.recoveries: RecoveryCache = LruCache(8)
         self.origins: LruCache[tuple[str, str], KnownOrigins] = LruCache(1)
         """The results of the last provenance, by (root, policy path)."""
+        self.removals: LruCache[tuple[str, str], dict[DocumentKey, tuple[str, str | None]]] = LruCache(1)
+        """How far the removals of Talos patches were searched, by (root, policy path)."""
         self.search = SearchProgress()
         self._merge: tuple[str, str] = ("", "")
         self._done: set[str] = set()

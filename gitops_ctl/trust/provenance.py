@@ -44,6 +44,15 @@ class FieldOrigin:
     counted: tuple[str, ...] = ()
 
 
+@dataclass(frozen=True, slots=True)
+class PatchRemoval:
+    """A first-parent commit that took a patch from a Talos cluster. `refusal` says why it may not change machines."""
+
+    commit: str
+    person: str = ""
+    refusal: str = ""
+
+
 @dataclass(frozen=True)
 class Provenance:
     """Who introduced each authorizing value in one revision. A value from the pinned root has no introducer.
@@ -55,6 +64,7 @@ class Provenance:
         root: the pinned root.
         request: the request under which the revision was accepted, for later queries of its history.
         authority: which of the documents that decide about writes to devices count.
+        removals: by TalosCluster, the removal of a patch that is newer than each of its present patches.
     """
 
     fields: Mapping[tuple[DocumentKey, str], FieldOrigin] = field(default_factory=dict)
@@ -63,6 +73,7 @@ class Provenance:
     root: str = field(default="", compare=False)
     request: "RangeRequest | None" = field(default=None, compare=False, repr=False)
     authority: Authority = field(default_factory=Authority)
+    removals: Mapping[DocumentKey, PatchRemoval] = field(default_factory=dict)
 
     def get(self, key: DocumentKey, pointer: str) -> FieldOrigin | None:
         """Return the commit and person that introduced the value at a JSON pointer, or None if none is on record."""

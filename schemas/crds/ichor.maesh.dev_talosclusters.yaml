@@ -696,6 +696,11 @@ spec:
                       type: array
                       description: The TalosMachines that have the patches. Any other gets them in an operation of its own,
                         unless it is on hold.
+                    inheritedRemoval:
+                      maxLength: 64
+                      type: string
+                      description: The commit that had removed a patch before the upgrade from 0.5.0 or earlier. It starts
+                        no rollout. Empty if there is none.
                   required:
                   - kind
                   - commit

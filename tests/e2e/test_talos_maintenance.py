@@ -118,6 +118,10 @@ async def test_signed_commits_maintain_a_cluster_without_showing_its_secrets(tmp
         worker = next(yaml.safe_load_all(b64decode(read_machines(env.home)["north-w-1"]["persistent"])))
         assert worker["machine"]["nodeLabels"]["rack"] == "a"
 
+        demo.repository.write(file, yaml.safe_dump({**patch, "spec": spec}))
+        await request(demo, reported)
+        assert b"rack" not in b64decode(read_machines(env.home)["north-w-1"]["persistent"])
+
         await request(demo, reported, kubernetes={"version": "1.37.1"})
         for state in read_machines(env.home).values():
             versions = {image.rpartition(":")[2] for image in read_images(b64decode(state["persistent"])).values()}

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.operations.worker import cluster
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube.resources import TALOS_CLUSTER
-from tests.support.clusters.operations.simulation.environment import CLUSTER
+from tests.support.clusters.operations.simulation.environment import API, CLUSTER
 from tests.support.clusters.operations.simulation.maintenance import (
     TYPO,
     VOTERS,
@@ -233,5 +233,77 @@ def test_a_drain_may_take_as_long_as_its_setting_says():
         live.protected = set()
         await ended(harness, "Succeeded")
         assert (counts(harness)[-1], live.list_cordoned()) == ((1, 1), [])
+
+    end_of(scenario_of(play))
+
+
+def declare_dns(form):
+    """Return the arguments of a commit that adds the cluster's first patch, and of its revert."""
+    text = build_dns("192.0.2.66")["patch"]
+    if form == "machineConfig":
+        return {"more": patches(text)}, {"more": {}}
+    spec = {"rollOut": True, "targets": {"clusterRef": {"name": CLUSTER}}, "patch": text}
+    return {"patches": {"dns": spec}}, {"patches": {}}
+
+
+@pytest.mark.parametrize("form", [pytest.param("machineConfig", marks=pytest.mark.quick), "TalosConfigPatch"])
+def test_the_revert_of_the_first_patch_takes_its_settings_off_the_machines(form):
+    async def play(harness):
+        first, revert = declare_dns(form)
+        harness.commit(**first)
+        await ended(harness, "Succeeded")
+        assert read_servers(harness) == ["192.0.2.66"]
+
+        harness.commit(**revert)
+        await ended(harness, "Succeeded", "Succeeded")
+        await PatchHistory(harness).until_green()
+        assert (read_servers(harness), judge_cluster(harness).message) == (None, "")
+        assert len(harness.get("talosoperations")) == 2
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.quick
+def test_a_removal_without_the_verb_install_changes_no_machine_until_a_signer_with_it_reruns():
+    async def play(harness):
+        first, revert = declare_dns("TalosConfigPatch")
+        harness.commit(**first)
+        await ended(harness, "Succeeded")
+        harness.commit(**revert, removal_refusal="the signer may not install")
+        await harness.until(lambda: True, quiet_s=60.0)
+        verdict = judge_cluster(harness)
+        assert (verdict.ready, verdict.reason) == ("False", "MaintenanceNotAuthorized")
+        assert read_servers(harness) == ["192.0.2.66"]
+
+        harness.commit(more={"machineConfig": {"patches": [], "rerun": 1}})
+        await ended(harness, "Succeeded", "Succeeded")
+        assert read_servers(harness) is None
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.quick
+def test_what_left_git_before_the_upgrade_stays_and_is_named():
+    async def play(harness):
+        first, revert = declare_dns("machineConfig")
+        harness.commit(**first)
+        await ended(harness, "Succeeded")
+        await PatchHistory(harness).until_green()
+
+        await harness.stop()
+        (entry,) = harness.get("talosclusters")[CLUSTER]["status"]["maintenance"]
+        stored = {
+            "status": {"maintenance": [{key: value for key, value in entry.items() if key != "inheritedRemoval"}]}
+        }
+        harness.ask("PATCH", f"{API}/talosclusters/{CLUSTER}/status", stored, media="application/merge-patch+json")
+        harness.commit(**revert)
+        await harness.start()
+        await harness.until(lambda: "nameservers[192.0.2.66]" in judge_cluster(harness).message, quiet_s=60.0)
+        assert (judge_cluster(harness).ready, read_servers(harness)) == ("True", ["192.0.2.66"])
+        assert len(harness.get("talosoperations")) == 1
+
+        harness.commit(more={"machineConfig": {"patches": [], "rerun": 1}})
+        await ended(harness, "Succeeded", "Succeeded")
+        assert read_servers(harness) is None
 
     end_of(scenario_of(play))

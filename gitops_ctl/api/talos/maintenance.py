@@ -25,7 +25,7 @@ class MachineConfigPatch(Model):
 
 
 class MachineConfigRollout(Model):
-    """Patches that are rolled out one machine at a time. Each signed change of this field starts one rollout."""
+    """Patches that are rolled out one machine at a time. Each signed change or removal of this field starts one rollout."""
 
     patches: Annotated[tuple[MachineConfigPatch, ...], Field(max_length=MAX_PATCHES), KeyedList("name")] = ()
     """The patches, applied in order to the active configuration, before the TalosConfigPatches. What earlier patches added and these lack is removed."""
@@ -67,6 +67,8 @@ class MaintenanceRecord(Model):
     """True if the operation succeeded."""
     machines: Annotated[tuple[DnsName, ...], Field(max_length=MAX_PATCH_MACHINES)] | None = None
     """The TalosMachines that have the patches. Any other gets them in an operation of its own, unless it is on hold."""
+    inherited_removal: Annotated[str, Field(max_length=64)] | None = None
+    """The commit that had removed a patch before the upgrade from 0.5.0 or earlier. It starts no rollout. Empty if there is none."""
 
 
 class AddedSetting(Model):

@@ -14,7 +14,8 @@ from gitops_ctl.clusters.operations.maintenance.config_patches import (
     get_target_cluster,
     parse_config_patch,
 )
-from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout, MaintenanceRequest
+from gitops_ctl.clusters.operations.maintenance.spec import RERUN_HINT, ConfigRollout, MaintenanceRequest
+from gitops_ctl.clusters.operations.maintenance.start import find_record
 from gitops_ctl.clusters.operations.model import (
     Cluster,
     ClusterAuthorization,
@@ -32,7 +33,7 @@ from gitops_ctl.kube.resources import TALOS_CONFIG_PATCH
 from gitops_ctl.trust.attribution.declared import DeclarationReader, ReadDocuments, get_hold_message, parse_owner
 from gitops_ctl.trust.changes.kind_verbs import CILIUM_HELM
 from gitops_ctl.trust.changes.model import SPEC
-from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin
+from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin, PatchRemoval
 
 __all__ = ["CONSENT", "AuthorizationReader", "ReadDocuments", "build_authorization", "parse_owner"]
 
@@ -103,7 +104,11 @@ def build_authorization(
     declared_cluster = parse_cluster(document.tree)
     introduced = revision.provenance.get(document.place, CONSENT)
     is_valid = introduced is not None and introduced.verb == "consent"
-    signed, void_reasons = _split_maintenance(document, declared_cluster, patches=patches, revision=revision)
+    last_removal = revision.provenance.removals.get(document.place)
+    removal = last_removal if _is_due(last_removal, live, declared_cluster, patches) else None
+    signed, void_reasons = _split_maintenance(
+        document, declared_cluster, patches=patches, revision=revision, removal=removal
+    )
     return ClusterAuthorization(
         revision=revision.commit,
         mode=declared_cluster.mode,
@@ -119,19 +124,38 @@ def build_authorization(
         helm_void_reason=revision.provenance.get_void_reason(document.place, CILIUM_HELM),
         maintenance=signed,
         maintenance_void_reasons=void_reasons,
+        last_removal=last_removal.commit if last_removal is not None else "",
+        is_removing=removal is not None,
     )
 
 
+def _is_due(removal: PatchRemoval | None, live: Cluster, declared: Cluster, patches: Sequence[Document]) -> bool:
+    """Return True if the removal of a patch asks for a rollout, or has started the last one."""
+    last = find_record(live.record, ConfigRollout.kind)
+    if removal is None or last is None or last.inherited_removal in (None, removal.commit):
+        return False
+    rollout = add_config_patches(declared.maintenance, (patch.tree for patch in patches), is_removing=True)
+    # A patch that was removed before any rollout had it has left nothing.
+    return last.commit == removal.commit or last.digest != rollout[ConfigRollout.kind].digest
+
+
 def _split_maintenance(
-    document: Document, declared: Cluster, *, patches: Sequence[Document], revision: AcceptedRevision
+    document: Document,
+    declared: Cluster,
+    *,
+    patches: Sequence[Document],
+    revision: AcceptedRevision,
+    removal: PatchRemoval | None,
 ) -> tuple[Mapping[str, SignedMaintenance], Mapping[str, str]]:
     """Split the declared maintenance requests into the authorized ones, and the reason for each other one.
 
-    Both mappings are by kind. A request is authorized if all its parts were introduced with the verb `install`.
+    Both mappings are by kind. A request is authorized if all its parts were introduced with the verb `install`, and
+    so was the `removal` that followed them.
     """
     signed = {}
     void_reasons = {}
-    for kind, request in add_config_patches(declared.maintenance, (patch.tree for patch in patches)).items():
+    trees = (patch.tree for patch in patches)
+    for kind, request in add_config_patches(declared.maintenance, trees, is_removing=removal is not None).items():
         results = [_find_origin(document, request, revision=revision)] if kind in declared.maintenance else []
         if kind == ConfigRollout.kind:
             results += [_find_patch_origin(patch, request, revision=revision) for patch in patches]
@@ -140,8 +164,21 @@ def _split_maintenance(
             continue
         origins = [result for result in results if isinstance(result, FieldOrigin)]
         origins.sort(key=lambda origin: (origin.at, origin.commit), reverse=True)
-        signed[kind] = SignedMaintenance(request, tuple(ConsentCommit(item.commit, item.person) for item in origins))
+        commits = [ConsentCommit(item.commit, item.person) for item in origins]
+        if kind == ConfigRollout.kind and removal is not None:
+            if removal.refusal:
+                void_reasons[kind] = _describe_refused_removal(removal)
+                continue
+            commits.insert(0, ConsentCommit(removal.commit, removal.person))
+        signed[kind] = SignedMaintenance(request, tuple(commits))
     return signed, void_reasons
+
+
+def _describe_refused_removal(removal: PatchRemoval) -> str:
+    return (
+        f"the machines keep the patch that {removal.commit[:12]} removes: {removal.refusal}; revert that commit, or "
+        f"have a signer with the verb install {RERUN_HINT}"
+    )
 
 
 def _find_origin(cluster: Document, request: MaintenanceRequest, *, revision: AcceptedRevision) -> FieldOrigin | str:

@@ -52,6 +52,11 @@ class ClusterDescription(KindDescription):
             if get_bool(new, "spec", "rollOut") and new.get("spec") != old.get("spec"):
                 risk = f"The patch {name.name} is rolled out to its machines, which may be drained and rebooted."
                 yield ObjectPlan(f"Cluster {_get_cluster_name(new)}", risks=(risk,))
+            elif get_target_cluster(old) and not get_target_cluster(new):
+                risk = (
+                    f"A rollout takes the patch {name.name} back from its machines, which may be drained and rebooted."
+                )
+                yield ObjectPlan(f"Cluster {_get_cluster_name(old)}", risks=(risk,))
         from gitops_ctl.clusters.operations.maintenance.preview import plan_patches  # noqa: PLC0415 - it loads the merge
 
         yield from plan_patches(change)
@@ -65,7 +70,8 @@ class ClusterDescription(KindDescription):
             # The cluster is Ready during a migration, and all other operations wait for that.
             return Progress(CommitStage.WAITING, get_str(ready, "reason"), get_str(ready, "message"))
         if progress.stage is CommitStage.APPLIED:
-            return replace(progress, message=_describe_left_out(obj, live))
+            notes = (get_str(ready, "message"), _describe_left_out(obj, live))
+            return replace(progress, message="; ".join(filter(None, notes)))
         return progress
 
     def reads(self, obj: JsonObject, changed: ChangedInput, _live: LiveObjects) -> bool:
@@ -76,18 +82,19 @@ class ClusterDescription(KindDescription):
     def assess_input(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> Progress:
         if changed.name.kind == resources.TALOS_MACHINE.gvk.kind:
             return _assess_machine(obj, changed)
-        if get_target_cluster(changed.new) != get_key(obj)[1]:
+        is_wanted = get_target_cluster(changed.new) == get_key(obj)[1]
+        if not is_wanted and get_target_cluster(changed.old) != get_key(obj)[1]:
             return Progress(CommitStage.APPLIED)  # only a patch that is rolled out starts an operation
 
         records = get_objects(obj, "status", "maintenance")
         uid = next((get_str(item, "operationUID") for item in records if item.get("kind") == ConfigRollout.kind), "")
         if not uid:
-            return describe_unread(changed)
+            return describe_unread(changed) if is_wanted else Progress(CommitStage.APPLIED)
         for operation in live.get_objects(resources.TALOS_OPERATION).values():
             if get_str(operation, "metadata", "uid") == uid:
                 rollout = ConfigRollout.from_json(get_object(operation, "spec", ConfigRollout.field))
-                has_patch = parse_config_patch(changed.new) in rollout.patches
-                return Progress(CommitStage.APPLIED) if has_patch else describe_unread(changed)
+                has_patch = parse_config_patch(changed.new if is_wanted else changed.old) in rollout.patches
+                return Progress(CommitStage.APPLIED) if has_patch == is_wanted else describe_unread(changed)
         return describe_unproven(changed, "the TalosOperation of the last rollout is deleted, or cannot be read")
 
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
@@ -227,6 +234,8 @@ def _list_risks(old: JsonObject, new: JsonObject) -> Iterator[str]:
         names = format_list([get_str(patch, "name") for patch in get_objects(rollout, "patches")])
         reboot = get_str(rollout, "reboot", default="ifNeeded")
         yield f"The patches {names or 'in Git'} are rolled out to the machines, with `reboot: {reboot}`."
+    elif before.get("machineConfig") and not rollout:
+        yield "A rollout takes the patches of spec.machineConfig back from the machines, with `reboot: ifNeeded`."
 
 
 def _get_consent(cluster: JsonObject) -> str:

@@ -12,6 +12,7 @@ from typing import Final, Literal
 import msgspec
 
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import HelmSpec
+from gitops_ctl.clusters.operations.maintenance.added import AddedSettings
 from gitops_ctl.clusters.operations.maintenance.spec import (
     REQUEST_TYPES,
     ConfigRollout,
@@ -404,6 +405,7 @@ class Cluster:
     helm_report: StatusMessage | None = None
     maintenance: Mapping[str, MaintenanceRequest] = field(default_factory=dict)
     prepared: tuple[PendingCleanup, ...] = ()
+    added: Mapping[str, AddedSettings] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -467,6 +469,8 @@ class ClusterAuthorization:
         held: why the Sync does not apply the object; empty if it does.
         helm: the hash of `spec.cni.helm` if it was introduced with the verb `install`; else see `helm_void_reason`.
         maintenance: by kind, the requests introduced with the verb `install`. `maintenance_void_reasons` has the rest.
+        last_removal: the commit that removed a patch, if that is the last change of the cluster's patches.
+        is_removing: that removal asks for a rollout, even if no patch is left.
     """
 
     revision: str = ""
@@ -484,6 +488,8 @@ class ClusterAuthorization:
     helm_void_reason: str = ""
     maintenance: Mapping[str, SignedMaintenance] = field(default_factory=dict)
     maintenance_void_reasons: Mapping[str, str] = field(default_factory=dict)
+    last_removal: str = ""
+    is_removing: bool = False
 
 
 def parse_request_number(request_id: str) -> int:

@@ -168,7 +168,10 @@ class TalosClusterReconciler:
         parsed = tuple(operation for item in operations.values() if (operation := parse_operation(item)) is not None)
 
         cluster = parse_cluster(obj)
-        cluster = replace(cluster, maintenance=add_config_patches(cluster.maintenance, self._deps.caches.patches(key)))
+        authorization = await self._deps.authorization.read(obj)
+        patches = self._deps.caches.patches(key)
+        requests = add_config_patches(cluster.maintenance, patches, is_removing=authorization.is_removing)
+        cluster = replace(cluster, maintenance=requests)
 
         inputs = ClusterPlanInputs(
             cluster=cluster,
@@ -176,7 +179,7 @@ class TalosClusterReconciler:
                 sorted(map(parse_machine, machines), key=lambda item: (not item.is_control_plane, item.name))
             ),
             operations=parsed,
-            authorization=await self._deps.authorization.read(obj),
+            authorization=authorization,
             now=self._deps.clock.wall(),
             location=await self._locate_values(cluster, parsed),
         )

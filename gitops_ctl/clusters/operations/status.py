@@ -13,6 +13,7 @@ from msgspec import to_builtins
 from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, ICHOR_API_VERSION
 from gitops_ctl.api.talos.kinds import WORKER_FIELDS
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
+from gitops_ctl.clusters.operations.maintenance.left_behind import describe_left_behind
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRecord, MaintenanceRequest
 from gitops_ctl.clusters.operations.maintenance.start import check_completed
 from gitops_ctl.clusters.operations.messages import CLEANUP_PENDING, describe_prepared
@@ -159,7 +160,8 @@ def build_ready_condition(
         )
     if (open_request := check_completed(cluster, authorization)) is not None:
         return Condition("Ready", "False", open_request.reason, open_request.message)
-    return _build_helm_condition(cluster, authorization) or Condition("Ready", "True", "Observed")
+    ready = Condition("Ready", "True", "Observed", describe_left_behind(cluster))
+    return _build_helm_condition(cluster, authorization) or ready
 
 
 def _build_running_condition(cluster: Cluster, running: ClusterOperation) -> Condition:

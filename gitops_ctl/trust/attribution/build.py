@@ -17,6 +17,7 @@ from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.documents.loader import Document, DocumentKey
 from gitops_ctl.trust.attribution.file_history import FileHistory
 from gitops_ctl.trust.attribution.introducers import IntroducerFinder
+from gitops_ctl.trust.attribution.patch_removals import RemovalFinder
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, build_verifier
 from gitops_ctl.trust.changes.classify import BlobDocuments, ClassifiedChange
 from gitops_ctl.trust.changes.model import SPEC
@@ -62,10 +63,15 @@ def build_provenance(
     known = cache.origins.get(scope) or {}
     introducers = IntroducerFinder(store, documents=blobs, graph=graph, policies=verifier.policies, known=known)
     builder = _Builder(store, verifier=verifier, graph=graph, introducers=introducers, newest=newest)
+    documents = list(documents)
     for document in documents:
         builder.add(document, commit=commit)
     cache.origins.put(scope, introducers.found)
-    return Provenance(builder.fields, builder.void, frozenset(builder.lost), request.root.commit)
+
+    finder = RemovalFinder(store, blobs, graph, verifier, searched=cache.removals.get(scope) or {})
+    removals = dict(finder.find(documents, builder.fields))
+    cache.removals.put(scope, finder.searched)
+    return Provenance(builder.fields, builder.void, frozenset(builder.lost), request.root.commit, removals=removals)
 
 
 def find_last_change(

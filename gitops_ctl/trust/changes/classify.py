@@ -19,6 +19,7 @@ from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
+from gitops_ctl.trust.changes.kind_verbs import find_patch_removal_verbs
 from gitops_ctl.trust.changes.model import WHOLE, VerbFields, get_ruled_kind
 from gitops_ctl.trust.changes.moves import find_moves
 from gitops_ctl.trust.changes.verbs import find_verbs, get_authorized_fields
@@ -81,6 +82,14 @@ class BlobDocuments:
         """
         return self.load(path, entry).documents
 
+    def find_documents(self, path: str, entry: TreeEntry | None, marker: bytes) -> Sequence[Document]:
+        """Return what `get_documents` does, or nothing if the file lacks `marker`. That saves parsing it."""
+        if entry is None or not entry.is_file or not is_document_name(path):
+            return ()
+        if self._store.size(entry.id) > self._limits.file_bytes or marker not in self._store.blob(entry.id):
+            return ()
+        return self.get_documents(path, entry)
+
     def load(self, path: str, entry: TreeEntry | None) -> Loaded:
         """Return a file's documents and diagnostics.
 
@@ -136,12 +145,17 @@ def _collect_errors(loaded: Loaded) -> set[tuple[ErrorCode, str, str, ObjectId |
 
 
 def classify_changes(
-    documents: BlobDocuments, paths: Iterable[PathChange], *, policy_path: str, policy: TrustPolicy | None
+    documents: BlobDocuments,
+    paths: Iterable[PathChange],
+    *,
+    policy_path: str,
+    policy: TrustPolicy | None,
+    judges_removals: bool = False,
 ) -> tuple[ClassifiedChange, ...]:
     """Return the changes that the policy must allow for these paths: one per path, verb and kind, sorted by path.
 
     If a rule may depend on the author, there is one change per document, since authors can differ. `policy` is the
-    first-parent policy, which decides what counts as a move.
+    first-parent policy, which decides what counts as a move. `judges_removals` adds the verb for removing a Talos patch.
 
     Raises:
         NotFound, Refused: a blob cannot be read.
@@ -153,7 +167,7 @@ def classify_changes(
     blobs = {item.change.path: item.change.new.id if item.change.new else NO_BLOB for item in changed}
     changes: dict[tuple[str, str, GroupKind | None, ObjectId | None], ClassifiedChange] = {}
     covered: set[str] = set()
-    for path, kind, name, verbs in _diff_documents(changed, policy=policy):
+    for path, kind, name, verbs in _diff_documents(changed, policy=policy, judges_removals=judges_removals):
         for verb, pointers in verbs.items():
             change = _mark_upgrade(ClassifiedChange(path, verb, kind, name, pointers, blobs[path]))
             identity = name if get_authorized_fields(change.kind, verb) is not None else None
@@ -178,14 +192,17 @@ def _mark_upgrade(change: ClassifiedChange) -> ClassifiedChange:
 
 
 def _diff_documents(
-    changed: Sequence[_ChangedFile], *, policy: TrustPolicy | None
+    changed: Sequence[_ChangedFile], *, policy: TrustPolicy | None, judges_removals: bool
 ) -> Iterator[tuple[str, GroupKind, ObjectId, VerbFields]]:
     """Yield (path, kind, identity, verbs) for each changed document; twice for a moved one."""
     old = _group_by_identity((item.change.path, document) for item in changed for document in item.old.documents)
     new = _group_by_identity((item.change.path, document) for item in changed for document in item.new.documents)
     for name in dict.fromkeys((*old, *new)):
         for before, after in _pair_versions(old.get(name, []), new.get(name, []), policy=policy):
-            verbs = find_verbs(*(side[1].tree_with_nulls if side else None for side in (before, after)))
+            trees = [side[1].tree_with_nulls if side else None for side in (before, after)]
+            verbs = find_verbs(*trees)
+            if judges_removals:
+                verbs = {**find_patch_removal_verbs(name[0].group_kind, *trees), **verbs}
             present = after or before
             assert present is not None
             group_kind = get_ruled_kind(*(side[1] for side in (before, after) if side))

@@ -105,15 +105,18 @@ TALOS_VERBS: Final = AnnotationVerbs((CONFIRM_SWITCH,), FieldVerbs((("control", 
 CILIUM_HELM: Final = "/spec/cni/helm"
 """Chooses the image, chart and values of a Job that administers the target cluster."""
 
-_INSTALL_FIELDS: Final = (CILIUM_HELM, "/spec/machineConfig", "/spec/kubernetes")
+_MACHINE_CONFIG: Final = "/spec/machineConfig"
+_ROLL_OUT: Final = "/spec/rollOut"
+_INSTALL_FIELDS: Final = (CILIUM_HELM, _MACHINE_CONFIG, "/spec/kubernetes")
 """Each of these chooses what runs with full privileges on every node."""
 
 
 def find_talos_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
     """Return the policy verbs beyond `edit` that a TalosCluster change needs, with the fields that need them.
 
-    Setting or changing `cni.helm`, `machineConfig` or `kubernetes` needs `install`; removing them does not. A change of
-    `cni.operation` needs `control`, and confirming the kube-proxy switch needs `consent`.
+    Setting or changing `cni.helm`, `machineConfig` or `kubernetes` needs `install`; for a removal, see
+    `find_patch_removal_verbs`. A change of `cni.operation` needs `control`, and confirming the kube-proxy switch needs
+    `consent`.
     """
     verbs = TALOS_VERBS(old, new)
     changed = tuple(
@@ -127,7 +130,20 @@ def find_talos_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFiel
 def find_config_patch_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
     """Return `install` for a new or changed spec of a TalosConfigPatch that is rolled out."""
     is_changed = not is_same_json(get_value(old, SPEC), get_value(new, SPEC))
-    return {"install": (SPEC,)} if is_changed and get_value(new, "/spec/rollOut") is True else {}
+    return {"install": (SPEC,)} if is_changed and get_value(new, _ROLL_OUT) is True else {}
+
+
+def find_patch_removal_verbs(kind: GroupKind, old: JsonObject | None, new: JsonObject | None) -> VerbFields:
+    """Return `install` if a change takes patches away from a Talos cluster.
+
+    An accepted history need not have this verb: see `trust.attribution.patch_removals`.
+    """
+    if kind == TALOS_CONFIG_PATCH and get_value(old, _ROLL_OUT) is True and get_value(new, _ROLL_OUT) is not True:
+        return {"install": (SPEC,)}
+    if kind != TALOS_CLUSTER or new is None:  # without its TalosCluster, no machine is changed
+        return {}
+    is_removed = get_value(old, _MACHINE_CONFIG) is not None and get_value(new, _MACHINE_CONFIG) is None
+    return {"install": (_MACHINE_CONFIG,)} if is_removed else {}
 
 
 ROLLOUT_VERBS: Final = FieldVerbs(

@@ -239,7 +239,13 @@ class CommitVerifier:
             return ()
 
         main_policy = self.policies.get(step.first_parent)
-        changes = classify_changes(self._documents, paths, policy_path=self.scope.policy_path, policy=main_policy)
+        changes = classify_changes(
+            self._documents,
+            paths,
+            policy_path=self.scope.policy_path,
+            policy=main_policy,
+            judges_removals=self.scope.are_removals_judged(step.tip),
+        )
 
         # The keys of a forge and of a proposer have further limits.
         if principal.is_adopted:

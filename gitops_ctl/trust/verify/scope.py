@@ -24,6 +24,7 @@ class VerificationScope:
         is_accepted: the commits were accepted before, so the rules under which an earlier release did that count too.
         keeps_forge_approvals: only keys have changed since the commits were accepted. A review does not depend on a
             key, so the forge is not asked again for the approval of each pull request.
+        judges_removals: removing a Talos patch needs `install`, as it always does in a draft.
     """
 
     root: str
@@ -35,6 +36,11 @@ class VerificationScope:
     drafts: Mapping[str, Signer] = field(default_factory=dict)
     is_accepted: bool = False
     keeps_forge_approvals: bool = False
+    judges_removals: bool = False
+
+    def are_removals_judged(self, tip: str) -> bool:
+        """Return True if removing a Talos patch needs `install` in this first-parent commit and in what it merges."""
+        return self.judges_removals or tip in self.drafts
 
     def get_inspected(self, merge: str) -> ReviewEvidence | None:
         """Return the forge's reviews of a merge if its pull request's commits were inspected too; otherwise None."""

@@ -132,5 +132,11 @@ class StepApproval:
         alone = (PolicyView(self.policy, (name,)) for name in view.persons)
         if fast_path is not None and any(fast_path.allows(paths, views=(item,)) for item in alone):
             return ()
-        changes = classify_changes(self.documents, paths, policy_path=self.scope.policy_path, policy=self.policy)
+        changes = classify_changes(
+            self.documents,
+            paths,
+            policy_path=self.scope.policy_path,
+            policy=self.policy,
+            judges_removals=self.scope.are_removals_judged(self.step.tip),
+        )
         return tuple(authorize_approval(change, view=view, commit=self.step.tip) for change in changes)

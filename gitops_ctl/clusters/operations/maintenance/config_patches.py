@@ -32,18 +32,20 @@ def parse_config_patch(obj: JsonObject) -> ConfigPatch:
 
 
 def add_config_patches(
-    requests: Mapping[str, MaintenanceRequest], objects: Iterable[JsonObject]
+    requests: Mapping[str, MaintenanceRequest], objects: Iterable[JsonObject], *, is_removing: bool = False
 ) -> Mapping[str, MaintenanceRequest]:
     """Return a cluster's maintenance requests, by kind, with the TalosConfigPatches `objects` added to its rollout.
 
     They are appended in the order of their names. A rollout is created if there is none. One without a patch stays,
-    because it removes what earlier patches added.
+    because it removes what earlier patches added. So does the one that a removal asks for, with `is_removing`.
     """
     own = requests.get(ConfigRollout.kind)
     rollout = own if isinstance(own, ConfigRollout) else ConfigRollout.from_json(EMPTY)
     patches = (*rollout.patches, *sorted(map(parse_config_patch, objects), key=lambda patch: patch.name))
     others = {kind: request for kind, request in requests.items() if kind != ConfigRollout.kind}
-    return {ConfigRollout.kind: replace(rollout, patches=patches), **others} if patches or own else others
+    return (
+        {ConfigRollout.kind: replace(rollout, patches=patches), **others} if patches or own or is_removing else others
+    )
 
 
 def describe_patch_problem(patch: ConfigPatch, rollout: MaintenanceRequest) -> str:

@@ -8,13 +8,14 @@ from dataclasses import dataclass
 
 import yaml
 
-from gitops_ctl.clusters.operations.decode import parse_machine
+from gitops_ctl.clusters.operations.decode import parse_cluster_record, parse_machine
 from gitops_ctl.clusters.operations.maintenance.added import AddedSettings, parse_added
 from gitops_ctl.clusters.operations.maintenance.config_patches import add_config_patches, get_target_cluster
 from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused, is_deletion
 from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
 from gitops_ctl.clusters.operations.maintenance.settings import HIDDEN, Setting, list_settings
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout, parse_requests
+from gitops_ctl.clusters.operations.maintenance.start import find_record
 from gitops_ctl.clusters.operations.model import Machine
 from gitops_ctl.clusters.talos.config_diff import needs_reboot
 from gitops_ctl.core.conditions import format_list
@@ -28,10 +29,7 @@ class Outcome(enum.Enum):
     """What becomes of a setting that the patches of a machine gain or lose."""
 
     REMOVED = "is removed from {machines}."
-    POSTPONED = (
-        "stays on {machines} until the next rollout, since this commit starts none. To start one, increase "
-        "spec.machineConfig.rerun, beside `patches: []` if it has no patch."
-    )
+    POSTPONED = "stays on {machines} until the next rollout, since this commit starts none."
     HELD = "stays on {machines} until the hold ends."
     STAYS = "stays on {machines}: no rollout is known to have added it. {hint}"
     UNKNOWN = (
@@ -75,7 +73,7 @@ class _DeclaredCluster:
 
     @property
     def may_reboot(self) -> bool:
-        return self.rollout is not None and self.rollout.reboot != "never"
+        return self.rollout is None or self.rollout.reboot != "never"
 
     def select(self, machine: Machine) -> list[ConfigPatch]:
         return [patch for patch in self.patches if patch.selects(machine.name, machine.role)]
@@ -93,12 +91,11 @@ def plan_patches(change: DeclaredChange) -> Iterator[ObjectPlan]:
 
 
 def _plan_cluster(name: str, old: _DeclaredCluster, new: _DeclaredCluster, live: JsonObject) -> ObjectPlan:
-    # Deleting a TalosConfigPatch, or all of spec.machineConfig, needs no verb `install` and starts nothing.
-    starts = (bool(new.own) and new.own != old.own) or not set(new.patches) <= set(old.patches)
+    starts = new.own != old.own or set(new.patches) != set(old.patches)
     joining = [
         machine
         for machine in new.machines.values()
-        if new.rollout is not None
+        if (new.rollout is not None or _has_missed_rollout(live, machine))
         and not machine.held
         and (machine.name not in old.machines or old.machines[machine.name].held)
     ]
@@ -128,6 +125,12 @@ def _plan_cluster(name: str, old: _DeclaredCluster, new: _DeclaredCluster, live:
         if names := format_list([patch.name for patch in new.select(machine)]):
             risks.append(f"{machine.name} gets the patches {names}, and may be drained and rebooted.")
     return ObjectPlan(f"Cluster {name}", tuple(effects), tuple(risks))
+
+
+def _has_missed_rollout(live: JsonObject, machine: Machine) -> bool:
+    """Return True if the cluster's last rollout, which may have removed its last patch, has left the machine out."""
+    last = find_record(parse_cluster_record(get_object(live, "status")), ConfigRollout.kind)
+    return last is not None and last.machines is not None and machine.name not in last.machines
 
 
 def list_dropped(

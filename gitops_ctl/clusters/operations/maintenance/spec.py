@@ -10,6 +10,8 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_fields import Record, decode_list, get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 
+RERUN_HINT: Final = "increase spec.machineConfig.rerun, beside `patches: []` if it has no patch"
+
 
 class MaintenanceRequest(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):
     """Base class of a TalosCluster's requests for maintenance: a patch rollout or a Kubernetes upgrade.
@@ -95,10 +97,16 @@ def _read_machines(obj: JsonObject, name: str) -> tuple[str, ...] | None:
     return get_strings(obj, name) if name in obj else None
 
 
+def _read_commit(obj: JsonObject, name: str) -> str | None:
+    return get_str(obj, name) if name in obj else None
+
+
 class MaintenanceRecord(Record, frozen=True):
     """An entry in a TalosCluster's status: the last maintenance request of one kind that started, and its success.
 
     `machines` are those that have a rollout's patches. It is None for an upgrade, and as earlier releases stored it.
+    `inherited_removal` is the commit that had removed a patch when releases up to 0.5.0 started no rollout for that, or
+    empty. It is None as they stored it, and for an upgrade.
     """
 
     kind: str
@@ -108,6 +116,7 @@ class MaintenanceRecord(Record, frozen=True):
     succeeded: bool = False
     other_commits: tuple[str, ...] = ()
     machines: Annotated[tuple[str, ...] | None, _read_machines] = None
+    inherited_removal: Annotated[str | None, _read_commit] = None
 
 
 def parse_requests(obj: JsonObject) -> Mapping[str, MaintenanceRequest]:

@@ -2,7 +2,7 @@
 
 A request counts only as the accepted revision declares it, and each commit that introduces one starts one operation.
 Unlike a migration's consent, a request that predates its TalosCluster counts too: it leaves machines that match alone.
-Removing a TalosConfigPatch introduces nothing and needs no verb `install`, so it starts no rollout of the others.
+A commit that removes a patch introduces the rollout of the remaining ones.
 """
 
 from collections.abc import Sequence
@@ -11,6 +11,7 @@ from dataclasses import replace
 from msgspec import structs
 
 from gitops_ctl.clusters.operations.maintenance.spec import (
+    RERUN_HINT,
     ConfigPatch,
     ConfigRollout,
     KubernetesUpgrade,
@@ -86,6 +87,8 @@ def record_start(
     started = MaintenanceRecord(
         request.kind, operation.consent, request.digest, operation.uid, other_commits=tuple(sorted(commits))
     )
+    if isinstance(request, ConfigRollout):
+        started = structs.replace(started, inherited_removal="")
     if operation.machines and (last := find_record(record, request.kind)) is not None:
         started = structs.replace(last, uid=operation.uid, succeeded=False)
     return replace(record, maintenance=(*others, started))
@@ -111,6 +114,18 @@ def _record_success(entry: MaintenanceRecord, operation: ClusterOperation) -> Ma
     if operation.machines:
         done = done.intersection(operation.machines).union(entry.machines or ())
     return structs.replace(entry, succeeded=True, machines=tuple(sorted(done)))
+
+
+def record_inherited_removal(record: ClusterRecord, authorization: ClusterAuthorization) -> ClusterRecord:
+    """Return the record in which a rollout of release 0.5.0 or earlier names the removal that Git has had since then.
+
+    That removal starts nothing, or upgrading the manager could reboot machines.
+    """
+    entry = find_record(record, ConfigRollout.kind)
+    if entry is None or entry.inherited_removal is not None or not authorization.revision:
+        return record
+    marked = structs.replace(entry, inherited_removal=authorization.last_removal)
+    return replace(record, maintenance=tuple(marked if item is entry else item for item in record.maintenance))
 
 
 def find_record(record: ClusterRecord, kind: str) -> MaintenanceRecord | None:
@@ -155,7 +170,8 @@ def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> Cl
         if entry is not None and is_current and entry.succeeded:
             continue
         if is_current:
-            message = f"the operation for {name} ended before it finished; to run it again, increase {name}.rerun"
+            rerun = RERUN_HINT if isinstance(request, ConfigRollout) else f"increase {name}.rerun"
+            message = f"the operation for {name} ended before it finished; to run it again, {rerun}"
             return ClusterProblem("MaintenanceIncomplete", message)
         if is_signed:
             return ClusterProblem(

@@ -17,6 +17,7 @@ from gitops_ctl.clusters.operations.maintenance.start import (
     check_request_unused,
     find_new_request,
     find_patch_wait,
+    record_inherited_removal,
     record_results,
     record_start,
 )
@@ -192,8 +193,8 @@ def _find_problem(inputs: ClusterPlanInputs, consent: ClusterProblem | None) -> 
 def _update_record(inputs: ClusterPlanInputs) -> ClusterRecord | None:
     """Return the cluster's new status record if it must change before any operation is planned; otherwise None.
 
-    It makes one change: it notes a consent that predates the cluster, updates the hash of the authorized Helm spec,
-    releases a stale lock, or updates the machines that have the patches.
+    It makes one change: it notes a consent that predates the cluster or a removal that predates the upgrade, updates
+    the hash of the authorized Helm spec, releases a stale lock, or updates the machines that have the patches.
     """
     cluster = inputs.cluster
     authorization = inputs.authorization
@@ -204,6 +205,9 @@ def _update_record(inputs: ClusterPlanInputs) -> ClusterRecord | None:
     is_known = bool(authorization.revision or authorization.unavailable_reason)
     if is_known and authorization.helm != cluster.record.authorized_helm:
         return replace(cluster.record, authorized_helm=authorization.helm)
+
+    if (marked := record_inherited_removal(cluster.record, authorization)) is not cluster.record:
+        return marked
 
     if lock.is_stale(cluster, inputs.operations, break_lock=authorization.controls.break_lock):
         return replace(record_results(cluster.record, inputs.operations), lock=None)

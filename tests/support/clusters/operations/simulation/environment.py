@@ -36,7 +36,7 @@ from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.documents.loader import LoadLimits, load
 from gitops_ctl.git.forge.proposal_request import build_proposal
-from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin, Provenance
+from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin, PatchRemoval, Provenance
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.request import Request
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine, Tree
@@ -88,12 +88,26 @@ class Git:
     """The mode of Cilium's values in their own repository, if the scenario keeps track of it."""
     values_problem: str = ""
     """Why those values cannot be edited."""
+    removal: PatchRemoval | None = None
+    """The commit that removed a patch, if no later one has edited any."""
+    removal_refusal: str = ""
 
     def commit_next(self, **changes: Any) -> None:
         """Another commit with these values."""
+        before = self._list_patches()
         for name, value in changes.items():
             setattr(self, name, value)
         self.commit = f"{int(self.commit[:4], 16) + 1 & 0xFFFF:04x}{self.commit[4:]}"
+
+        after = self._list_patches()
+        if any(before.get(name) != spec for name, spec in after.items()):
+            self.removal = None
+        elif before != after:
+            self.removal = PatchRemoval(self.commit, "network-author", self.removal_refusal)
+
+    def _list_patches(self) -> dict[str, Any]:
+        own = {"": self.more["machineConfig"]} if "machineConfig" in self.more else {}
+        return own | {name: spec for name, spec in self.patches.items() if spec.get("rollOut")}
 
     def document(self) -> Tree:
         annotations = {ANNOTATION_CONFIRM_SWITCH: self.target} if self.annotated else {}
@@ -148,7 +162,7 @@ class Git:
             commit=self.commit,
             tree="",
             store_path=Path("/nowhere"),
-            provenance=Provenance(fields),
+            provenance=Provenance(fields, removals={document.place: self.removal} if self.removal else {}),
             generation=1,
             trusted=True,
             effects_allowed=True,
