@@ -19,6 +19,7 @@ from gitops_ctl.lab.demo.repository import (
     create_plain_repository,
     load_example_documents,
 )
+from gitops_ctl.lab.devices.seed import render_seed
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -41,6 +42,15 @@ _RELEASES: Final = {"a": "17.12", "b": "17.15", "c": "17.15"}
 """By zone. The two releases have different YANG nodes for the VLANs of a trunk."""
 _WORKER_ADDRESS: Final = "203.0.113.10"
 """The worker's address as the switches see it, inside the example's management network."""
+_PERMIT: Final = {"sequence": 10, "action": "permit", "prefix": "203.0.113.0", "prefix_mask": "0.0.0.255"}
+_ACCESS_CLASS: Final = {"direction": "in", "access_list": "MANAGEMENT", "vrf_also": True}
+_LOGINS: Final = {
+    "access_lists": {"standard": [{"name": "MANAGEMENT", "entries": [_PERMIT]}]},
+    "line": {
+        "vtys": [{"number_from": 0, "number_to": 4, "transport_input": ["ssh"], "access_classes": [_ACCESS_CLASS]}]
+    },
+}
+"""The switches start with the example's vty lines, because restricting them would need a consent."""
 
 
 class CampusDriver(DemoDriver):
@@ -102,6 +112,7 @@ def _add_switch(server: SwitchServer, repository: DemoRepository, zone: str) -> 
         management=ManagementPath(address=get_str(spec, "address"), client_address=_WORKER_ADDRESS),
         release=_RELEASES[zone],
     )
+    switch.edit(render_seed(_LOGINS, switch.profile))
     endpoint = server.add(switch)
     kept = {name: value for name, value in spec.items() if name not in ("username", "gnoi")}
     declared = {**device, "spec": {**kept, "address": endpoint.address, "netconfPort": endpoint.port}}

@@ -17,7 +17,18 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 
 _DATA: Final = "network"
 _ACCESS_FILE: Final = f"{_DATA}/data/access.nac.yaml"
-_GLOBAL_FILE: Final = f"{_DATA}/data/global.nac.yaml"
+_NETCONF_FILE: Final = f"{_DATA}/data/netconf.nac.yaml"
+_NETCONF: Final = """iosxe:
+  global:
+    configuration:
+      system:
+        netconf_access_list: AUTOMATION
+      access_lists:
+        standard:
+          - name: AUTOMATION
+            entries:
+              - {sequence: 10, action: permit, host: 198.51.100.10}
+"""
 _ROUTING_FILE: Final = f"{_DATA}/data/routing.nac.yaml"
 _CORE_ADDRESS: Final = "203.0.113.1"
 _CORE_AS: Final = 64500
@@ -90,8 +101,10 @@ class CampusScenario:
         self._require_vlans(_ALL_VLANS)
 
     async def roll_back(self) -> None:
-        self._edit(_GLOBAL_FILE, "management_network: 203.0.113.0", "management_network: 198.51.100.0")
-        await self.commit_and_require_halt("Allow logins from the new management network only", "ManagementPathLost")
+        self._demo.repository.write(_NETCONF_FILE, _NETCONF)
+        self._demo.show(f"$ cat {_NETCONF_FILE}\n{_NETCONF}")
+        self.resolve()
+        await self.commit_and_require_halt("Allow NETCONF from the controller only", "ManagementPathLost")
 
     async def add_bgp(self) -> None:
         demo = self._demo
