@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Annotated, Literal
+from typing import Annotated, Final, Literal
 
 from pydantic import AfterValidator, Field, GetCoreSchemaHandler, GetJsonSchemaHandler
 from pydantic.json_schema import JsonSchemaValue
@@ -10,7 +10,7 @@ from pydantic_core import CoreSchema, PydanticCustomError, core_schema
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import RULES_KEY, Model
-from gitops_ctl.core.conditions import MESSAGE_LIMIT
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.duration import DURATION_PATTERN, to_seconds
 from gitops_ctl.core.timestamps import from_rfc3339
 
@@ -219,3 +219,35 @@ class ObjectMeta(Model):
     labels: Mapping[str, str] = Field(default_factory=dict)
     annotations: Mapping[str, str] = Field(default_factory=dict)
     finalizers: tuple[str, ...] = ()
+
+
+MAX_DUE_CONSENTS: Final = 20
+_MAX_GIVEN_LENGTH: Final = 256
+
+
+class DueConsent(Model):
+    """A consent that something waits for. It counts once it is in Git, in a commit by someone who may give it."""
+
+    annotation: ShortText = ""
+    """Key of the annotation."""
+    field: ShortText = ""
+    """For the approval of a rollout, which is no annotation: the path of the field. Its value is JSON."""
+    value: Annotated[str, Field(max_length=128 * 1024)]
+    """The value that it needs."""
+    given: Annotated[str, Field(max_length=_MAX_GIVEN_LENGTH)] = ""
+    """Set if Git has another value, which does not count: the start of that value."""
+    object: Annotated[str, Field(max_length=640)] = ""
+    """Set if it belongs on another object: that one, as `<Kind>.<group>/<namespace>/<name>`."""
+    file: Annotated[str, Field(max_length=4096)] = ""
+    """The file that declares the object, if it is known."""
+
+
+DueConsents = Annotated[tuple[DueConsent, ...], Field(max_length=MAX_DUE_CONSENTS)]
+
+
+def build_due_consent(
+    annotation: str, value: str, *, given: str, file: str = "", on: str = "", field: str = ""
+) -> DueConsent:
+    """Return the consent `annotation: value`. `given` is the value that Git has, and `on` the object, if it is another."""
+    wrong = "" if given == value else truncate(given, limit=_MAX_GIVEN_LENGTH)
+    return DueConsent(annotation=annotation, field=field, value=value, given=wrong, object=on, file=file)

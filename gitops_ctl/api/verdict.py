@@ -8,7 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.fields import Generation
+from gitops_ctl.api.fields import DueConsents, Generation
 from gitops_ctl.core.conditions import MESSAGE_LIMIT
 
 
@@ -23,3 +23,5 @@ class StoredVerdict(Model):
     """The cause, and the next command if a person has to act."""
     observed_generation: Generation = 0
     """Generation of the object that was judged."""
+    consents: DueConsents | None = None
+    """The consents that are due, each with the key and the value of its annotation."""

@@ -23,6 +23,7 @@ class NextStep:
         uses_cluster: the command takes `--kubeconfig` and `--context`.
         url: the pull request to open.
         then: a second command, to run if the first succeeds.
+        kubectl: a phrase with the kubectl command that does the same, if there is one.
     """
 
     text: str
@@ -30,6 +31,7 @@ class NextStep:
     uses_cluster: bool = False
     url: str = ""
     then: tuple[str, ...] = ()
+    kubectl: str = ""
 
     @property
     def needs_file(self) -> bool:

@@ -1185,6 +1185,47 @@ spec:
                     type: array
                     description: 'Set if the write waits for a consent to an outage: the commits that would cause it, newest
                       first.'
+                  dueConsents:
+                    items:
+                      description: A consent that something waits for. It counts once it is in Git, in a commit by someone
+                        who may give it.
+                      properties:
+                        annotation:
+                          description: Key of the annotation.
+                          maxLength: 256
+                          type: string
+                        field:
+                          description: 'For the approval of a rollout, which is no annotation: the path of the field. Its
+                            value is JSON.'
+                          maxLength: 256
+                          type: string
+                        value:
+                          description: The value that it needs.
+                          maxLength: 131072
+                          type: string
+                        given:
+                          description: 'Set if Git has another value, which does not count: the start of that value.'
+                          maxLength: 256
+                          type: string
+                        object:
+                          description: 'Set if it belongs on another object: that one, as `<Kind>.<group>/<namespace>/<name>`.'
+                          maxLength: 640
+                          type: string
+                        file:
+                          description: The file that declares the object, if it is known.
+                          maxLength: 4096
+                          type: string
+                      required:
+                      - value
+                      type: object
+                    maxItems: 20
+                    type: array
+                    description: The consents that the write waits for. `status.verdict.consents` repeats them.
+                  waitReason:
+                    maxLength: 128
+                    type: string
+                    description: 'With the reason `Superseded`: the closed window, suspension or pause that the newer spec
+                      waits for.'
                   needsSlot:
                     type: boolean
                     description: The device is not counted in the budgets, so the worker asks for a slot before it changes
@@ -1501,6 +1542,42 @@ spec:
                     maximum: 9007199254740992
                     minimum: 0
                     type: integer
+                  consents:
+                    items:
+                      description: A consent that something waits for. It counts once it is in Git, in a commit by someone
+                        who may give it.
+                      properties:
+                        annotation:
+                          description: Key of the annotation.
+                          maxLength: 256
+                          type: string
+                        field:
+                          description: 'For the approval of a rollout, which is no annotation: the path of the field. Its
+                            value is JSON.'
+                          maxLength: 256
+                          type: string
+                        value:
+                          description: The value that it needs.
+                          maxLength: 131072
+                          type: string
+                        given:
+                          description: 'Set if Git has another value, which does not count: the start of that value.'
+                          maxLength: 256
+                          type: string
+                        object:
+                          description: 'Set if it belongs on another object: that one, as `<Kind>.<group>/<namespace>/<name>`.'
+                          maxLength: 640
+                          type: string
+                        file:
+                          description: The file that declares the object, if it is known.
+                          maxLength: 4096
+                          type: string
+                      required:
+                      - value
+                      type: object
+                    maxItems: 20
+                    type: array
+                    description: The consents that are due, each with the key and the value of its annotation.
                 required:
                 - ready
                 - reason

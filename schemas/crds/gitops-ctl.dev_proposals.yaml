@@ -417,6 +417,42 @@ spec:
                     maximum: 9007199254740992
                     minimum: 0
                     type: integer
+                  consents:
+                    items:
+                      description: A consent that something waits for. It counts once it is in Git, in a commit by someone
+                        who may give it.
+                      properties:
+                        annotation:
+                          description: Key of the annotation.
+                          maxLength: 256
+                          type: string
+                        field:
+                          description: 'For the approval of a rollout, which is no annotation: the path of the field. Its
+                            value is JSON.'
+                          maxLength: 256
+                          type: string
+                        value:
+                          description: The value that it needs.
+                          maxLength: 131072
+                          type: string
+                        given:
+                          description: 'Set if Git has another value, which does not count: the start of that value.'
+                          maxLength: 256
+                          type: string
+                        object:
+                          description: 'Set if it belongs on another object: that one, as `<Kind>.<group>/<namespace>/<name>`.'
+                          maxLength: 640
+                          type: string
+                        file:
+                          description: The file that declares the object, if it is known.
+                          maxLength: 4096
+                          type: string
+                      required:
+                      - value
+                      type: object
+                    maxItems: 20
+                    type: array
+                    description: The consents that are due, each with the key and the value of its annotation.
                 required:
                 - ready
                 - reason

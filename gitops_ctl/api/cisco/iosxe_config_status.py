@@ -20,6 +20,7 @@ from gitops_ctl.api.fields import (
     Count,
     Digest,
     DnsName,
+    DueConsents,
     Generation,
     KeyedList,
     LongText,
@@ -202,6 +203,10 @@ class Grant(Model):
     """Top-level keys that Git gives to other objects of the device. This one leaves them instead of removing them."""
     outage_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
     """Set if the write waits for a consent to an outage: the commits that would cause it, newest first."""
+    due_consents: DueConsents | None = None
+    """The consents that the write waits for. `status.verdict.consents` repeats them."""
+    wait_reason: Reason | None = None
+    """With the reason `Superseded`: the closed window, suspension or pause that the newer spec waits for."""
     needs_slot: bool | None = None
     """The device is not counted in the budgets, so the worker asks for a slot before it changes the device."""
     harmless_only: bool | None = None

@@ -19,6 +19,7 @@ from gitops_ctl.api.fields import (
     DirectoryPath,
     DnsLabel,
     DnsName,
+    DueConsent,
     Generation,
     GroupName,
     LongText,
@@ -232,6 +233,8 @@ class HeldObject(Model):
     """Time since which the object has been held."""
     recreate_uid: Uid | None = None
     """With the reason `RecreateRequired`: the value for the annotation `gitops-ctl.dev/recreate`."""
+    consent: DueConsent | None = None
+    """The consent that would release it. `status.verdict.consents` repeats it."""
 
 
 class KeptObject(Model):

@@ -25,7 +25,7 @@ def require_fields(served: JsonObject, *, needed: JsonObject) -> None:
     """
     lacking = _find_missing(_schemas_by_version(served), _schemas_by_version(needed))
     # Nothing acts on the verdict, so the manager runs without it, and commands judge the objects themselves.
-    missing = tuple(path for path in lacking if path != f"status.{VERDICT_FIELD}")
+    missing = tuple(path for path in lacking if not f"{path}.".startswith(f"status.{VERDICT_FIELD}."))
     if missing:
         raise Refused(
             f"the installed CRD lacks {format_list(missing)}",
@@ -38,6 +38,14 @@ def stores_verdict(served: JsonObject) -> bool:
     """Return True if every version of an installed CRD has `status.verdict`."""
     schemas = _schemas_by_version(served).values()
     return all(VERDICT_FIELD in get_object(schema, "properties", "status", "properties") for schema in schemas)
+
+
+def stores_consents(served: JsonObject) -> bool:
+    """Return True if every version of an installed CRD has `status.verdict.consents`. Up to 0.5.0, none has."""
+    needed: JsonObject = {"properties": {"consents": {}}}
+    path = ("properties", "status", "properties", VERDICT_FIELD)
+    verdicts = (get_object(schema, *path) for schema in _schemas_by_version(served).values())
+    return not any(any(_find_missing_fields(verdict, needed, path="")) for verdict in verdicts)
 
 
 def _schemas_by_version(crd: JsonObject) -> dict[str, JsonObject]:
