@@ -2,15 +2,20 @@
 
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
-from gitops_ctl.devices.consequences.filters.evaluate import Decision, filter_packets, is_too_long
+from gitops_ctl.devices.consequences.filters.evaluate import Decision, is_too_long
 from gitops_ctl.devices.consequences.filters.model import AccessList, Entry, Match
-from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, select_matching, unite_packets
+from gitops_ctl.devices.consequences.filters.overlaps import OverlapIndex, list_indexes
+from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, select_matching
 
-_ADMIT_ALL = Entry(sequence=0, position=0, permits=True, matches=(Match(),))
+MAX_OVERLAPS: Final = 200_000
+"""Each pair of an edited entry and another that overlaps it is work. An edit with more pairs is not compared."""
+
+_IMPLICIT_DENY: Final = Entry(sequence=-1, position=-1, permits=False, matches=(Match(),))
+_IMPLICIT_PERMIT: Final = Entry(sequence=-1, position=-1, permits=True, matches=(Match(),))
 """What a list without entries does."""
 
 
@@ -26,10 +31,10 @@ class ListDifference(NamedTuple):
 
     Attributes:
         denied, admitted: the packets that may newly get that verdict, by the entry of the new version that gives it.
-            If that version has no entries, the one decision of `admitted` has no entry.
+            An entry comes once for each entry that decided them before. It is None if the list decides implicitly.
         dead: the entries that newly match no packet.
         rare: the entries that came or went, and match no ordinary packet.
-        is_too_long: one version is too long to be compared.
+        is_too_long: the edit is past a limit, and was not compared.
     """
 
     denied: tuple[Decision, ...] = ()
@@ -49,36 +54,131 @@ class ListDifference(NamedTuple):
 @lru_cache(maxsize=64)  # the switches of a campus share their lists
 def compare_lists(old: AccessList, new: AccessList, within: PacketSet = ALL_PACKETS) -> ListDifference:
     """Return what changes for the packets of `within` when `new` replaces `old`. The numbers of entries do not matter."""
-    removed, added = _find_edits(old.entries or (_ADMIT_ALL,), new.entries or (_ADMIT_ALL,))
-    if not removed and not added:
+    if [entry.meaning for entry in old.entries] == [entry.meaning for entry in new.entries]:
         return ListDifference()
     if is_too_long(old) or is_too_long(new):
         return ListDifference(is_too_long=True)
 
-    # A packet that matches no edited entry gets the same verdict as before, so a small edit of a long list is cheap.
-    closed = _select(removed, permits=True) | _select(added, permits=False)
-    opened = _select(removed, permits=False) | _select(added, permits=True)
-    closed &= within
-    opened &= within
-    may_have_passed = closed - filter_packets(old, closed).denied
-    may_have_stopped = opened - filter_packets(old, opened).admitted
+    comparison = _Comparison(_list_ordinary(old), _list_ordinary(new))
+    if comparison.count_overlaps() > MAX_OVERLAPS:
+        return ListDifference(is_too_long=True)
 
+    decisions = list(comparison.list_decisions(within))
     return ListDifference(
-        denied=_select_decisions(new, may_have_passed, permits=False),
-        admitted=_select_decisions(new, may_have_stopped, permits=True),
-        dead=tuple(_list_newly_dead(old, new, added)),
-        rare=tuple(entry for entry in (*removed, *added) if entry.is_rare),
+        denied=tuple(decision for permits, decision in decisions if not permits),
+        admitted=tuple(decision for permits, decision in decisions if permits),
+        dead=tuple(comparison.list_dead()),
+        rare=(*_select_rare(old, unless_in=new), *_select_rare(new, unless_in=old)),
     )
 
 
-def _find_edits(old: Sequence[Entry], new: Sequence[Entry]) -> tuple[list[Entry], list[Entry]]:
-    """Return the entries that only `old` has, and those that only `new` has. One that has moved is in both."""
+def _list_ordinary(access_list: AccessList) -> list[Entry]:
+    """Return the entries that ordinary packets can match, and after them the implicit one."""
+    last = _IMPLICIT_DENY if access_list.entries else _IMPLICIT_PERMIT
+    return [*(entry for entry in access_list.entries if not entry.is_rare), last]
+
+
+def _select_rare(access_list: AccessList, *, unless_in: AccessList) -> list[Entry]:
+    known = {entry.meaning for entry in unless_in.entries if entry.is_rare}
+    return [entry for entry in access_list.entries if entry.is_rare and entry.meaning not in known]
+
+
+class _Comparison:
+    """Compares two versions of a list through their edited entries, so that a small edit of a long list is cheap."""
+
+    def __init__(self, old: Sequence[Entry], new: Sequence[Entry]) -> None:
+        self._old = OverlapIndex(old)
+        self._new = OverlapIndex(new)
+        self._new_indexes = _match_entries(old, new)
+        self._old_indexes = {index: before for before, index in self._new_indexes.items()}
+        self._removed = [index for index in range(len(old)) if index not in self._new_indexes]
+        self._added = [index for index in range(len(new)) if index not in self._old_indexes]
+
+    def count_overlaps(self) -> int:
+        edited = [self._old.entries[index] for index in self._removed]
+        edited += (self._new.entries[index] for index in self._added)
+        return sum(side.select_overlapping(entry).bit_count() for entry in edited for side in (self._old, self._new))
+
+    def list_decisions(self, within: PacketSet) -> Iterator[tuple[bool, Decision]]:
+        """Yield the new verdict and its decision, for each pair of an old and a new entry that disagree on a packet."""
+        # A packet that the edit changes is decided by a removed entry before, or by an added one afterwards.
+        pairs = set()
+        for before in self._removed:
+            overlapping = self._new.select_overlapping(self._old.entries[before])
+            pairs.update((after, before) for after in list_indexes(overlapping))
+        for after in self._added:
+            overlapping = self._old.select_overlapping(self._new.entries[after])
+            pairs.update((after, before) for before in list_indexes(overlapping))
+
+        for after, before in sorted(pairs):
+            entry = self._new.entries[after]
+            if entry.permits == self._old.entries[before].permits:
+                continue
+            if packets := self._select_decided(before, after, within):
+                yield entry.permits, Decision(None if after == len(self._new.entries) - 1 else entry, packets)
+
+    def _select_decided(self, before: int, after: int, within: PacketSet) -> PacketSet:
+        """Return the packets that the old entry at `before` decided, and that the new one at `after` decides."""
+        old = self._old.entries[before]
+        new = self._new.entries[after]
+        in_old = self._old.select_overlapping(old) & self._old.select_overlapping(new)
+        in_new = self._new.select_overlapping(old) & self._new.select_overlapping(new)
+
+        # Such a packet meets the conditions of both entries, so neither may come before the other.
+        in_old_before = self._old.select_earlier(before)
+        in_new_before = self._new.select_earlier(after)
+        if self._old_indexes.get(after, before) < before:
+            in_old_before |= 1 << self._old_indexes[after]
+        if self._new_indexes.get(before, after) < after:
+            in_new_before |= 1 << self._new_indexes[before]
+
+        # An entry that both versions have need not be taken off twice.
+        in_old &= in_old_before
+        for index in list_indexes(in_old):
+            if index in self._new_indexes:
+                in_new_before &= ~(1 << self._new_indexes[index])
+
+        packets = within & select_matching(old.matches) & select_matching(new.matches)
+        return self._new.subtract(self._old.subtract(packets, in_old), in_new & in_new_before)
+
+    def list_dead(self) -> Iterator[DeadEntry]:
+        """Yield the entries that earlier ones hide, unless that was so before."""
+        suspects = 0
+        for index in self._added:
+            suspects |= self._new.select_overlapping(self._new.entries[index]) >> index << index
+
+        for index in list_indexes(suspects):
+            entry = self._new.entries[index]
+            # Many lists spell out the implicit deny, whatever comes before it.
+            is_final_deny = index == len(self._new.entries) - 2 and entry.meaning == _IMPLICIT_DENY.meaning
+            if is_final_deny or index == len(self._new.entries) - 1 or not _is_dead(self._new, index):
+                continue
+            if index not in self._old_indexes or not _is_dead(self._old, self._old_indexes[index]):
+                yield DeadEntry(entry, _find_hiding(self._new, index))
+
+
+def _is_dead(entries: OverlapIndex, index: int) -> bool:
+    entry = entries.entries[index]
+    earlier = entries.select_overlapping(entry) & entries.select_earlier(index)
+    return not entries.subtract(select_matching(entry.matches), earlier)
+
+
+def _find_hiding(entries: OverlapIndex, index: int) -> tuple[Entry, ...]:
+    """Return the first entry that hides a dead one by itself, or else all that take a part of it."""
+    entry = entries.entries[index]
+    packets = select_matching(entry.matches)
+    parts = list(entries.list_taken(packets, entries.select_overlapping(entry) & entries.select_earlier(index)))
+    whole = [part for part in parts if part[1] == packets]
+    return tuple(entries.entries[earlier] for earlier, _ in whole[:1] or parts)
+
+
+def _match_entries(old: Sequence[Entry], new: Sequence[Entry]) -> dict[int, int]:
+    """Return the new index of each old entry that stays. One that has moved counts as removed and added."""
     positions = defaultdict(list)
     for position, entry in enumerate(old):
         positions[entry.meaning].append(position)
 
-    # The entries that keep their order are the longest rising run of old positions (Hunt and Szymanski, 1977).
-    # difflib takes quadratic time for a list that is reversed.
+    # The entries that keep their order are the longest rising run of old positions. difflib needs quadratic time.
     tails: list[int] = []
     runs: list[tuple[tuple[int, int], ...]] = []
     for index, entry in enumerate(new):
@@ -87,63 +187,7 @@ def _find_edits(old: Sequence[Entry], new: Sequence[Entry]) -> tuple[list[Entry]
             continue
         position = same.pop(0)
         length = bisect_left(tails, position)
-        run = (*runs[length - 1], (position, index)) if length else ((position, index),)
+        earlier = runs[length - 1] if length else ()
         tails[length : length + 1] = [position]
-        runs[length : length + 1] = [run]
-
-    kept = dict(runs[-1]) if runs else {}
-    kept_indexes = set(kept.values())
-    removed = [entry for position, entry in enumerate(old) if position not in kept]
-    added = [entry for index, entry in enumerate(new) if index not in kept_indexes]
-    return removed, added
-
-
-def _select(entries: Iterable[Entry], *, permits: bool) -> PacketSet:
-    own = (entry for entry in entries if entry.permits == permits and not entry.is_rare)
-    return unite_packets(select_matching(entry.matches) for entry in own)
-
-
-def _select_decisions(access_list: AccessList, packets: PacketSet, *, permits: bool) -> tuple[Decision, ...]:
-    """Return the decisions that may give some packets a verdict."""
-    if not access_list.entries:
-        return (Decision(None, packets),) if permits and packets else ()
-
-    result = filter_packets(access_list, packets)
-    decisions = [item for item in result.decisions if item.permits == permits]
-
-    # An entry with a condition does not matter for the packets that get the same verdict without it.
-    selected = (
-        item if item.is_certain else item._replace(packets=item.packets & result.undecided) for item in decisions
-    )
-    return tuple(item for item in selected if item.packets)
-
-
-def _list_newly_dead(old: AccessList, new: AccessList, added: Sequence[Entry]) -> Iterator[DeadEntry]:
-    """Yield the entries of `new` that an earlier one hides, unless that was so before."""
-    edited = unite_packets(select_matching(entry.matches) for entry in added)
-    new_entries = set(added)
-    was_dead = None
-    for entry in _list_dead(new):
-        if not edited & select_matching(entry.matches):
-            continue
-        if entry not in new_entries:
-            was_dead = {item.meaning for item in _list_dead(old)} if was_dead is None else was_dead
-            if entry.meaning in was_dead:
-                continue
-        decisions = filter_packets(new, select_matching(entry.matches)).decisions
-        yield DeadEntry(entry, tuple(item.entry for item in decisions if item.entry and item.is_certain))
-
-
-def _list_dead(access_list: AccessList) -> Iterator[Entry]:
-    remaining = ALL_PACKETS
-    for entry in access_list.entries:
-        matched = remaining & select_matching(entry.matches)
-        if not matched and not _is_explicit_final_deny(entry, access_list):
-            yield entry
-        if not entry.condition:
-            remaining -= matched
-
-
-def _is_explicit_final_deny(entry: Entry, access_list: AccessList) -> bool:
-    """Return True for a last `deny ip any any`. Many lists end with one, whatever comes before it."""
-    return entry is access_list.entries[-1] and entry.meaning == (False, (Match(),), "")
+        runs[length : length + 1] = [(*earlier, (position, index))]
+    return dict(runs[-1]) if runs else {}

@@ -2,14 +2,14 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from ipaddress import IPv4Address, summarize_address_range
-from itertools import islice
+from itertools import groupby, islice
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.consequences.filters.compare import DeadEntry
 from gitops_ctl.devices.consequences.filters.edits import ListEdit
-from gitops_ctl.devices.consequences.filters.evaluate import MAX_ENTRIES, Decision
+from gitops_ctl.devices.consequences.filters.evaluate import MAX_ENTRIES
 from gitops_ctl.devices.consequences.filters.model import (
     ALL_ADDRESSES,
     ALL_PORTS,
@@ -20,7 +20,7 @@ from gitops_ctl.devices.consequences.filters.model import (
     Match,
     Ranges,
 )
-from gitops_ctl.devices.consequences.filters.packets import invert_ranges, join_ranges
+from gitops_ctl.devices.consequences.filters.packets import PacketSet, invert_ranges, join_ranges, unite_packets
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _SHOWN_LISTS: Final = 6
@@ -29,7 +29,7 @@ _SHOWN_LINES: Final = 4
 _NAMED_VALUES: Final = 3
 _EXACT_MATCHES: Final = 2
 """Packets that take more matches than this are named by one match that contains them."""
-_JOINED_MATCHES: Final = 500
+_JOINED_MATCHES: Final = 100
 _PROTOCOL_NAMES: Final = {number: name for name, number in PROTOCOLS.items()}
 _DIRECTIONS: Final = {"in": "inbound", "out": "outbound"}
 
@@ -90,25 +90,23 @@ def _describe_places(edit: ListEdit) -> str:
 def _list_findings(edit: ListEdit) -> Iterator[_Finding]:
     difference = edit.difference
     for key, decisions in (("newlyDenied", difference.denied), ("newlyAdmitted", difference.admitted)):
-        for decision in decisions:
-            sequence = decision.entry.sequence if decision.entry else None
-            yield from (_Finding(key, sequence, message) for message in _describe_decision(edit, decision))
+        for entry, own in groupby(decisions, key=lambda decision: decision.entry):
+            sequence = entry.sequence if entry else None
+            messages = _describe_decisions(edit, entry, [decision.packets for decision in own])
+            yield from (_Finding(key, sequence, message) for message in messages)
 
     for dead in difference.dead:
         yield _Finding("neverMatches", dead.entry.sequence, _describe_dead(dead))
     for entry in difference.rare:
         yield _Finding("notJudged", entry.sequence, f"entry {entry.sequence}, which matches only {entry.condition}")
     if difference.is_too_long:
-        yield _Finding(
-            "notJudged", None, f"the list has more than {MAX_ENTRIES:,} entries, or its groups make it that long"
-        )
+        yield _Finding("notJudged", None, f"over {MAX_ENTRIES:,} entries, or too many that overlap the edited ones")
 
 
-def _describe_decision(edit: ListEdit, decision: Decision) -> list[str]:
-    entry = decision.entry
+def _describe_decisions(edit: ListEdit, entry: Entry | None, parts: Sequence[PacketSet]) -> list[str]:
     if entry is None and edit.new.entries and not edit.old.entries:
         return ["all that no entry permits (the implicit deny)"]
-    return [f"{text} ({_name_decider(edit, entry)})" for text in _describe_packets(decision)]
+    return [f"{text} ({_name_decider(edit, entry)})" for text in _describe_packets(entry, parts)]
 
 
 def _name_decider(edit: ListEdit, entry: Entry | None) -> str:
@@ -119,12 +117,16 @@ def _name_decider(edit: ListEdit, entry: Entry | None) -> str:
     return "the list has no entries" if edit.new.name else "the list is no longer applied"
 
 
-def _describe_packets(decision: Decision) -> list[str]:
-    matches = list(islice(decision.packets.list_matches(), _JOINED_MATCHES + 1))
+def _describe_packets(entry: Entry | None, parts: Sequence[PacketSet]) -> list[str]:
+    """Name the packets that one entry newly decides: exactly if that is short, or else by what contains them."""
+    matches = list(islice((match for part in parts for match in part.list_matches()), _JOINED_MATCHES + 1))
+    if len(matches) > _JOINED_MATCHES:
+        whole = _join_matches(entry.matches) if entry else Match()
+        return [f"part of {describe_match(whole)}"]
+
+    matches = list(unite_packets(parts).list_matches())
     if len(matches) <= _EXACT_MATCHES:
         return [describe_match(match) for match in matches]
-    if len(matches) > _JOINED_MATCHES:
-        matches = list(decision.entry.matches if decision.entry else [Match()])
     return [f"part of {describe_match(_join_matches(matches))}"]
 
 

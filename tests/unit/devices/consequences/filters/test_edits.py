@@ -46,7 +46,7 @@ def test_one_edit_of_several_switches_is_told_once(pair):
     assert list(describe_list_edits(edits)) == [
         "DESKS on dist-1, dist-2 (Vlan10, inbound)",
         "  newly denied:   tcp 198.51.100.0/24 -> any but 192.0.2.0/24, port 23 (entry 45)",
-        "  never matches:  entry 50, because entries 20, 40 decide all of it",
+        "  never matches:  entry 50, because entry 40 denies all of it",
     ]
     assert encode_list_edit(edits[0])["uses"] == [
         {"device": device, "place": "Vlan10", "direction": "in"} for device in ("dist-1", "dist-2")

@@ -17,6 +17,7 @@ _INTERFACE_TYPES: Final = {
     "tunnels": "Tunnel",
 }
 _SERVICES: Final = (
+    ("NETCONF", ("system",), "netconf_access_list"),
     ("HTTP", ("system", "http"), "access_class"),
     ("HTTP", ("system", "http"), "access_class_ipv4"),
     ("NTP peers", ("ntp",), "access_group_peer_acl"),
