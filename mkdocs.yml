@@ -81,6 +81,8 @@ nav:
           - reference/previews.md
           - reference/consequences.md
           - reference/link-rules.md
+          - reference/access-lists.md
+          - reference/not-judged.md
           - reference/waves.md
           - reference/network-checks.md
           - reference/history.md

@@ -29,6 +29,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.consequences.link_rules import LINK_RULES
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import describe_command
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged_subjects import DEFINITIONS, SUBJECTS
 from gitops_ctl.devices.drivers.iosxr.config.profile import TABLES as XR_TABLES
 from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_own_leaves, list_unsupported
 from gitops_ctl.documents.nac.files import DirectoryFiles
@@ -243,6 +244,34 @@ def render_link_rules() -> str:
     return "\n".join((*lines, ""))
 
 
+def render_unjudged() -> str:
+    lines = [
+        "# What is not judged",
+        "",
+        "The preview of a change follows VLANs, routes and IPv4 access lists. If a change removes or replaces one of the",
+        "settings below, it gets one line:",
+        "",
+        "```text",
+        "unknown: core: not judged: BGP, the MST region",
+        "```",
+        "",
+        "That holds nothing: review that part yourself. A setting that is already the cause of another",
+        "[consequence](consequences.md) gets no such line. Descriptions, remarks and logging get none either.",
+        "",
+        "| Not judged | Example | Also if it is new |",
+        "|---|---|---|",
+        *(f"| {row.words} | `{row.example}` | {'yes' if row.restricts else ''} |" for row in SUBJECTS),
+        "",
+        "A new filter, password or `shutdown` on one of these counts as a replacement. A newly applied access list that the data",
+        "lacks is named too. So is any edit of one of these objects, while one of those keys of the data names it:",
+        "",
+        "| Object | Named by |",
+        "|---|---|",
+        *(f"| {row.noun} | {', '.join(f'`{key}`' for key in row.users.split())} |" for row in DEFINITIONS),
+    ]
+    return "\n".join((*lines, ""))
+
+
 _FAMILIES = {
     10: "Documents",
     11: "Commit verification and authorization",
@@ -311,6 +340,7 @@ def render_pages() -> dict[Path, str]:
         "iosxr-keys.md": render_iosxr_keys(),
         "template-functions.md": render_template_functions(),
         "link-rules.md": render_link_rules(),
+        "not-judged.md": render_unjudged(),
         "errors.md": render_errors(),
         "telemetry.md": render_telemetry(),
     }
