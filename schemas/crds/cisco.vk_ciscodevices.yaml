@@ -718,6 +718,13 @@ spec:
                               type: string
                               description: Port of a switch or router at the far end of the cable, as it announces it. By
                                 LLDP it is often abbreviated.
+                            capability:
+                              enum:
+                              - Router
+                              - Switch
+                              type: string
+                              description: '`Router` if a switch or router announces that it routes, and `Switch` if it announces
+                                only that it switches.'
                           required:
                           - identity
                           type: object
@@ -775,6 +782,13 @@ spec:
                               type: string
                               description: Port of a switch or router at the far end of the cable, as it announces it. By
                                 LLDP it is often abbreviated.
+                            capability:
+                              enum:
+                              - Router
+                              - Switch
+                              type: string
+                              description: '`Router` if a switch or router announces that it routes, and `Switch` if it announces
+                                only that it switches.'
                           required:
                           - identity
                           type: object
@@ -833,6 +847,13 @@ spec:
                               type: string
                               description: Port of a switch or router at the far end of the cable, as it announces it. By
                                 LLDP it is often abbreviated.
+                            capability:
+                              enum:
+                              - Router
+                              - Switch
+                              type: string
+                              description: '`Router` if a switch or router announces that it routes, and `Switch` if it announces
+                                only that it switches.'
                           required:
                           - identity
                           type: object
@@ -869,6 +890,42 @@ spec:
                         required:
                         - complete
                         type: object
+                      otherDownPorts:
+                        items:
+                          maxLength: 16384
+                          type: string
+                        maxItems: 256
+                        type: array
+                        description: The interfaces without a link for which `interfaces` has no room, as ranges such as `GigabitEthernet2/0/1-12`.
+                      learnedVlans:
+                        items:
+                          description: Ports on which the switch has learned addresses in the same VLANs. No address is stored.
+                          properties:
+                            vlans:
+                              description: The VLANs, such as `10,30-32`.
+                              maxLength: 16384
+                              minLength: 1
+                              type: string
+                            ports:
+                              description: The ports and port channels, as ranges such as `Gi1/0/1-12,14`.
+                              items:
+                                maxLength: 16384
+                                type: string
+                              maxItems: 256
+                              type: array
+                            lastSeen:
+                              description: Start of the hour in which they last had an address.
+                              format: date-time
+                              maxLength: 35
+                              pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                              type: string
+                          required:
+                          - vlans
+                          - lastSeen
+                          type: object
+                        maxItems: 1024
+                        type: array
+                        description: The VLANs that had hosts on each port in the last day, by the MAC address table.
                     required:
                     - workerPodUID
                     - collectionStartedAt
@@ -1026,6 +1083,13 @@ spec:
                               type: string
                               description: Port of a switch or router at the far end of the cable, as it announces it. By
                                 LLDP it is often abbreviated.
+                            capability:
+                              enum:
+                              - Router
+                              - Switch
+                              type: string
+                              description: '`Router` if a switch or router announces that it routes, and `Switch` if it announces
+                                only that it switches.'
                           required:
                           - identity
                           type: object
@@ -1083,6 +1147,13 @@ spec:
                               type: string
                               description: Port of a switch or router at the far end of the cable, as it announces it. By
                                 LLDP it is often abbreviated.
+                            capability:
+                              enum:
+                              - Router
+                              - Switch
+                              type: string
+                              description: '`Router` if a switch or router announces that it routes, and `Switch` if it announces
+                                only that it switches.'
                           required:
                           - identity
                           type: object
@@ -1141,6 +1212,13 @@ spec:
                               type: string
                               description: Port of a switch or router at the far end of the cable, as it announces it. By
                                 LLDP it is often abbreviated.
+                            capability:
+                              enum:
+                              - Router
+                              - Switch
+                              type: string
+                              description: '`Router` if a switch or router announces that it routes, and `Switch` if it announces
+                                only that it switches.'
                           required:
                           - identity
                           type: object
@@ -1177,6 +1255,42 @@ spec:
                         required:
                         - complete
                         type: object
+                      otherDownPorts:
+                        items:
+                          maxLength: 16384
+                          type: string
+                        maxItems: 256
+                        type: array
+                        description: The interfaces without a link for which `interfaces` has no room, as ranges such as `GigabitEthernet2/0/1-12`.
+                      learnedVlans:
+                        items:
+                          description: Ports on which the switch has learned addresses in the same VLANs. No address is stored.
+                          properties:
+                            vlans:
+                              description: The VLANs, such as `10,30-32`.
+                              maxLength: 16384
+                              minLength: 1
+                              type: string
+                            ports:
+                              description: The ports and port channels, as ranges such as `Gi1/0/1-12,14`.
+                              items:
+                                maxLength: 16384
+                                type: string
+                              maxItems: 256
+                              type: array
+                            lastSeen:
+                              description: Start of the hour in which they last had an address.
+                              format: date-time
+                              maxLength: 35
+                              pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                              type: string
+                          required:
+                          - vlans
+                          - lastSeen
+                          type: object
+                        maxItems: 1024
+                        type: array
+                        description: The VLANs that had hosts on each port in the last day, by the MAC address table.
                     required:
                     - workerPodUID
                     - collectionStartedAt

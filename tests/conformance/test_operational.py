@@ -30,6 +30,7 @@ READS = (
     partial(queries.read_flash_file, path="flash:image.bin"),
     queries.read_software_files,
     queries.read_connectivity,
+    queries.read_learned_vlans,
     queries.read_install_state,
     queries.read_install_history,
     queries.read_next_boot,
@@ -69,6 +70,7 @@ def walk_upgrade(layout):
     }
     device["files"] = {"image.bin": {"size": 1000, "header": {"version": NEW}, "modified": 0}}
     device["lldp"] = [core]
+    device["macTable"] = [{"vlan": 10, "port": "GigabitEthernet1/0/1", "type": kind} for kind in ("static", "dynamic")]
     device["cdp"] = [{**core, "serial": "FOC0001", "port": "TenGigabitEthernet1/0/1"}]
     device["apps"] = [{"name": "probe", "configured": True, "state": "RUNNING"}]
     device["interfaces"][0]["oper"] = "down"

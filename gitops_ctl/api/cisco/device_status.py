@@ -120,6 +120,22 @@ class NeighborSample(CiscoModel):
     """IP addresses that a switch or router announces."""
     remote_interface: Annotated[str, Field(max_length=256)] | None = None
     """Port of a switch or router at the far end of the cable, as it announces it. By LLDP it is often abbreviated."""
+    capability: Literal["Router", "Switch"] | None = None
+    """`Router` if a switch or router announces that it routes, and `Switch` if it announces only that it switches."""
+
+
+PortRanges = Annotated[tuple[Annotated[str, Field(max_length=16_384)], ...], Field(max_length=256)]
+
+
+class LearnedVlansSample(CiscoModel):
+    """Ports on which the switch has learned addresses in the same VLANs. No address is stored."""
+
+    vlans: Annotated[str, Field(min_length=1, max_length=16_384)]
+    """The VLANs, such as `10,30-32`."""
+    ports: PortRanges = ()
+    """The ports and port channels, as ranges such as `Gi1/0/1-12,14`."""
+    last_seen: Timestamp
+    """Start of the hour in which they last had an address."""
 
 
 class AddressingSample(CiscoModel):
@@ -165,6 +181,10 @@ class NetworkSample(CiscoModel):
     last_neighbors: Annotated[tuple[NeighborSample, ...], Field(max_length=64)] | None = None
     """If no neighbor could be read, those that were read last. They tell whose partner a device that is down is."""
     addressing: AddressingSample | None = None
+    other_down_ports: PortRanges | None = None
+    """The interfaces without a link for which `interfaces` has no room, as ranges such as `GigabitEthernet2/0/1-12`."""
+    learned_vlans: Annotated[tuple[LearnedVlansSample, ...], Field(max_length=1024)] | None = None
+    """The VLANs that had hosts on each port in the last day, by the MAC address table."""
 
     @rule(
         "self.complete || (has(self.unknownReason) && self.unknownReason != '')",

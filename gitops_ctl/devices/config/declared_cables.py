@@ -35,7 +35,13 @@ def list_declared_cables(graph: str, identities: Mapping[str, str]) -> list[Cabl
     except Refused:
         return []  # the rule of the ConfigMap reports it
     return [
-        Cable(identities[link.local], link.interface, identities.get(link.peer, link.peer), link.remote_interface)
+        Cable(
+            identities[link.local],
+            link.interface,
+            identities.get(link.peer, link.peer),
+            link.remote_interface,
+            is_gateway=link.is_gateway,
+        )
         for link in links
         if link.local in identities and not link.protocol
     ]

@@ -2,22 +2,27 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.switch import Switch
+from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
 from gitops_ctl.devices.model.interfaces import is_management_port, is_same_interface
 from gitops_ctl.devices.model.neighbors import (
     DISCOVERY_SOURCES,
     Announcement,
+    Capability,
     DeviceAliases,
     DeviceDirectory,
     NeighborRole,
     read_aliases,
 )
+from gitops_ctl.devices.model.port_lists import expand_port_ranges, read_learned_vlans
+
+_CAPABILITIES: Final = {item.value: item for item in Capability}
 
 
 class PortNeighbor(NamedTuple):
@@ -26,6 +31,7 @@ class PortNeighbor(NamedTuple):
     port: str
     announcement: Announcement
     far_port: str = ""
+    capability: Capability = Capability.UNKNOWN
 
 
 class DeviceSample(NamedTuple):
@@ -36,6 +42,7 @@ class DeviceSample(NamedTuple):
         neighbors: without phones.
         down: the ports that have no link.
         is_read: `neighbors` is complete and current. Otherwise it is empty, or from before the device went silent.
+        learned: the VLANs that had hosts on each port or port channel in the last day. A name may be short.
     """
 
     address: str = ""
@@ -43,6 +50,7 @@ class DeviceSample(NamedTuple):
     neighbors: tuple[PortNeighbor, ...] = ()
     down: frozenset[str] = frozenset()
     is_read: bool = False
+    learned: Mapping[str, VlanSet] = {}
 
 
 class Cable(NamedTuple):
@@ -51,6 +59,7 @@ class Cable(NamedTuple):
     Attributes:
         peer_port: empty if it is not known.
         is_up: False if only a device that has gone silent had it, so that nothing may rely on it.
+        is_gateway: it is declared to lead to a router or a firewall.
     """
 
     device: str
@@ -58,42 +67,55 @@ class Cable(NamedTuple):
     peer: str
     peer_port: str = ""
     is_up: bool = True
+    is_gateway: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class NetworkCabling:
-    """The cables of a network, each once, and what else the samples say of each device's ports."""
+    """The cables of a network, each once, and what else the samples say of each device's ports.
+
+    Attributes:
+        capabilities: of the devices that announce one. A declared gateway is a router, whatever it announces.
+    """
 
     cables: Sequence[Cable] = ()
     samples: Mapping[str, DeviceSample] = field(default_factory=dict)
+    capabilities: Mapping[str, Capability] = field(default_factory=dict)
 
 
 def read_sample(device: JsonObject) -> DeviceSample:
     """Return the sample of a live CiscoDevice."""
     sample = get_object(device, "status", "healthObservation", "network")
     neighbors = [
-        PortNeighbor(get_str(item, "interface"), _read_announcement(item), get_str(item, "remoteInterface"))
+        _read_neighbor(item)
         for name in ("neighbors", "otherHosts", "lastNeighbors")
         for item in get_objects(sample, name)
         if item.get("source") in DISCOVERY_SOURCES and item.get("role") != NeighborRole.PHONE
     ]
+    down = [get_str(item, "name") for item in get_objects(sample, "interfaces") if not item.get("operUp")]
+    down += expand_port_ranges(get_strings(sample, "otherDownPorts"))
     return DeviceSample(
         address=get_str(device, "spec", "address"),
         aliases=read_aliases(device),
         neighbors=tuple(neighbors),
-        down=frozenset(get_str(item, "name") for item in get_objects(sample, "interfaces") if not item.get("operUp")),
+        down=frozenset(down),
         is_read=get_bool(sample, "complete"),
+        learned={port: build_vlan_set(vlans) for port, vlans in read_learned_vlans(sample).items()},
     )
 
 
-def _read_announcement(item: JsonObject) -> Announcement:
+def _read_neighbor(item: JsonObject) -> PortNeighbor:
     role = NeighborRole.HOST if item.get("role") else NeighborRole.NETWORK
-    return Announcement(get_str(item, "id"), role, get_str(item, "serial"), tuple(get_strings(item, "addresses")))
+    announcement = Announcement(
+        get_str(item, "id"), role, get_str(item, "serial"), tuple(get_strings(item, "addresses"))
+    )
+    capability = _CAPABILITIES.get(get_str(item, "capability"), Capability.UNKNOWN)
+    return PortNeighbor(get_str(item, "interface"), announcement, get_str(item, "remoteInterface"), capability)
 
 
 def build_network_cabling(samples: Mapping[str, DeviceSample], declared: Iterable[Cable] = ()) -> NetworkCabling:
     """Return the cables between the devices of one namespace. A `declared` one counts where no sample shows another."""
-    seen = _list_sightings(samples)
+    seen, capabilities = _list_sightings(samples)
     cables: list[Cable] = []
     for (device, peer), own in sorted(seen.items()):
         # Both ends usually see a cable. It is listed for the one whose name comes first.
@@ -101,21 +123,32 @@ def build_network_cabling(samples: Mapping[str, DeviceSample], declared: Iterabl
             joined = _join_sightings(own, seen.get((peer, device), []))
             cables += (cable._replace(is_up=_is_up(cable, samples)) for cable in joined)
 
-    taken: dict[str, list[str]] = defaultdict(list)
+    taken: dict[str, dict[str, str]] = defaultdict(dict)
     for cable in cables:
-        taken[cable.device].append(cable.port)
-        taken[cable.peer].append(cable.peer_port)
+        _note_peers(taken, cable)
     for cable in declared:
-        ends = ((cable.device, cable.port), (cable.peer, cable.peer_port))
-        if not any(port and is_same_interface(port, other) for device, port in ends for other in taken[device]):
+        announced = _find_peer(taken[cable.device], cable.port)
+        if announced is None and _find_peer(taken[cable.peer], cable.peer_port) is None:
             cables.append(cable)
-            for device, port in ends:
-                taken[device].append(port)
-    return NetworkCabling(cables, samples)
+            _note_peers(taken, cable)
+        # The gateway may announce another name than the declared one.
+        if cable.is_gateway:
+            capabilities[announced or cable.peer] = Capability.ROUTER
+    return NetworkCabling(cables, samples, capabilities)
+
+
+def _note_peers(peers: Mapping[str, dict[str, str]], cable: Cable) -> None:
+    peers[cable.device][cable.port] = cable.peer
+    peers[cable.peer][cable.peer_port] = cable.device
+
+
+def _find_peer(peers: Mapping[str, str], port: str) -> str | None:
+    """Return the device on a port, whose name may be abbreviated. `peers` has the cabled ports of its switch."""
+    return next((peer for other, peer in peers.items() if port and is_same_interface(port, other)), None)
 
 
 def select_in_band(cabling: NetworkCabling, switches: Mapping[str, Switch]) -> NetworkCabling:
-    """Return the cabling without the cables of management ports, which carry no VLAN."""
+    """Return the cabling without the cables of management ports, which carry no VLAN, and those of hosts' ports."""
 
     def is_out_of_band(device: str, port: str) -> bool:
         if device in switches:
@@ -127,16 +160,35 @@ def select_in_band(cabling: NetworkCabling, switches: Mapping[str, Switch]) -> N
         cable
         for cable in cabling.cables
         if not is_out_of_band(cable.device, cable.port) and not is_out_of_band(cable.peer, cable.peer_port)
+        if not _leads_to_host(cable, cabling, switches)
     ]
-    return NetworkCabling(cables, cabling.samples)
+    return replace(cabling, cables=cables)
 
 
-def _list_sightings(samples: Mapping[str, DeviceSample]) -> dict[tuple[str, str], list[Cable]]:
-    """Return the cables that each device sees, by its name and that of its neighbor."""
+def _leads_to_host(cable: Cable, cabling: NetworkCabling, switches: Mapping[str, Switch]) -> bool:
+    """An access port with PortFast is a host's, unless its neighbor is managed, a router or a declared gateway.
+
+    A table of cables lists phones and servers without saying what they are, and a desk may have a small switch.
+    """
+    is_managed = cable.peer in switches or cable.peer in cabling.samples
+    if is_managed or cable.device not in switches or cabling.capabilities.get(cable.peer) is Capability.ROUTER:
+        return False
+    found = switches[cable.device].find_port(cable.port)
+    if found is None:
+        return False
+    port = found[1].settings
+    return port.is_edge and port.is_configured and port.mode not in ("trunk", "routed")
+
+
+def _list_sightings(
+    samples: Mapping[str, DeviceSample],
+) -> tuple[dict[tuple[str, str], list[Cable]], dict[str, Capability]]:
+    """Return the cables that each device sees, by its name and that of its neighbor, and what those announce."""
+    capabilities: dict[str, Capability] = {}
     find = cache(DeviceDirectory((name, sample.aliases) for name, sample in samples.items()).find)
     sightings: dict[tuple[str, str], dict[str, Cable]] = defaultdict(dict)
     for device, sample in samples.items():
-        for port, announcement, far_port in sample.neighbors:
+        for port, announcement, far_port, capability in sample.neighbors:
             managed = find(announcement)
             if announcement.is_host and not managed:
                 continue
@@ -144,7 +196,10 @@ def _list_sightings(samples: Mapping[str, DeviceSample]) -> dict[tuple[str, str]
             peer = min(managed) if len(managed) == 1 else announcement.object_name
             if peer and peer != device:
                 sightings[device, peer].setdefault(port, Cable(device, port, peer, far_port))
-    return {ends: sorted(by_port.values()) for ends, by_port in sightings.items()}
+            # Router counts if either protocol announces it.
+            if capability and capabilities.get(peer) is not Capability.ROUTER:
+                capabilities[peer] = Capability(capability)
+    return {ends: sorted(by_port.values()) for ends, by_port in sightings.items()}, capabilities
 
 
 def _join_sightings(own: list[Cable], theirs: list[Cable]) -> Iterator[Cable]:

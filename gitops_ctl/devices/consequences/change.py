@@ -24,11 +24,15 @@ class NetworkChange:
 
     Attributes:
         edited: the switches whose data changes.
+        declared: the switches as Git declares them, if the change has only some of the writes that are due.
     """
 
-    def __init__(self, before: Network, edited: Mapping[str, Switch]) -> None:
+    def __init__(
+        self, before: Network, edited: Mapping[str, Switch], declared: Mapping[str, Switch] | None = None
+    ) -> None:
         self.before = before
         self.edited = edited
+        self.declared = declared or {}
         changed = {name: _carry_over(before.switches[name], switch) for name, switch in edited.items()}
         self._deleted_by_vtp = self._spread_deletions(changed)
         self.after = Network({**before.switches, **changed}, before.cabling, like=before)

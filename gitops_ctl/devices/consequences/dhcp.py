@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from gitops_ctl.devices.consequences.flood import Reach
 from gitops_ctl.devices.consequences.flow import Flow
 from gitops_ctl.devices.consequences.gateways import collect_vlans
-from gitops_ctl.devices.consequences.hosts import group_desks
+from gitops_ctl.devices.consequences.host_ports import group_hosts
 from gitops_ctl.devices.consequences.links import Block, Traffic
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.network import Network
@@ -17,7 +17,7 @@ from gitops_ctl.devices.consequences.vlans import VlanSet, has_vlan, unite
 
 
 def list_dhcp_losses(paths: VlanPaths) -> Iterator[Consequence]:
-    """Yield the desks that lose DHCP. That is certain only if it came from their gateway or their way out."""
+    """Yield the hosts that lose DHCP. That is certain only if it came from their gateway or their way out."""
     change = paths.change
     served = _follow_known_servers(paths)
     guessed = _follow(paths, paths.sources_before, paths.sources_after, {}) if change.after.has_guards else served
@@ -29,7 +29,7 @@ def list_dhcp_losses(paths: VlanPaths) -> Iterator[Consequence]:
         doubtful = guessed.select_lost(device) & working & ~served.before.get(device)
         if not certain | doubtful:
             continue
-        for vlan, ports in group_desks(change, device, certain | doubtful).items():
+        for vlan, ports in group_hosts(change, device, certain | doubtful, paths.select_served(device)).items():
             found = Consequence(Level.OUTAGE, Effect.DHCP_LOST, device, 1 << vlan, ports)
             if has_vlan(certain, vlan):
                 yield found._replace(causes=served.explain(device, found.vlans))
@@ -79,7 +79,7 @@ def _follow(
 
 
 def _check_option_82(paths: VlanPaths, device: str, served: VlanSet) -> Iterator[Consequence]:
-    """Yield the desks whose requests newly get option 82. The relay and the server of IOS drop those by default.
+    """Yield the hosts whose requests newly get option 82. The relay and the server of IOS drop those by default.
 
     It is a risk, because `ip dhcp relay information trusted` on the gateway's interface has no key in the data.
     """
@@ -97,6 +97,6 @@ def _check_option_82(paths: VlanPaths, device: str, served: VlanSet) -> Iterator
         if not change.after.switches[gateway.device].dhcp.accepts_option_82
     )
     doubt = "the gateway drops such requests, unless it has `ip dhcp relay information trusted`"
-    for vlan, ports in group_desks(change, device, marked & refusing).items():
+    for vlan, ports in group_hosts(change, device, marked & refusing, served).items():
         causes = (Cause(Fault.OPTION_82, device),)
         yield Consequence(Level.RISK, Effect.DHCP_LOST, device, 1 << vlan, ports, causes, doubt=doubt)

@@ -1,12 +1,13 @@
 """Finds the ports whose hosts lose their gateway, stop forwarding, or move to a VLAN that leads nowhere."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from functools import cached_property
 
-from gitops_ctl.devices.consequences.change import NetworkChange, select_deleted
+from gitops_ctl.devices.consequences.change import select_deleted
 from gitops_ctl.devices.consequences.flood import Reach
-from gitops_ctl.devices.consequences.gateways import collect_vlans
+from gitops_ctl.devices.consequences.gateways import collect_vlans, list_routed_interfaces
+from gitops_ctl.devices.consequences.host_ports import group_hosts, list_host_ports
 from gitops_ctl.devices.consequences.links import Block, Traffic
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.network import Network
@@ -15,17 +16,6 @@ from gitops_ctl.devices.consequences.possible_paths import collect_exits, merge_
 from gitops_ctl.devices.consequences.protocols import VTP_MEMBERS
 from gitops_ctl.devices.consequences.switch import Port, Switch
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, has_vlan, list_vlans, unite
-
-
-def group_desks(change: NetworkChange, device: str, vlans: VlanSet) -> Mapping[int, tuple[str, ...]]:
-    """Return for each of these VLANs the configured ports of a switch that are in it before and after the change."""
-    before = dict(change.before.list_desks(device))
-    desks: dict[int, list[str]] = defaultdict(list)
-    for name, port in change.after.list_desks(device):
-        if name in before and before[name].is_configured:
-            for vlan in list_vlans(port.host_vlans & before[name].host_vlans & vlans):
-                desks[vlan].append(name)
-    return {vlan: tuple(names) for vlan, names in sorted(desks.items())}
 
 
 def list_possible_users(network: Network, device: str) -> Iterator[tuple[str, VlanSet]]:
@@ -60,11 +50,11 @@ class HostJudge:
         yield from self._judge_vtp_deletions()
 
     def _judge_harmed(self, device: str, harmed: VlanSet) -> Iterator[Consequence]:
-        desks = group_desks(self._change, device, harmed)
-        for vlan, ports in desks.items():
+        hosts = group_hosts(self._change, device, harmed, self._paths.select_served(device))
+        for vlan, ports in hosts.items():
             yield self._soften_if_unlisted(self._paths.judge(device, vlan)._replace(ports=ports), vlan)
 
-        rest = harmed & ~unite(1 << vlan for vlan in desks) & self._change.before.named_vlans
+        rest = harmed & ~unite(1 << vlan for vlan in hosts) & self._change.before.named_vlans
         stopped = ~self._change.after.forwarded[device]
         yield from self._judge_possible_users(device, rest & (self._paths.select_served(device) | stopped))
 
@@ -93,17 +83,17 @@ class HostJudge:
                 yield Consequence(Level.RISK, Effect.POSSIBLE_USERS_CUT, device, used, ports, causes)
 
     def _judge_blocked_ports(self, device: str, harmed: VlanSet) -> Iterator[Consequence]:
-        """Yield the desks whose own port newly drops their traffic."""
+        """Yield the hosts whose own port newly drops their traffic."""
         old_switch = self._change.before.switches[device]
         new_switch = self._change.after.switches[device]
-        before = dict(self._change.before.list_desks(device))
+        if not new_switch.dhcp.inspected and not any(group.settings.closed_list for group in new_switch.groups):
+            return
+
         blocked: dict[int, dict[str, Cause]] = defaultdict(dict)
-        for name, port in self._change.after.list_desks(device):
-            if (old := before.get(name)) is None or not old.is_configured:
-                continue
-            working = old.host_vlans & ~unite(vlans for vlans, _ in _list_port_blocks(device, old_switch, name, old))
-            for vlans, cause in _list_port_blocks(device, new_switch, name, port):
-                for vlan in list_vlans(vlans & port.host_vlans & working & ~harmed):
+        for name, old, new, used in list_host_ports(self._change, device, self._paths.select_served(device)):
+            working = used & ~unite(vlans for vlans, _ in _list_port_blocks(device, old_switch, name, old))
+            for vlans, cause in _list_port_blocks(device, new_switch, name, new):
+                for vlan in list_vlans(vlans & working & ~harmed):
                     blocked[vlan].setdefault(name, cause)
 
         for vlan, causes in sorted(blocked.items()):
@@ -116,7 +106,7 @@ class HostJudge:
     def _has_radius(self, found: Consequence) -> bool:
         """Return True if all ports of a consequence have 802.1X or MAB."""
         desks = dict(self._change.after.list_desks(found.device))
-        return all(desks[name].authenticates for name in found.ports)
+        return all(name in desks and desks[name].authenticates for name in found.ports)
 
     def _judge_moves(self, device: str) -> Iterator[Consequence]:
         """Yield the desks that get a VLAN in which they reach no gateway."""
@@ -138,14 +128,28 @@ class HostJudge:
                 yield self._soften_if_parked(found._replace(ports=tuple(ports), causes=causes))
 
     def _soften_if_parked(self, found: Consequence) -> Consequence:
-        """Make a move a risk if it may be meant: ports wait in a VLAN without a gateway for a host, or for its login."""
+        """Make a move a risk if it may be meant: a VLAN without a gateway isolates hosts, or ports wait in it."""
         if found.level is not Level.OUTAGE or found.vlans & self._routed_vlans:
             return found
         if self._has_radius(found):
             return found._replace(level=Level.RISK, doubt="RADIUS may assign another VLAN")
         if self._change.before.get_sample(found.device).down.issuperset(found.ports):
             return found._replace(level=Level.RISK, doubt="nothing is connected there now")
+        if found.vlan and self._is_isolated(found.device, found.vlan):
+            return found._replace(level=Level.RISK, doubt="it may be meant to have none, as a quarantine is")
         return found
+
+    def _is_isolated(self, device: str, vlan: int) -> bool:
+        """Return True for a VLAN that someone has named, and that has no gateway anywhere. A mistyped one has no name."""
+        is_named = self._change.get_vlan_name(device, vlan) not in ("", f"VLAN{vlan:04}")
+        return is_named and not has_vlan(self._outbound_vlans, vlan)
+
+    @cached_property
+    def _outbound_vlans(self) -> VlanSet:
+        """The VLANs that have a way out now, or get one. A gateway whose write still waits shows that one is meant."""
+        change = self._change
+        final = Network({**change.after.switches, **change.declared}, change.after.cabling, like=change.after)
+        return unite(map(_select_outbound, (change.before, change.after, final)))
 
     def _judge_move(self, device: str, vlan: int, *, was_served: bool) -> Consequence | None:
         """Judge a VLAN that ports move to. `was_served` says that they had a gateway until now."""
@@ -212,10 +216,25 @@ class HostJudge:
             if switch is None or switch.vlans.vtp_mode not in VTP_MEMBERS:
                 continue
             learned = vlans & ~switch.vlans.listed & ~switch.vlans.stopped & ~self._paths.select_harmed(device)
-            for vlan, ports in group_desks(self._change, device, learned).items():
+            for vlan, ports in group_hosts(self._change, device, learned, self._paths.select_served(device)).items():
                 causes = (Cause(Fault.VLAN_DELETED_BY_VTP, reach.find_source(device, vlan)),)
                 doubt = "the data does not show whether they are in one VTP domain"
                 yield Consequence(Level.RISK, Effect.FORWARDING_STOPS, device, 1 << vlan, ports, causes, doubt=doubt)
+
+
+def _select_outbound(network: Network) -> VlanSet:
+    """Return the VLANs that have a gateway in the data, even one that is shut down, or a port towards a router."""
+    vlans = unite(1 << item.vlan for item in list_routed_interfaces(network))
+    for switch in network.switches.values():
+        default = switch.routing.default_gateway
+        for item in switch.interfaces:
+            if item.ipv4 and (switch.routes or (default and item.has_subnet_of(default))):
+                vlans |= 1 << item.vlan
+
+    # A neighbor that does not say what it is may be a firewall.
+    for exits in collect_exits(network):
+        vlans |= unite(own for node, own in exits.items() if node not in network.plain_switches)
+    return vlans
 
 
 def _list_port_blocks(device: str, switch: Switch, name: str, port: Port) -> Iterator[Block]:

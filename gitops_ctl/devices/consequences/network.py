@@ -1,18 +1,19 @@
 """One state of the network: the switches, what each cable carries, and what is on the other ports."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from functools import cached_property
 from typing import Final
 
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling
-from gitops_ctl.devices.consequences.flood import Graph, Hop
+from gitops_ctl.devices.consequences.flood import Graph, Hop, Reach
 from gitops_ctl.devices.consequences.link_builder import build_link
 from gitops_ctl.devices.consequences.link_rules import MIN_LINKS
 from gitops_ctl.devices.consequences.links import End, Link, Traffic
 from gitops_ctl.devices.consequences.spanning_tree import RootElection
 from gitops_ctl.devices.consequences.switch import Port, Switch
-from gitops_ctl.devices.consequences.vlans import VlanSet, unite
+from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, unite
+from gitops_ctl.devices.model.neighbors import Capability
 
 _NO_SAMPLE: Final = DeviceSample()
 
@@ -29,6 +30,7 @@ class Network:
         """Build the state. What it has in common with `like`, a state with the same cabling, is not computed again."""
         self.switches = switches
         self.cabling = cabling
+        self._like = like
         self.forwarded = {name: switch.forwarded_vlans for name, switch in switches.items()}
 
         same = {name for name, switch in switches.items() if like and like.switches.get(name) is switch}
@@ -57,6 +59,31 @@ class Network:
             for end, far in link.directions:
                 ends[end.device][end.port or f"to {far.device} {far.port}"] = (end, far, link)
         return ends
+
+    @cached_property
+    def routers(self) -> Set[str]:
+        """The devices that are not managed, and announce Router or are a declared gateway."""
+        return self._select_unmanaged(Capability.ROUTER)
+
+    @cached_property
+    def plain_switches(self) -> Set[str]:
+        """The devices that are not managed, and announce Switch without Router."""
+        return self._select_unmanaged(Capability.SWITCH)
+
+    def _select_unmanaged(self, capability: Capability) -> set[str]:
+        return {name for name, own in self.cabling.capabilities.items() if own is capability} - self.switches.keys()
+
+    @cached_property
+    def dead_ends(self) -> Mapping[str, VlanSet]:
+        """For each of `plain_switches`, the VLANs in which it is no way out, because they reach a router.
+
+        It does not become one when a change cuts the router off.
+        """
+        if not self.routers or not self.plain_switches:
+            return {}
+        reach = Reach(self.get_graph(Traffic.FRAMES), dict.fromkeys(self.routers, ALL_VLANS))
+        earlier = self._like.dead_ends if self._like else {}
+        return {name: reach.get(name) | earlier.get(name, 0) for name in self.plain_switches}
 
     @cached_property
     def has_guards(self) -> bool:

@@ -37,14 +37,14 @@ def merge_sources(*sources: Mapping[str, VlanSet]) -> dict[str, VlanSet]:
 
 
 def collect_exits(network: Network) -> tuple[dict[str, VlanSet], dict[str, VlanSet]]:
-    """Return the VLANs that reach each switch or router which is not managed: first from others, then from closets."""
+    """Return the VLANs for which each device that is not managed is a way out: from others, then from closets."""
     from_others: dict[str, VlanSet] = defaultdict(int)
     from_closets: dict[str, VlanSet] = defaultdict(int)
     for link in network.links:
         for end, far in link.directions:
             if far.switch is None and end.switch is not None and end.settings.mode != "routed":
                 exits = from_closets if network.is_closet(end.device) else from_others
-                exits[far.node] |= link.vlans
+                exits[far.node] |= link.vlans & ~network.dead_ends.get(far.node, 0)
     return from_others, from_closets
 
 

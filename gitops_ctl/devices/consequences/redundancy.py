@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from gitops_ctl.devices.consequences.change import NetworkChange, select_causes
 from gitops_ctl.devices.consequences.flood import Reach
 from gitops_ctl.devices.consequences.gateways import Gateway
-from gitops_ctl.devices.consequences.hosts import group_desks
+from gitops_ctl.devices.consequences.host_ports import group_hosts
 from gitops_ctl.devices.consequences.links import Block, End, Link, Traffic
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.paths import VlanPaths
@@ -67,7 +67,7 @@ def list_lost_gateways(paths: VlanPaths) -> Iterator[Consequence]:
                 continue
             kept = vlans & paths.flow.after.get(device) & ~paths.select_harmed(device)
             found = Consequence(Level.RISK, Effect.REDUNDANT_GATEWAY_LOST, device)
-            for vlan, ports in group_desks(change, device, kept).items():
+            for vlan, ports in group_hosts(change, device, kept, paths.select_served(device)).items():
                 causes = select_causes(blocks, 1 << vlan)
                 # An inbound list does not stop the hellos of HSRP or VRRP, so the other gateway does not take over.
                 is_filtered = any(cause.fault is Fault.CLOSED_LIST for cause in causes)
@@ -113,7 +113,7 @@ def _doubt_gateway(paths: VlanPaths, gateway: Gateway, causes: tuple[Cause, ...]
     reach = Reach(change.after.get_graph(), {gateway.node: 1 << gateway.vlan})
     for device in (node for node in reach.vlans if node in change.after.switches):
         kept = 1 << gateway.vlan & ~paths.select_harmed(device)
-        for ports in group_desks(change, device, kept).values():
+        for ports in group_hosts(change, device, kept, paths.select_served(device)).values():
             yield Consequence(Level.RISK, Effect.GATEWAY_LOST, device, kept, ports, causes, lost, doubt)
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.devices.consequences.change import NetworkChange
-from gitops_ctl.devices.consequences.hosts import group_desks
+from gitops_ctl.devices.consequences.host_ports import group_hosts
 from gitops_ctl.devices.consequences.link_builder import list_own_faults
 from gitops_ctl.devices.consequences.link_rules import ROOT_GUARD
 from gitops_ctl.devices.consequences.links import End
@@ -153,6 +153,6 @@ def list_retagged_exits(paths: VlanPaths) -> Iterator[Consequence]:
             vlans = build_vlan_set(untagged) & paths.anchors.exits.get(far.node, 0)
             for device in change.before.switches if vlans else ():
                 kept = vlans & paths.flow.after.get(device) & ~paths.select_harmed(device)
-                for vlan, ports in group_desks(change, device, kept).items():
+                for vlan, ports in group_hosts(change, device, kept, paths.select_served(device)).items():
                     if paths.flow.before.find_source(device, vlan) == far.node:
                         yield found._replace(device=device, vlans=1 << vlan, ports=ports)

@@ -44,3 +44,9 @@ def format_vlan_set(vlans: VlanSet) -> str:
         separator = "," if last == first + 1 else "-"
         runs.append(str(first) if first == last else f"{first}{separator}{last}")
     return ",".join(runs) or "none"
+
+
+def select_single(vlans: VlanSet) -> VlanSet:
+    """Return the VLANs that IOS lists one by one. It writes three or more in a row as a range, however they were typed."""
+    middles = vlans & (vlans << 1) & (vlans >> 1)
+    return vlans & ~(middles | middles << 1 | middles >> 1)

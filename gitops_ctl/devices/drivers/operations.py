@@ -27,6 +27,7 @@ from gitops_ctl.devices.access.preflight import PreflightCheck
 from gitops_ctl.devices.access.shell import DeviceShell
 from gitops_ctl.devices.apps.model import AppInventory, AppSpec, AppStep, AppWorkload
 from gitops_ctl.devices.drivers.registry import DriverCapability, load_capability, supports
+from gitops_ctl.devices.model.port_lists import LearnedVlans
 
 T = TypeVar("T")
 
@@ -50,6 +51,13 @@ class AddressingReader(Protocol):
     """An optional part of a `StateReader`. Without it, the waves do not know the device's HSRP and VRRP addresses."""
 
     async def read_addressing(self, session: NetconfSession) -> DeviceReading[Addressing]: ...
+
+
+@runtime_checkable
+class MacTableReader(Protocol):
+    """An optional part of a `StateReader`. Without it, only the configuration tells which VLANs have hosts."""
+
+    async def read_learned_vlans(self, session: NetconfSession) -> DeviceReading[LearnedVlans]: ...
 
 
 class InstallReader(StateReader, Protocol):

@@ -1,10 +1,10 @@
 """Parses the declared network topology, `graph.json` of the policy ConfigMap: links and the names of neighbors.
 
-The format is that of cisco-virtual-kubelet. The graph is part of no hash.
+The format is that of cisco-virtual-kubelet, with our own key `gateway`. The graph is part of no hash.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -41,6 +41,7 @@ class DeclaredLink:
 
     Attributes:
         protocol, domain: of a session, and its VRF at `local`. Both are empty for a cable.
+        is_gateway: the peer routes for the VLANs on this cable, as a firewall does.
     """
 
     local: str
@@ -49,6 +50,7 @@ class DeclaredLink:
     remote_interface: str
     protocol: str = ""
     domain: str = ""
+    is_gateway: bool = field(default=False, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +101,10 @@ def _read_graph(reader: StrictReader) -> DeclaredGraph:
             raise MalformedError(f"/declaredLinks/{index}", "the link is declared twice")
         links[key] = None
     reader.end()
-    return DeclaredGraph(mappings, tuple(dict.fromkeys(link for link, _ in links)))
+
+    # A cable may be declared for both CDP and LLDP. Either entry can name the gateway.
+    gateways = {link: link for link, _ in links if link.is_gateway}
+    return DeclaredGraph(mappings, tuple(dict.fromkeys(gateways.get(link, link) for link, _ in links)))
 
 
 def _read_mapping(entry: JsonValue, pointer: str) -> PeerMapping:
@@ -125,7 +130,9 @@ def _read_link(entry: JsonValue, pointer: str) -> tuple[DeclaredLink, str]:
         )
         link = DeclaredLink(local, "" if source == "bgp" else near, peer, far, source, domain)
     else:
-        link = DeclaredLink(local, _read_text(reader, "interface"), peer, _read_text(reader, "remoteInterface"))
+        near = _read_text(reader, "interface")
+        far = _read_text(reader, "remoteInterface")
+        link = DeclaredLink(local, near, peer, far, is_gateway=reader.read_bool("gateway", default=False))
     reader.end()
     return link, source
 

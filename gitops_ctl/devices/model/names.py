@@ -244,6 +244,8 @@ SAMPLE_FIELDS: Final = (
     "lastNeighbors",
     "addressing",
 )  # hash input, in this order
+UNHASHED_SAMPLE_FIELDS: Final = ("otherDownPorts", "learnedVlans")
+"""No gate reads these, and without them a worker or a manager up to 0.5.0 gets the same hash."""
 SAMPLE_INTERFACE_FIELDS: Final = (
     "name",
     "operUp",
@@ -263,7 +265,7 @@ SAMPLE_NEIGHBOR_FIELDS: Final = (
     "role",
     "serial",
     "addresses",
-)  # hash input, in this order. No gate reads `remoteInterface`, and without it earlier releases get the same hash.
+)  # hash input, in this order. No gate reads `remoteInterface` or `capability`, so they are left out too.
 SAMPLE_ADDRESSING_FIELDS: Final = ("complete", "hostname", "addresses", "gateways")  # hash input, in this order
 ACTIVATION_PROTOCOL: Final = "activation-approval-v1"
 ACTIVATION_FIELDS: Final = (

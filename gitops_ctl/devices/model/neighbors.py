@@ -32,6 +32,14 @@ class NeighborRole(StrEnum):
     PHONE = "Phone"
 
 
+class Capability(StrEnum):
+    """Whether a neighbor that is no host says that it routes. `SWITCH` announces Switch without Router."""
+
+    UNKNOWN = ""
+    ROUTER = "Router"
+    SWITCH = "Switch"
+
+
 class Announcement(NamedTuple):
     """What a neighbor says about itself by CDP or LLDP."""
 

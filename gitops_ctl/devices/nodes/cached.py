@@ -21,6 +21,7 @@ from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.model.lease import get_holder
+from gitops_ctl.devices.model.port_lists import read_learned_vlans
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 from gitops_ctl.kube.runtime.cache import Cache
@@ -33,7 +34,7 @@ _RAW_DEFLATE: Final = -zlib.MAX_WBITS
 """Without a header, whose checksums of the dictionary and the text take as long as decompressing."""
 _MEMORY_LEVEL: Final = 5
 """Each object gets a new compressor. The default level would allocate and clear eight times the tables for it."""
-_NEIGHBOR_FIELDS: Final = ("complete", "neighbors", "otherHosts", "addressing")
+_NEIGHBOR_FIELDS: Final = ("complete", "neighbors", "otherHosts", "addressing", "otherDownPorts")
 _TIMESTAMP_LENGTH: Final = len("2026-01-01T00:00:00Z")
 
 
@@ -74,7 +75,9 @@ _pack_lease = _Packer()
 
 def _fingerprint_neighbors(sample: JsonObject) -> int:
     down = [item.get("name") for item in get_objects(sample, "interfaces") if not item.get("operUp")]
-    return _fingerprint([down, *(sample.get(name) for name in _NEIGHBOR_FIELDS)])
+    # Without the times, which move on while nothing changes.
+    learned: JsonObject = {port: sorted(vlans) for port, vlans in read_learned_vlans(sample).items()}
+    return _fingerprint([down, learned, *(sample.get(name) for name in _NEIGHBOR_FIELDS)])
 
 
 def _fingerprint(value: JsonValue) -> int:
@@ -89,7 +92,7 @@ class CachedDevice(NamedTuple):
         trigger_key: fingerprint of everything but our own evidence. If it is unchanged, no reconcile is needed.
         structure_key: the same without the worker's network sample.
         spec_key: fingerprint of the spec.
-        neighbors_key: fingerprint of the neighbors, addresses and down ports in the sample, and of whether it is complete.
+        neighbors_key: fingerprint of the neighbors, addresses, hosts and down ports in the sample, and whether it is complete.
         claim: its claim to a chassis and Node.
         has_finalizer: it has our finalizer.
         is_deleted: it only waits for its finalizers.

@@ -4,14 +4,14 @@ A BGP session is established only while both configurations agree, and follows a
 ignored. Between switches, `iosxe.peering` adds HSRP, VRRP and EIGRP.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from ipaddress import IPv4Interface
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from lxml import etree
 
-from gitops_ctl.devices.model.neighbors import NeighborRole
+from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.configuration import find_all, get_text, index_interfaces, list_inherited
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
@@ -20,17 +20,23 @@ from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
 Device: TypeAlias = SimulatedSwitch | SimulatedRouter
 _HOLD_S: Final = 180
 _ANNOUNCED_ROLES: Final[dict[str, dict[str, Any]]] = {
-    NeighborRole.NETWORK: {"capability": "Router Switch IGMP", "roles": ("bridge", "router")},
     NeighborRole.HOST: {"capability": "Host", "roles": ("station",)},
     NeighborRole.PHONE: {"capability": "Host Phone", "roles": ("bridge", "telephone")},
 }
 """The keys of a neighbor's record that tell its role, by CDP and by LLDP."""
+_ANNOUNCED_CAPABILITIES: Final[dict[str, dict[str, Any]]] = {
+    Capability.ROUTER: {"capability": "Router Switch IGMP", "roles": ("bridge", "router")},
+    Capability.SWITCH: {"capability": "Switch IGMP", "roles": ("bridge",)},
+    Capability.UNKNOWN: {"capability": "IGMP", "roles": ()},
+}
+"""The same for a neighbor that is no host."""
 
 
 class OutsideNeighbor(NamedTuple):
     """A device on a port of a simulated switch that is not simulated itself, such as a firewall or a phone.
 
-    `role` is a value of `NeighborRole`. `protocol` is `cdp` or `lldp`; a switch that runs only the other one uses that.
+    `role` is a value of `NeighborRole`, and `capability` one of `Capability`. `protocol` is `cdp` or `lldp`; a switch
+    that runs only the other one uses that.
     """
 
     port: str
@@ -39,6 +45,7 @@ class OutsideNeighbor(NamedTuple):
     role: str
     protocol: str
     addresses: Sequence[str] = ()
+    capability: str = ""
 
 
 class _Neighbor(NamedTuple):
@@ -88,6 +95,12 @@ def connect_devices(device: Device, port: str, other: Device, other_port: str, *
 def connect_outside(switch: SimulatedSwitch, neighbor: OutsideNeighbor) -> None:
     """Have a switch report a neighbor that is not simulated, while its port is up."""
     _ensure_cables(switch, has_cdp=True).outside.append(neighbor)
+
+
+def learn_hosts(switch: SimulatedSwitch, port: str, vlans: Iterable[int]) -> None:
+    """Give a switch a host in each of these VLANs on a port or port channel. Its address never ages out."""
+    table = switch.operational.setdefault("macTable", [])
+    table += ({"vlan": vlan, "port": port, "type": "dynamic"} for vlan in vlans)
 
 
 def _ensure_cables(device: Device, *, has_cdp: bool) -> "_Cables":
@@ -171,7 +184,7 @@ class _Cables:
         running = {name for name, is_on in (("cdp", own.cdp_name), ("lldp", own.has_lldp)) if is_on}
         return [
             {"id": item.name, "interface": item.port, "port": item.far_port, "addresses": item.addresses}
-            | _ANNOUNCED_ROLES[item.role]
+            | _ANNOUNCED_ROLES.get(item.role, _ANNOUNCED_CAPABILITIES[item.capability])
             for item in self.outside
             if protocol in running and (item.protocol == protocol or item.protocol not in running)
         ]

@@ -111,6 +111,7 @@ def a_sample(**members: Any) -> dict[str, Any]:
         "serial": "FOC0002",
         "addresses": ["192.0.2.3"],
         "remoteInterface": "GigabitEthernet1/0/2",
+        "capability": "Router",
         "routingDomain": "default",
         "state": "discovered",
         "source": "cdp",
@@ -129,6 +130,8 @@ def a_sample(**members: Any) -> dict[str, Any]:
         "otherHosts": [neighbor],
         "lastNeighbors": [neighbor],
         "addressing": {"complete": True, "hostname": "access-1", "addresses": ["192.0.2.2"], "gateways": ["192.0.2.1"]},
+        "otherDownPorts": ["GigabitEthernet2/0/1-48"],
+        "learnedVlans": [{"vlans": "10,20", "ports": ["Gi1/0/1-3"], "lastSeen": MOMENT}],
     }
     return {key: value for key, value in {**least, **members}.items() if value is not None}
 

@@ -9,14 +9,21 @@ from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.access.config_text.saved import split_saved_lines
-from gitops_ctl.devices.access.operational.discovery import classify_cdp, classify_lldp_letters, select_port_name
+from gitops_ctl.devices.access.operational.discovery import (
+    classify_cdp,
+    classify_lldp_letters,
+    read_cdp_capability,
+    read_lldp_capability,
+    select_port_name,
+    split_lldp_letters,
+)
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.neighbors import select_addresses
 
 _MAX_LINE_LENGTH: Final = 300
 _MARKS: Final = ("Device ID", "Device-ID", "Chassis id")
 """Each output has one of these."""
-_PROMPT: Final = re.compile(r"(?:\[[^\]]{1,40}\] ?)?([\w.-]+)(?:\([\w-]+\))?[#>]")
+PROMPT: Final = re.compile(r"(?:\[[^\]]{1,40}\] ?)?([\w.-]+)(?:\([\w-]+\))?[#>]")
 """A terminal may put the time before it."""
 _LINE_PREFIX: Final = re.compile(r"!|\[[0-9][0-9:./ T-]{6,30}\]")
 """Oxidized saves the output of a command as comments, and a terminal may put the time before each line."""
@@ -94,8 +101,8 @@ def _split_sections(lines: Sequence[str]) -> list[_Section]:
     current = None
     prompt = ""
     for number, raw in enumerate(lines, 1):
-        line = _clean_line(raw)
-        if found := _PROMPT.match(line):
+        line = clean_line(raw)
+        if found := PROMPT.match(line):
             prompt = found[1]
             current = None
         elif opened := _open_section(line, current, prompt):
@@ -108,7 +115,8 @@ def _split_sections(lines: Sequence[str]) -> list[_Section]:
     return sections
 
 
-def _clean_line(raw: str) -> str:
+def clean_line(raw: str) -> str:
+    """Return a line of a command's output without what a terminal or a backup tool puts before it."""
     line = raw[:_MAX_LINE_LENGTH].replace("\xa0", " ").expandtabs()
     prefix = _LINE_PREFIX.match(line)
     return line[prefix.end() if prefix else 0 :].strip()
@@ -156,14 +164,21 @@ def _read_cdp_columns(name: str, port: str, columns: str) -> ObservedNeighbor:
     rest = f" {columns[letters.end() :]}"
     far_port = _CDP_FAR_PORT.search(rest)
     role = classify_cdp(letters[0], rest)
-    return ObservedNeighbor("cdp", name, port, role=role, remote_interface=far_port[0] if far_port else "")
+    capability = read_cdp_capability(letters[0])
+    return ObservedNeighbor(
+        "cdp", name, port, role=role, remote_interface=far_port[0] if far_port else "", capability=capability
+    )
 
 
 def _read_lldp_columns(name: str, port: str, columns: str) -> ObservedNeighbor:
     found = _LLDP_COLUMNS.fullmatch(columns)
     assert found is not None
-    role = classify_lldp_letters((found["letters"] or "").replace(" ", ","), "", found["port"])
-    return ObservedNeighbor("lldp", name, port, role=role, remote_interface=select_port_name(found["port"]))
+    letters = (found["letters"] or "").replace(" ", ",")
+    role = classify_lldp_letters(letters, "", found["port"])
+    capability = read_lldp_capability(split_lldp_letters(letters))
+    return ObservedNeighbor(
+        "lldp", name, port, role=role, remote_interface=select_port_name(found["port"]), capability=capability
+    )
 
 
 def _read_details(section: _Section, listing: NeighborListing) -> None:
@@ -176,6 +191,7 @@ def _read_details(section: _Section, listing: NeighborListing) -> None:
         port = fields.get("Interface", "")
         far_port = fields.get("Port ID (outgoing port)", "")
         role = classify_cdp(fields.get("Capabilities", ""), fields.get("Platform", ""))
+        capability = read_cdp_capability(fields.get("Capabilities", ""))
     else:
         name = fields.get("System Name") or fields.get("Chassis id", "")
         port = fields.get("Local Intf", "")
@@ -183,12 +199,15 @@ def _read_details(section: _Section, listing: NeighborListing) -> None:
         far_port = select_port_name(port_id)
         letters = fields.get("Enabled Capabilities", "")
         role = classify_lldp_letters(letters, fields.get("System Description", ""), port_id)
+        capability = read_lldp_capability(split_lldp_letters(letters))
 
     number = section.lines[0][0]
     if not name or (section.protocol == "cdp" and not port):
         listing.unread.append(number)
         return
-    neighbor = ObservedNeighbor(section.protocol, name, port, role=role, addresses=addresses, remote_interface=far_port)
+    neighbor = ObservedNeighbor(
+        section.protocol, name, port, role=role, addresses=addresses, remote_interface=far_port, capability=capability
+    )
     listing.neighbors.append(ListedNeighbor(number, section.prompt, neighbor, is_detailed=True))
 
 

@@ -7,9 +7,9 @@ from typing import Final
 
 from gitops_ctl.devices.access.operational.health import HealthEntry
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
-from gitops_ctl.devices.model.neighbors import Announcement, NeighborRole
+from gitops_ctl.devices.model.neighbors import Announcement, Capability, NeighborRole
 
-_CDP_LETTERS: Final = {"H": "Host", "P": "Phone", "S": "Switch", "T": "Trans-Bridge"}
+_CDP_LETTERS: Final = {"H": "Host", "P": "Phone", "R": "Router", "S": "Switch", "T": "Trans-Bridge"}
 _HYPERVISOR: Final = "VMware ES"
 """ESXi, as `show cdp neighbors` cuts it. It announces a virtual switch, which forwards nothing between its uplinks."""
 _LLDP_LETTERS: Final = {"B": "bridge", "R": "router", "S": "station", "T": "telephone", "W": "access-point"}
@@ -19,7 +19,7 @@ _ACCESS_POINT: Final = re.compile(r"Cisco AP Software|K9W[78]-M")
 
 def classify_cdp(capabilities: str, platform: str) -> NeighborRole:
     """Return the role of a CDP neighbor. Its capabilities may be words, or the letters of `show cdp neighbors`."""
-    words = {_CDP_LETTERS.get(word, word) for word in capabilities.replace(",", " ").split()}
+    words = _split_cdp_words(capabilities)
     if "Phone" in words:
         return NeighborRole.PHONE
 
@@ -47,9 +47,34 @@ def classify_lldp(capabilities: Set[str], description: str, *, has_mac_port: boo
 
 def classify_lldp_letters(letters: str, description: str, port: str) -> NeighborRole:
     """Return the role of an LLDP neighbor whose capabilities are letters, such as `B,R`. `port` is its port ID."""
+    return classify_lldp(
+        split_lldp_letters(letters), description, has_mac_port=_MAC_ADDRESS.fullmatch(port) is not None
+    )
+
+
+def split_lldp_letters(letters: str) -> set[str]:
+    """Return the capabilities that letters such as `B,R` stand for."""
     enabled = set(letters.replace(" ", "").split(",")) - {"", "N/A"}
-    capabilities = {_LLDP_LETTERS.get(letter, "other") for letter in enabled}
-    return classify_lldp(capabilities, description, has_mac_port=_MAC_ADDRESS.fullmatch(port) is not None)
+    return {_LLDP_LETTERS.get(letter, "other") for letter in enabled}
+
+
+def _split_cdp_words(capabilities: str) -> set[str]:
+    return {_CDP_LETTERS.get(word, word) for word in capabilities.replace(",", " ").split()}
+
+
+def read_cdp_capability(capabilities: str) -> Capability:
+    """Return whether a CDP neighbor routes. The letter `r` is a repeater."""
+    words = _split_cdp_words(capabilities)
+    if "Router" in words:
+        return Capability.ROUTER
+    return Capability.SWITCH if "Switch" in words else Capability.UNKNOWN
+
+
+def read_lldp_capability(enabled: Set[str]) -> Capability:
+    """Return whether an LLDP neighbor routes, by the capabilities that it has enabled."""
+    if "router" in enabled:
+        return Capability.ROUTER
+    return Capability.SWITCH if "bridge" in enabled else Capability.UNKNOWN
 
 
 def select_port_name(port: str) -> str:

@@ -11,6 +11,7 @@ from enum import StrEnum
 from typing import Final, Generic, TypeVar
 
 from gitops_ctl.devices.model.neighbors import (
+    Capability,
     NeighborRole,
 )
 from gitops_ctl.devices.model.versions import matches_target
@@ -51,7 +52,7 @@ class ObservedInterface:
 class ObservedNeighbor:
     """One neighbour on one interface; `source` is its protocol in lower case, such as `cdp` or `ospf`.
 
-    `role`, `serial`, `addresses` and `remote_interface` are what it announces by CDP or LLDP.
+    `role`, `serial`, `addresses`, `remote_interface` and `capability` are what it announces by CDP or LLDP.
     """
 
     source: str
@@ -63,6 +64,7 @@ class ObservedNeighbor:
     serial: str = ""
     addresses: tuple[str, ...] = ()
     remote_interface: str = ""
+    capability: Capability = Capability.UNKNOWN
 
     @property
     def is_host(self) -> bool:

@@ -23,6 +23,7 @@ from gitops_ctl.devices.model.neighbors import (
     NeighborRole,
 )
 from gitops_ctl.devices.model.network_gate import FULL
+from gitops_ctl.devices.model.port_lists import format_port_ranges
 
 _MAX_ENTRIES: Final = 64
 _MAX_OTHER_HOSTS: Final = 1024
@@ -84,6 +85,11 @@ def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleColle
     sample["deviceIdentityHash"] = collector.identity_hash
     sample["interfaces"] = [_encode_interface(interface, reading.value.rate_source) for interface in selected]
     sample["neighbors"] = [_encode_neighbor(neighbor) for neighbor in ranked[:_MAX_ENTRIES]]
+
+    # A trunk without a link is no path, also on a stack with more ports than fit.
+    listed = {interface.name for interface in selected}
+    if down := format_port_ranges(item.name for item in interfaces if not item.up and item.name not in listed):
+        sample["otherDownPorts"] = down
 
     # A server with two uplinks shows that two switches are a pair. A phone shows nothing.
     if others := [neighbor for neighbor in ranked[_MAX_ENTRIES:] if neighbor.role is NeighborRole.HOST]:
@@ -203,4 +209,6 @@ def _encode_neighbor(neighbor: ObservedNeighbor) -> JsonObject:
         entry["addresses"] = list(neighbor.addresses[:_MAX_ANNOUNCED_ADDRESSES])
     if neighbor.remote_interface:
         entry["remoteInterface"] = neighbor.remote_interface[:_MAX_NAME_LENGTH]
+    if neighbor.capability:
+        entry["capability"] = neighbor.capability.value
     return entry

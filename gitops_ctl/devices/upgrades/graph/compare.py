@@ -128,6 +128,9 @@ class _Fleet:
             return
         elif link.protocol:
             yield from self._check_session(link, where)
+        elif link.is_gateway and not self._list_on(link.local, link.interface):
+            message = "the gateway announces itself by neither CDP nor LLDP"
+            yield GraphFinding(GraphSeverity.WARNING, "GatewayNotSeen", *where, message)
         elif not self.is_observed(link):
             seen = format_list([item.name for item in self._list_on(link.local, link.interface)]) or "no neighbor"
             yield GraphFinding(GraphSeverity.ERROR, "DeclaredLinkMissing", *where, f"the interface has {seen}")

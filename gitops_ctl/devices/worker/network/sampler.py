@@ -24,14 +24,17 @@ from gitops_ctl.devices.access.suppression import log_device_event
 from gitops_ctl.devices.drivers.operations import (
     STATE,
     AddressingReader,
+    MacTableReader,
     require_capability,
 )
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
-from gitops_ctl.devices.model.names import TOPOLOGY_READY
+from gitops_ctl.devices.model.names import TOPOLOGY_READY, UNHASHED_SAMPLE_FIELDS
+from gitops_ctl.devices.model.port_lists import encode_learned_vlans
 from gitops_ctl.devices.worker.change_progress import MAX_ROUTINE_DELAY_S
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
+from gitops_ctl.devices.worker.network.mac_table import MacTablePoller
 from gitops_ctl.devices.worker.network.rollout_requests import (
     SETTLED_PHASES,
     CachedRollouts,
@@ -40,7 +43,7 @@ from gitops_ctl.devices.worker.network.rollout_requests import (
 )
 from gitops_ctl.kube.errors import ServerRefused
 
-OPTIONAL_FIELDS = ("unknownReason", "otherHosts", "lastNeighbors")
+OPTIONAL_FIELDS = ("unknownReason", "otherHosts", "lastNeighbors", "otherDownPorts", "learnedVlans")
 """Fields that a sample may omit. The patch clears them, so that no old value remains."""
 _ADDRESSING_MAX_AGE_S = 900.0
 """The interfaces of a stack are a long reply, so their configuration is not read for each sample."""
@@ -58,6 +61,7 @@ class NetworkSampler:
         self._gaps_by_login: set[str] = set()
         self._addressing: JsonObject = {}
         self._addressing_read_s = -math.inf
+        self._mac_table = MacTablePoller(deps.clock)
 
     async def run_once(self) -> float | None:
         """Collect and write a network health sample if one is due, and return the seconds until the next one.
@@ -90,12 +94,7 @@ class NetworkSampler:
                 return await self._sample_if_due(has_turn=True)
 
         sample = await self._collect(device, credentials, requirements)
-        try:
-            await self._write(device, sample)
-        except ServerRefused as error:
-            # The CRD of an earlier release refuses the whole sample for the far ports. `doctor` names that CRD.
-            await self._write(device, _drop_far_ports(sample))
-            log_device_event("the sample is stored without its far ports", device=device.name, cause=error.message)
+        await self._write_what_fits(device, sample)
         self._latest = sample
         self._has_routing = requirements.has_routing
         self._deps.count_result("sample", bool(sample["complete"]))
@@ -157,10 +156,18 @@ class NetworkSampler:
         sample = build_sample(reading, collector=collector, run=run)
         if not (sample["complete"] or sample.get("neighbors")) and (last := self._list_last_neighbors(device)):
             sample = {**sample, "lastNeighbors": last}
+
+        links = [item.interface for item in reading.value.neighbors if item.capability and not item.is_host]
+        previous = self._get_previous(device)
+        if learned := encode_learned_vlans(previous, self._mac_table.take(), links=links, now=run.ended):
+            sample = {**sample, "learnedVlans": learned}
         return {**sample, "addressing": self._addressing} if self._addressing else sample
 
+    def _get_previous(self, device: Device) -> JsonObject:
+        return self._latest or (device.health.network if device.health is not None else None) or {}
+
     def _list_last_neighbors(self, device: Device) -> list[JsonValue]:
-        previous = self._latest or (device.health.network if device.health is not None else None) or {}
+        previous = self._get_previous(device)
         return list(get_list(previous, "neighbors") or get_list(previous, "lastNeighbors"))
 
     async def _read(
@@ -179,6 +186,8 @@ class NetworkSampler:
                     reading = add_routing_neighbors(reading, await state.read_health(session))
                 if isinstance(state, AddressingReader):
                     await self._refresh_addressing(state, session)
+                if isinstance(state, MacTableReader):
+                    await self._mac_table.read_if_due(state, session)
                 return reading, serial
 
         sessions = self._deps.netconf
@@ -214,6 +223,21 @@ class NetworkSampler:
         stored = device.health.network if device.health is not None else None
         return max(get_int(stored or {}, "sampleSequence"), get_int(self._latest, "sampleSequence")) + 1
 
+    async def _write_what_fits(self, device: Device, sample: JsonObject) -> None:
+        """Write a sample. An old CRD refuses all of it for one field that it lacks; `doctor` names that CRD."""
+        # The CRD of 0.5.0 lacks the capability and the lists of ports. Those before it also lack the far ports.
+        for dropped in (("capability",), ("capability", "remoteInterface")):
+            try:
+                await self._write(device, sample)
+            except ServerRefused as error:
+                sample = _drop_newer_fields(sample, dropped)
+                log_device_event(
+                    "the sample is stored without its newer fields", device=device.name, cause=error.message
+                )
+            else:
+                return
+        await self._write(device, sample)
+
     async def _write(self, device: Device, sample: JsonObject) -> None:
         network: JsonObject = {**dict.fromkeys(OPTIONAL_FIELDS), **sample}
         await self._deps.patch_device_status(device, {"healthObservation": {"network": network}})
@@ -223,13 +247,13 @@ def _list_gaps(connectivity: DeviceReading[Connectivity], serial: DeviceReading[
     return {*connectivity.gaps, *serial.gaps}
 
 
-def _drop_far_ports(sample: JsonObject) -> JsonObject:
+def _drop_newer_fields(sample: JsonObject, of_neighbors: tuple[str, ...]) -> JsonObject:
     lists: dict[str, JsonValue] = {
-        key: [{name: value for name, value in item.items() if name != "remoteInterface"} for item in neighbors]
+        key: [{name: value for name, value in item.items() if name not in of_neighbors} for item in neighbors]
         for key in ("neighbors", "lastNeighbors")
         if (neighbors := get_objects(sample, key))
     }
-    return {**sample, **lists}
+    return {key: value for key, value in {**sample, **lists}.items() if key not in UNHASHED_SAMPLE_FIELDS}
 
 
 def _needs_samples(device: Device) -> bool:

@@ -12,6 +12,7 @@ sources:
 - nautobot-testsuite: the `_lab` captures in `tests/fixtures` of bforejt/nautobot-testsuite.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Collection
 from datetime import UTC, datetime
 from functools import partial
@@ -59,6 +60,7 @@ def build_operational_data(
         "interfaces": lambda: _build_interfaces(device),
         "cdp-neighbor-details": lambda: _build_cdp(device),
         "lldp-entries": lambda: _build_lldp(device),
+        "matm-oper-data": lambda: _build_mac_table(device),
         "install-oper-data": lambda: _build_install(device),
         "cisco-platform-software": lambda: _build_filesystems(device),
         "device-hardware-data": lambda: _build_hardware(device, now),
@@ -121,6 +123,22 @@ def _build_lldp(device: dict[str, Any]) -> etree._Element:
         for address in record.get("addresses", ()):
             xml.add_leaves(xml.add_child(neighbor, "mgmt-addrs"), mgmt_addr=address)
         xml.add_path(neighbor, "enabled-capabilities", **dict.fromkeys(record.get("roles", ("bridge",))))
+    return xml.root
+
+
+def _build_mac_table(device: dict[str, Any]) -> etree._Element:
+    """List the hosts by VLAN, and the switch's own address for CDP in a table that has the number 1 too (live-data)."""
+    xml = XmlBuilder("matm-oper", "matm-oper-data")
+    tables: dict[tuple[str, int], list[dict[str, Any]]] = defaultdict(list)
+    for number, record in enumerate(device.get("macTable", ())):
+        mac = "02:00:" + number.to_bytes(4).hex(":")
+        tables["mat-vlan", record["vlan"]].append({"mac": mac, "mat_addr_type": record["type"], "port": record["port"]})
+    tables["mat-vlan-independent", 1].append({"mac": "01:00:0c:cc:cc:cc", "mat_addr_type": "static", "port": "CPU"})
+
+    for (kind, vlan), entries in tables.items():
+        table = xml.add_path(xml.root, "matm-table", table_type=kind, vlan_id_number=vlan)
+        for entry in entries:
+            xml.add_leaves(xml.add_child(table, "matm-mac-entry"), table_type=kind, vlan_id_number=vlan, **entry)
     return xml.root
 
 

@@ -49,6 +49,7 @@ OPERATIONAL_MODULES = (
     "interfaces-oper",
     "cdp-oper",
     "lldp-oper",
+    "matm-oper",
     "install-oper",
     "platform-software-oper",
     "device-hardware-oper",

@@ -8,7 +8,7 @@ from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor, 
 from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, read_ticket
-from gitops_ctl.devices.model.neighbors import Announcement, NeighborRole
+from gitops_ctl.devices.model.neighbors import Announcement, Capability, NeighborRole
 
 TE, GI = "TenGigabitEthernet", "GigabitEthernet"
 VLANS = "vlan 10; name desks; vlan 20; name phones; vlan 50; name guests; vlan 99; name management"
@@ -22,11 +22,15 @@ def enter(configuration, text):
 
 @dataclass(frozen=True)
 class Campus:
-    """`cables` has (device, port, peer, port). `samples` replaces fields of the sample of a device."""
+    """`cables` has (device, port, peer, port). `samples` replaces fields of the sample of a device.
+
+    The name of a neighbor tells what it announces: `ap-` is a host, `router-` a router, and `desk-` only a switch.
+    """
 
     configurations: dict
     cables: tuple = ()
     samples: dict = field(default_factory=dict)
+    declared: tuple = ()
 
     def edit(self, tickets):
         """Apply `DEVICE: line; line + DEVICE: line`. The name `*` stands for all devices."""
@@ -55,16 +59,19 @@ class Campus:
         both = [*self.cables, *((c, d, a, b) for a, b, c, d in self.cables)]
         samples = {}
         for name in self.configurations:
-            seen = tuple(PortNeighbor(port, _announce(peer), far) for own, port, peer, far in both if own == name)
+            seen = tuple(_build_neighbor(port, peer, far) for own, port, peer, far in both if own == name)
             samples[name] = DeviceSample(neighbors=seen, is_read=True)._replace(**self.samples.get(name, {}))
-        return build_network_cabling(samples)
+        return build_network_cabling(samples, self.declared)
 
     def judge(self, tickets, waves=()):
         return find_consequences(self.switches, self.edit(tickets).switches, self.cabling, waves)
 
 
-def _announce(name):
-    return Announcement(name, NeighborRole.HOST if name.startswith("ap-") else NeighborRole.NETWORK)
+def _build_neighbor(port, name, far_port):
+    kind = name.partition("-")[0]
+    announcement = Announcement(name, NeighborRole.HOST if kind == "ap" else NeighborRole.NETWORK)
+    capability = {"router": Capability.ROUTER, "desk": Capability.SWITCH}.get(kind, Capability.UNKNOWN)
+    return PortNeighbor(port, announcement, far_port, capability)
 
 
 def name_outages(found):

@@ -11,6 +11,7 @@ from gitops_ctl.api.names import ANNOTATION_SAMPLE_ROUTING
 from gitops_ctl.cli.main import run
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, ObservedNeighbor
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
+from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.model.handoff import RECORD, RECORDED_BY
 from gitops_ctl.devices.model.interfaces import is_same_interface
 from tests.support.devices.upgrades.admission_harness import ACCOUNTS
@@ -196,3 +197,15 @@ def test_a_released_device_is_not_in_the_fleet(verify):
     released = a_switch(3, age_s=4000)
     released["status"][RECORD] = {"recordedBy": RECORDED_BY, "phase": "Complete"}
     assert list_findings(verify(a_switch(1, TO_SECOND, TO_CORE), a_switch(2, TO_FIRST), released)) == (0, [])
+
+
+@pytest.mark.parametrize(
+    ("neighbors", "code", "reason"),
+    [((), 0, "GatewayNotSeen"), ((ObservedNeighbor("cdp", "other", TO_CORE.interface),), 2, "DeclaredLinkMissing")],
+)
+def test_a_declared_gateway_need_not_announce_itself(verify, neighbors, code, reason):
+    graph = GRAPH.replace('"Eth1/1"', '"Eth1/1", "gateway": true')
+    result = list_findings(verify(a_switch(1, TO_SECOND, *neighbors), a_switch(2, TO_FIRST), graph=graph))
+    assert (result[0], (reason, FIRST) in result[1]) == (code, True)
+    cables = list_declared_cables(graph, {"foc0001": "access-1"})
+    assert [cable.is_gateway for cable in cables] == [False, True]

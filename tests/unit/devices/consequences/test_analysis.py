@@ -30,11 +30,12 @@ STAR_OUTAGES = {
     "used VLAN is deleted": ("*: no vlan 20", name_all("vlan-20"), Fault.VLAN_DELETED),
     "VLAN is deleted at the gateway": ("dist-1: no vlan 20", name_all("vlan-20"), Fault.VLAN_DELETED),
     "VLAN is not on the uplink": (
+        "dist-1: vlan 40; name cameras; int vlan40; ip address 198.18.0.1 255.255.255.0 + "
         "access-2: vlan 40; name cameras; int gi1/0/1; switchport access vlan 40",
         "access-2:vlan-40",
         Fault.PORT_MOVED,
     ),
-    "VLAN has no gateway": ("access-2: int gi1/0/1; switchport voice vlan 50", "access-2:vlan-50", Fault.PORT_MOVED),
+    "VLAN has no gateway": ("access-2: int gi1/0/1; switchport voice vlan 55", "access-2:vlan-55", Fault.PORT_MOVED),
     "native VLAN on one end": (
         f"{UPLINK}switchport trunk native vlan 99",
         "access-2:management",

@@ -5,7 +5,7 @@ A device omits empty containers, so those of neighbours and applications may be 
 """
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Set
 from dataclasses import replace
 from datetime import datetime
 from typing import Final, TypeVar
@@ -17,6 +17,8 @@ from gitops_ctl.devices.access.operational.discovery import (
     classify_cdp,
     classify_lldp,
     join_protocols,
+    read_cdp_capability,
+    read_lldp_capability,
     select_port_name,
 )
 from gitops_ctl.devices.access.operational.install import InstallAdd, InstallHistory, get_basename
@@ -153,8 +155,16 @@ def _parse_cdp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Observ
             serial = get_leaf(entry, "neighbor-identifier").partition("SN:")[2].strip()
             addresses = select_addresses(get_leaf(entry, f"{kind}-address") for kind in ("mgmt", "ip", "ipv6"))
             port = get_leaf(entry, "port-id")
+            capability = read_cdp_capability(get_leaf(entry, "capability"))
             yield ObservedNeighbor(
-                "cdp", name, interface, role=role, serial=serial, addresses=addresses, remote_interface=port
+                "cdp",
+                name,
+                interface,
+                role=role,
+                serial=serial,
+                addresses=addresses,
+                remote_interface=port,
+                capability=capability,
             )
 
 
@@ -166,13 +176,22 @@ def _parse_lldp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Obser
             name = get_leaf(entry, "system-name") or reader.read_str(entry, "chassis-id", subject="an LLDP neighbour")
             if name and interface:
                 addresses = select_addresses(get_leaf(item, "mgmt-addr") for item in iter_entries(entry, "mgmt-addrs"))
-                role = _read_lldp_role(entry)
+                enabled = {etree.QName(leaf).localname for leaf in walk_entries(entry, "enabled-capabilities/*")}
+                role = _read_lldp_role(entry, enabled)
+                capability = read_lldp_capability(enabled)
                 port = select_port_name(get_leaf(entry, "port-id"))
-                yield ObservedNeighbor("lldp", name, interface, role=role, addresses=addresses, remote_interface=port)
+                yield ObservedNeighbor(
+                    "lldp",
+                    name,
+                    interface,
+                    role=role,
+                    addresses=addresses,
+                    remote_interface=port,
+                    capability=capability,
+                )
 
 
-def _read_lldp_role(entry: etree._Element) -> NeighborRole:
-    capabilities = {etree.QName(leaf).localname for leaf in walk_entries(entry, "enabled-capabilities/*")}
+def _read_lldp_role(entry: etree._Element, capabilities: Set[str]) -> NeighborRole:
     repeats_chassis = get_leaf(entry, "port-id") == get_leaf(entry, "chassis-id")
     has_mac_port = repeats_chassis or get_leaf(entry, "port-id-type") == "port-mac"
     return classify_lldp(capabilities, get_leaf(entry, "system-desc"), has_mac_port=has_mac_port)

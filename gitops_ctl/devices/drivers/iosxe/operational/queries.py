@@ -34,6 +34,7 @@ from gitops_ctl.devices.drivers.iosxe.operational.files import (
     parse_flash_file,
     parse_software_files,
 )
+from gitops_ctl.devices.drivers.iosxe.operational.mac_table import MAC_TABLE_FILTER, parse_learned_vlans
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     DISCOVERY_FILTERS,
     MODELS,
@@ -47,6 +48,7 @@ from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     parse_saved_configuration,
     parse_serial,
 )
+from gitops_ctl.devices.model.port_lists import LearnedVlans
 
 T = TypeVar("T")
 _FILTERS: Final = {
@@ -111,6 +113,12 @@ async def read_addressing(session: NetconfSession) -> DeviceReading[Addressing]:
     """Read the host name, and the addresses of the interfaces and of their HSRP and VRRP groups."""
     trees, error_text = await try_read(session.get_config("running", _build_filter("native", ADDRESSING_FILTER)))
     return _add_gap(parse_addressing(trees), error_text)
+
+
+async def read_learned_vlans(session: NetconfSession) -> DeviceReading[LearnedVlans]:
+    """Read in which VLANs the switch has learned an address on each port."""
+    trees, error_text = await try_read(session.get(_build_filter("matm-oper", MAC_TABLE_FILTER)), is_optional=True)
+    return _add_gap(parse_learned_vlans(trees), error_text)
 
 
 async def read_health(session: NetconfSession) -> DeviceReading[list[HealthEntry]]:

@@ -91,6 +91,7 @@ class PortReader:
             guards_trunk=self._has_bpdu_guard(spanning_tree, is_trunk=True),
             guards_root=spanning_tree.get("guard") == "root",
             filters_bpdus=spanning_tree.get("bpdufilter") is True,
+            is_edge=self._has_portfast(spanning_tree) or switchport.get("host") is True,
             is_edge_trunk=spanning_tree.get("portfast_trunk") is True,
             authenticates="auto" in controls,
             is_closed=_is_closed(access_control),
@@ -129,15 +130,23 @@ class PortReader:
             return False
         if is_trunk:
             return spanning_tree.get("portfast_trunk") is True
-        return any(
-            (spanning_tree.get("portfast"), spanning_tree.get("portfast_edge"), defaults.get("portfast_default"))
+        return self._has_portfast(spanning_tree)
+
+    def _has_portfast(self, spanning_tree: JsonObject) -> bool:
+        """Return True if PortFast is in effect while the port is an access port."""
+        if spanning_tree.get("portfast_disable"):
+            return False
+        is_default = get_object(self._configuration, "spanning_tree").get("portfast_default")
+        return bool(is_default) or any(
+            spanning_tree.get(key) for key in ("portfast", "portfast_edge", "portfast_trunk")
         )
 
 
 def _read_mode(switchport: JsonObject, layers: tuple[JsonObject, ...]) -> PortMode:
     has_address = any(key in get_object(layer, "ipv4") for layer in layers for key in ("address", "address_dhcp"))
     has_routing = any(key in layer for layer in layers for key in ("vrf_forwarding", "subinterfaces", "ipv6"))
-    mode = get_str(switchport, "mode")
+    # The macro `switchport host` sets the access mode and PortFast.
+    mode = "access" if switchport.get("host") is True else get_str(switchport, "mode")
     if switchport.get("enable") is False or (not mode and (has_address or has_routing)):
         return "routed"
     if mode in _MODES:
