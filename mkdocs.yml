@@ -77,6 +77,7 @@ nav:
           - Device lists: reference/device-lists.md
           - reference/onboarding.md
           - reference/logins.md
+          - reference/lockouts.md
           - reference/ios-commands.md
           - reference/previews.md
           - reference/consequences.md

@@ -105,7 +105,7 @@ def test_git_and_kubectl_show_a_change_a_switch_that_is_off_a_rollback_and_a_con
 
         reader.follow(3)
         reader.follow(4)
-        assert "198.51.100.0" not in team.show_switch("access-1")
+        assert "AUTOMATION" not in team.show_switch("access-1")
 
         reader.follow(5)
         assert "login_local" not in team.show_switch("access-1")
