@@ -1,43 +1,37 @@
-"""Feed the per-object metrics and the notifier from the informers that the controllers already run.
+"""Feed the per-object metrics and the notifier from the verdicts.
 
 A replica exports the metrics of only what it reconciles. The one that runs the fleet-wide controllers notifies for all,
 because it watches every object, and the record of sent notifications then has one writer.
 """
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from operator import attrgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.summary import ObjectSummary, summarize
+from gitops_ctl.api.summary import summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.metrics import HoldsSource
-from gitops_ctl.app.verdicts.controller import JudgedObject
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.jobs.judgement import JudgedObject
 from gitops_ctl.jobs.registry import get_description
 from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.jobs.verdict import judge_object
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
-from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.events import EventKind, EventRecorder
-from gitops_ctl.kube.runtime.informer import Informer
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.kube.telemetry.resource_metrics import ResourceState
-from gitops_ctl.notify.model import NotificationSubject
-from gitops_ctl.notify.plan import list_problems
+from gitops_ctl.notify.plan import list_topics
 
 if TYPE_CHECKING:
     from gitops_ctl.notify.notifier import Notifier
     from gitops_ctl.notify.record import RecordStore
-
-T = TypeVar("T")
 
 SWEEP_S: Final = 30.0
 """How often the notifier gets all objects, to forget the problems that have cleared."""
@@ -58,57 +52,12 @@ class NotifyOptions:
     is_elected: asyncio.Event
 
 
-@dataclass(slots=True)
-class _WatchedKind(Generic[T]):
-    """One kind whose objects feed the notifier."""
-
-    informer: Informer[T]
-    get_summary: Callable[[T], ObjectSummary]
-
-    async def follow(self, notifier: "Notifier", clock: Clock) -> None:
-        def on_change(change: CacheChange[T]) -> None:
-            old, new = change.values
-            if new is not None:
-                subject, summary = self._describe(change.key, new)
-                notifier.observe_change(subject, None if old is None else self.get_summary(old), summary)
-
-        self.informer.add_handler(on_change)
-        while True:
-            await self.informer.synced.wait()
-            if self.informer.usable:
-                objects = (self._describe(key, value) for key, value in self.informer.cache.items())
-                notifier.observe_kind(self.informer.resource.gvk.kind, objects)
-            await clock.sleep(SWEEP_S)
-
-    def _describe(self, key: NamespacedName, value: T) -> tuple[NotificationSubject, ObjectSummary]:
-        gvk = self.informer.resource.gvk
-        summary = self.get_summary(value)
-        return NotificationSubject(gvk.api_version, gvk.kind, key, summary.uid), summary
-
-
 class ResourceMonitor:
-    """Feeds the per-object metrics and the notifier from the verdicts and the controllers' informers.
-
-    For notices, it watches GitSources, Syncs and Proposals, and configurations and rollouts once those are loaded.
-    """
+    """Feeds the per-object metrics and the notifier from the verdicts."""
 
     def __init__(self, controllers: Controllers, *, holds: HoldsSource) -> None:
         self._controllers = controllers
         self._holds = holds
-        self._has_new_kind = asyncio.Event()
-        self._kinds: list[_WatchedKind[Any]] = []
-
-        domains = controllers.domains
-        self._watch(_WatchedKind(controllers.sources.informer, summarize))
-        self._watch(_WatchedKind(controllers.syncs.informer, summarize))
-        # The other informers run only on the replica that reconciles their kinds.
-        self._watch(_WatchedKind(controllers.proposals.informer, summarize))
-        if domains.fleet is not None:
-            domains.fleet.when_loaded(
-                lambda fleet: self._watch_trimmed(*fleet.configs.informer.members, fleet.rollouts.rollouts)
-            )
-        if domains.network_controllers is not None:
-            domains.network_controllers.when_loaded(lambda network: self._watch_trimmed(network.configs))
 
     def list_states(self) -> Iterator[ResourceState]:
         """Yield the state of each object that this replica reconciles, for the per-object metrics."""
@@ -132,32 +81,25 @@ class ResourceMonitor:
         """Once this replica is elected, pass changes and lasting trouble to the notifier until cancelled."""
         from gitops_ctl.app.trouble_watch import TroubleWatch  # noqa: PLC0415 - as for the notifier
 
+        verdicts = self._controllers.verdicts
         await is_elected.wait()
         await notifier.resume(store)
         async with asyncio.TaskGroup() as group:
             group.create_task(TroubleWatch(self._controllers, client, notifier).run(), name="trouble")
-            started = 0
+            verdicts.on_judged = notifier.observe_change
             while True:
-                for kind in self._kinds[started:]:
-                    group.create_task(kind.follow(notifier, client.clock), name="notify")
-                started = len(self._kinds)
-                self._has_new_kind.clear()
-                await self._has_new_kind.wait()
-
-    def _watch_trimmed(self, *informers: Informer[Any]) -> None:
-        for informer in informers:
-            self._watch(_WatchedKind(informer, attrgetter("summary")))
-
-    def _watch(self, kind: _WatchedKind[T]) -> None:
-        self._kinds.append(kind)
-        self._has_new_kind.set()
+                for kind in verdicts.list_complete_kinds():
+                    notifier.observe_kind(
+                        kind, (item for item in verdicts.list_judged() if item.resource.gvk.kind == kind)
+                    )
+                await client.clock.sleep(SWEEP_S)
 
 
 def _build_state(item: JudgedObject) -> ResourceState:
-    kind = item.resource.gvk.kind
-    # A halt would otherwise raise an alert for every device of the fleet.
-    topics = frozenset(problem.topic.value for problem in list_problems(kind, item.summary) if not problem.is_shared)
-    return ResourceState(kind, item.key, item.summary, topics, item.verdict.ready, item.verdict.reason)
+    topics = frozenset(topic.value for topic in list_topics(item))
+    return ResourceState(
+        item.resource.gvk.kind, item.key, item.summary, topics, item.verdict.ready, item.verdict.reason
+    )
 
 
 @asynccontextmanager

@@ -106,9 +106,7 @@ class TroubleWatch:
         if self._controllers.deliveries.is_usable and self._controllers.proposals.informer.usable:
             found: list[Trouble] = []
             for item in verdicts.list_judged():
-                gvk = item.resource.gvk
-                subject = NotificationSubject(gvk.api_version, gvk.kind, item.key, item.summary.uid)
-                found += objects.find_job_trouble(subject, item.summary, item.verdict)
+                found += objects.find_job_trouble(NotificationSubject.from_judged(item), item.summary, item.verdict)
             self._notifier.observe_trouble("jobs", found, unknown=verdicts.list_unjudged())
         return STATUS_PERIOD_S
 

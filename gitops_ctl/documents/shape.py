@@ -40,13 +40,17 @@ _KUSTOMIZE_GROUP: Final = "kustomize.config.k8s.io"
 
 @dataclass(frozen=True, slots=True)
 class ObjectDiagnostic:
-    """An error or warning at a JSON pointer in one object, without a file position."""
+    """An error or warning at a JSON pointer in one object, without a file position.
+
+    `consent` is the key and the value of an annotation that would end the error, if there is one.
+    """
 
     code: ErrorCode
     message: str
     pointer: str = ""
     hint: str = ""
     severity: Severity = "error"
+    consent: tuple[str, str] | None = None
 
 
 Flaw = ObjectDiagnostic

@@ -7,12 +7,14 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from gitops_ctl.api.fields import DueConsent, build_due_consent
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_objects, get_str
 from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
 from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, ObjectPlan, plan_documents
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube.resources import Resource
@@ -79,6 +81,10 @@ class KindDescription(ABC):
         elif get_str(row, "ready") != "True":
             yield build_finding(row)
 
+    def list_consents(self, _obj: JsonObject, _live: LiveObjects, /) -> Iterable[DueConsent]:
+        """Return the consents that the object waits for, so that a person can write them by hand."""
+        return ()
+
     def is_shown(self, obj: JsonObject, _live: LiveObjects, /) -> bool:
         """Return True if the object gets a row in `status`."""
         return self.is_managed(obj)
@@ -95,8 +101,11 @@ class KindDescription(ABC):
         """Return the lines that `status` prints for a row below its table."""
         return ()
 
-    def list_notices(self, _summary: ObjectSummary, /) -> Iterable[NotifiedProblem]:
-        """Return what is announced at once. Any other failure is announced when it has lasted."""
+    def list_notices(self, _summary: ObjectSummary, _verdict: Verdict, /) -> Iterable[NotifiedProblem]:
+        """Return the findings of a verdict that are announced at once. `summary` tells one occurrence from the next.
+
+        A due consent needs no notice of its own. Any other failure is announced when it has lasted.
+        """
         return ()
 
 
@@ -152,6 +161,11 @@ def build_consent_step(row: JsonObject, command: str, digest: str) -> NextStep:
     """Return the step that writes a consent into the document of a row."""
     words = ("consent", command, digest, FILE, "--name", get_str(row, "name"))
     return build_checkout_step(f"To allow exactly this, write the consent, {SIGN}:", *words)
+
+
+def build_own_consent(obj: JsonObject, annotation: str, value: str) -> DueConsent:
+    """Return a consent that belongs on the object itself."""
+    return build_due_consent(annotation, value, given=get_str(obj, "metadata", "annotations", annotation))
 
 
 def describe_fix(reason: str) -> str:

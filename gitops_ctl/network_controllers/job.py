@@ -24,6 +24,7 @@ from gitops_ctl.jobs.description import (
     describe_unread,
     is_observed,
 )
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube import resources
@@ -166,8 +167,10 @@ class ControllerConfigDescription(ControllerDescription):
     def format_details(self, row: JsonObject) -> Iterable[str]:
         return format_controller_details(row)
 
-    def list_notices(self, config: ObjectSummary) -> Iterator[NotifiedProblem]:
+    def list_notices(self, config: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
         ready = config.ready
+        if not verdict.has_finding(ready.reason):
+            return
         if config.phase == "Drifted":
             yield NotifiedProblem(Topic.DRIFT, ready.reason, ready.message)
         elif ready.reason in _WRITE_FAILURES:

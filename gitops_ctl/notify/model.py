@@ -7,6 +7,7 @@ from typing import Self
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.jobs.judgement import JudgedObject
 from gitops_ctl.jobs.notices import NotifiedProblem
 
 
@@ -23,6 +24,11 @@ class NotificationSubject:
     def from_object(cls, obj: JsonObject) -> Self:
         key = NamespacedName.from_object(obj)
         return cls(get_str(obj, "apiVersion"), get_str(obj, "kind"), key, get_str(obj, "metadata", "uid"))
+
+    @classmethod
+    def from_judged(cls, judged: JudgedObject) -> Self:
+        gvk = judged.resource.gvk
+        return cls(gvk.api_version, gvk.kind, judged.key, judged.summary.uid)
 
 
 @dataclass(frozen=True, slots=True)

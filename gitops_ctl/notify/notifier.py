@@ -1,4 +1,4 @@
-"""Turn changes of objects into notifications, and keep one outbox for each endpoint of the settings file.
+"""Turn new verdicts into notifications, and keep one outbox for each endpoint of the settings file.
 
 Nothing here blocks or fails a reconcile. Invalid settings are reported, and the last valid ones stay in use.
 
@@ -12,11 +12,11 @@ from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.jobs.judgement import JudgedObject
 from gitops_ctl.jobs.notices import NotifiedProblem
 from gitops_ctl.kube.telemetry.logs import get_logger
 from gitops_ctl.notify.model import Notification, NotificationSubject
@@ -69,24 +69,26 @@ class Notifier:
         self._store = store
         self._saving.trigger()  # a store may reserve its space with the first record
 
-    def observe_change(self, subject: NotificationSubject, old: ObjectSummary | None, new: ObjectSummary) -> None:
-        """Queue a notification for each new problem of an object. `old` is None if this manager has not seen it."""
+    def observe_change(self, old: JudgedObject | None, new: JudgedObject) -> None:
+        """Queue a notification for each new problem of an object. `old` is None if this manager has not judged it."""
+        subject = NotificationSubject.from_judged(new)
         if old is None and subject.kind in self._known:
-            problems = list(list_problems(subject.kind, new))
+            problems = list(list_problems(new))
         else:
-            problems = plan_notifications(subject.kind, old, new, now=self._deps.clock.wall())
+            problems = plan_notifications(old, new, now=self._deps.clock.wall())
         for problem in problems:
             self._announce(subject, problem)
 
-    def observe_kind(self, kind: str, objects: Iterable[tuple[NotificationSubject, ObjectSummary]]) -> None:
+    def observe_kind(self, kind: str, objects: Iterable[JudgedObject]) -> None:
         """Given all objects of a kind, queue notifications for new problems, and forget those that have cleared."""
         current = set()
         known = self._known.get(kind)
         now = self._deps.clock.wall()
-        for subject, summary in objects:
-            found = {Notification(subject, problem, now).fingerprint for problem in list_problems(kind, summary)}
+        for judged in objects:
+            subject = NotificationSubject.from_judged(judged)
+            found = {Notification(subject, problem, now).fingerprint for problem in list_problems(judged)}
             if found and not found <= (known or set()):
-                self.observe_change(subject, None, summary)
+                self.observe_change(None, judged)
             current |= found
         if current != known:
             self._known[kind] = current

@@ -1,10 +1,13 @@
 """Decide which of the problems that a job reports are new. Notifications and the attention metric both use this."""
 
+from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.jobs.judgement import JudgedObject, Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.registry import get_description
 
@@ -14,14 +17,34 @@ FAILURE_CATCH_UP: Final = timedelta(days=1)
 """The same for a failure, for which a repeat is better than a loss."""
 
 
-def list_problems(kind: str, summary: ObjectSummary) -> tuple[NotifiedProblem, ...]:
-    """Return the current problems of an object that need a person. A suspended object has none."""
-    return () if summary.is_suspended else tuple(get_description(kind).list_notices(summary))
+def list_problems(judged: JudgedObject) -> tuple[NotifiedProblem, ...]:
+    """Return the problems in an object's verdict that are announced at once. A suspended object has none."""
+    if judged.summary.is_suspended:
+        return ()
+    notices = tuple(get_description(judged.resource.gvk.kind).list_notices(judged.summary, judged.verdict))
+    if any(notice.topic is Topic.APPROVAL_WAITING or notice.is_shared for notice in notices):
+        return notices
+    return (*notices, *_list_consent_notices(judged.verdict))
 
 
-def plan_notifications(
-    kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime
-) -> list[NotifiedProblem]:
+def _list_consent_notices(verdict: Verdict) -> Iterator[NotifiedProblem]:
+    for consent in verdict.consents:
+        # A closed window is a wait that was agreed on, and another object announces its own consent.
+        if consent.annotation != ANNOTATION_ALLOW_OUTSIDE_WINDOW and not consent.object:
+            message = f"{verdict.message}; it waits for the consent {consent.annotation or consent.field}"
+            yield NotifiedProblem(Topic.APPROVAL_WAITING, "ConsentMissing", message.removeprefix("; "), consent.value)
+
+
+def list_topics(judged: JudgedObject) -> frozenset[Topic]:
+    """Return why an object needs a person, for the attention metric. A failure without a notice is trouble."""
+    problems = list_problems(judged)
+    # A halt would otherwise raise an alert for every device of the fleet.
+    topics = frozenset(problem.topic for problem in problems if not problem.is_shared)
+    is_trouble = judged.verdict.failure is not None and judged.verdict.is_shown and not judged.summary.is_suspended
+    return frozenset({Topic.TROUBLE}) if is_trouble and not problems else topics
+
+
+def plan_notifications(old: JudgedObject | None, new: JudgedObject, *, now: datetime) -> list[NotifiedProblem]:
     """Return the problems that `new` has and `old` had not, plus one if drift was repaired in between.
 
     If `old` is None, all current problems are returned if the object changed recently: within ten minutes, or within a
@@ -30,14 +53,14 @@ def plan_notifications(
     if old is None:
         return [
             problem
-            for problem in list_problems(kind, new)
-            if new.changed_at >= to_rfc3339(now - (FAILURE_CATCH_UP if problem.is_failure else CATCH_UP))
+            for problem in list_problems(new)
+            if new.summary.changed_at >= to_rfc3339(now - (FAILURE_CATCH_UP if problem.is_failure else CATCH_UP))
         ]
-    known = {problem.identity for problem in list_problems(kind, old)}
-    problems = [problem for problem in list_problems(kind, new) if problem.identity not in known]
-    if new.repaired_at > old.repaired_at:
+    known = {problem.identity for problem in list_problems(old)}
+    problems = [problem for problem in list_problems(new) if problem.identity not in known]
+    if new.summary.repaired_at > old.summary.repaired_at:
         problems.append(NotifiedProblem(Topic.DRIFT, "DriftRepaired", "the device differed from Git and was repaired"))
-    if _is_written_again(old, new):
+    if _is_written_again(old.summary, new.summary):
         message = "the network controller was written again: it differed from Git, or a secret has a new value"
         problems.append(NotifiedProblem(Topic.DRIFT, "DriftRepaired", message))
     return problems

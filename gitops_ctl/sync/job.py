@@ -3,6 +3,9 @@
 from collections.abc import Iterator
 from typing import Final
 
+from gitops_ctl.api.base import parse_or_none
+from gitops_ctl.api.fields import DueConsent
+from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.write_holds import WRITES_PAUSED, parse_pauses
 from gitops_ctl.core.codes import ErrorCode
@@ -12,6 +15,7 @@ from gitops_ctl.core.json_value import (
     JsonObject,
     get_bool,
     get_int,
+    get_object,
     get_objects,
     get_str,
 )
@@ -21,9 +25,11 @@ from gitops_ctl.jobs.description import (
     KindDescription,
     build_consent_step,
     build_finding,
+    build_own_consent,
     describe_fix,
     is_observed,
 )
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.repository import (
     build_retry_step,
@@ -57,12 +63,20 @@ class SyncDescription(KindDescription):
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         return _list_sync_findings({**self.summarize(obj, live), "suspend": get_bool(obj, "spec", "suspend")})
 
-    def list_notices(self, sync: ObjectSummary) -> Iterator[NotifiedProblem]:
+    def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterator[DueConsent]:
+        if digest := get_str(obj, "status", "blockedPruneDigest"):
+            yield build_own_consent(obj, ANNOTATION_ALLOW_PRUNE, digest)
+        for held in get_objects(obj, "status", "held"):
+            if consent := parse_or_none(DueConsent, get_object(held, "consent")):
+                yield consent
+
+    def list_notices(self, sync: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
         for kind, topic in (("PruneBlocked", Topic.APPROVAL_WAITING), ("Drifted", Topic.DRIFT)):
-            if (condition := sync.get_condition(kind)).status == "True":
+            condition = sync.get_condition(kind)
+            if condition.status == "True" and verdict.has_finding(condition.reason):
                 # The message names the objects, and for a prune their digest.
                 yield NotifiedProblem(topic, condition.reason, condition.message, condition.message)
-        if sync.consent_holds:
+        if sync.consent_holds and verdict.findings:
             message = format_causes(sync.consent_holds)
             yield NotifiedProblem(Topic.APPROVAL_WAITING, "ConsentMissing", message, " ".join(dict(sync.consent_holds)))
 

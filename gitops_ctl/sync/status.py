@@ -235,6 +235,8 @@ def _encode_held(item: HeldObject, since: Mapping[tuple[str, str], str], now: da
     }
     if item.recreate_uid:
         obj["recreateUid"] = item.recreate_uid
+    if item.consent is not None:
+        obj["consent"] = item.consent.to_dict(minimal=True)
     return obj
 
 

@@ -157,4 +157,6 @@ def _trim(obj: JsonObject) -> JsonObject:
         for part, names in unused.items()
         if part in obj
     }
+    if get_str(obj, "status", "attempt"):  # the verdict asks only whether there is one
+        parts["status"]["attempt"] = "omitted"
     return {**obj, **parts, _HOSTNAME: read_hostname(get_object(obj, "spec", "source", "inline"))}

@@ -14,12 +14,10 @@ import pytest
 import yaml
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
-from gitops_ctl.api.summary import summarize
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE
 from gitops_ctl.kube.telemetry.metrics import Metrics
-from gitops_ctl.notify.model import NotificationSubject
 from gitops_ctl.notify.notifier import Notifier
 from gitops_ctl.notify.outbox import NotifyDependencies
 from gitops_ctl.notify.record import RecordStore
@@ -34,6 +32,7 @@ from gitops_ctl.workflows.backup.rotation import list_series
 from tests.compatibility.releases import FIXTURES, assert_read_in_full, extract_archive, read_json
 from tests.compatibility.sites import read_backup
 from tests.support.clocks import JumpingClock, SteppedClock
+from tests.support.notify.judged import judge_live
 
 RELEASE = FIXTURES / "b8f181e3c"
 STATE = RELEASE / "state"
@@ -107,7 +106,7 @@ async def test_the_manager_sends_the_drift_only_to_the_endpoint_that_waits_for_i
     config = read_json(STATE / "objects" / "IOSXEConfig.json")
     assert config["status"]["phase"] == "Drifted"
 
-    resumed.notifier.observe_kind("IOSXEConfig", [(NotificationSubject.from_object(config), summarize(config))])
+    resumed.notifier.observe_kind("IOSXEConfig", [judge_live(config)])
     assert [(name, item.id) for name, item in await resumed.deliver()] == [("pager", DELIVERED["Drift"]["id"])]
 
 

@@ -8,24 +8,24 @@ import asyncio
 import math
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import structlog
 
 from gitops_ctl.api.names import FIELD_MANAGER_VERDICT, OUR_GROUPS, VERDICT_FIELD
-from gitops_ctl.api.summary import ObjectSummary, summarize
+from gitops_ctl.api.summary import summarize
 from gitops_ctl.app.verdicts.caches import CachedKind
 from gitops_ctl.app.verdicts.crds import CRD_RETRY_S, CrdState, CrdStates
-from gitops_ctl.app.verdicts.plan import plan_delay_s
+from gitops_ctl.app.verdicts.plan import MAX_LAG_S, plan_delay_s
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.core.errors import Conflict, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.judgement import JudgedObject, Verdict
 from gitops_ctl.jobs.state import LiveObjects
-from gitops_ctl.jobs.verdict import Verdict, judge_object
+from gitops_ctl.jobs.verdict import judge_object
 from gitops_ctl.kube.merge_patch import apply_merge_patch
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_TELEMETRY, ROLLOUT, UPGRADE, Resource
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
@@ -59,16 +59,6 @@ class StatusOwner(Protocol):
     def informer(self) -> Informer[JsonObject]: ...
 
 
-@dataclass(frozen=True, slots=True)
-class JudgedObject:
-    """An object's latest verdict, which may not be stored yet."""
-
-    resource: Resource
-    key: NamespacedName
-    summary: ObjectSummary
-    verdict: Verdict
-
-
 class VerdictController(ManagedController):
     """Judges an object whenever it, a related object or the time has changed, and stores a verdict that lasts."""
 
@@ -84,6 +74,8 @@ class VerdictController(ManagedController):
         self._differs_since_s: dict[NamespacedName, float] = {}
         self._crds = CrdStates(shared.client)
         self._stored_kinds: set[str] = set()
+        self.on_judged: Callable[[JudgedObject | None, JudgedObject], None] = lambda _old, _new: None
+        """Gets each new verdict, with the one before it. It runs after the reconcile, which it cannot fail."""
 
         builder = ControllerBuilder("verdict", shared.client, workers=4)
         self.queue = builder.queue
@@ -116,6 +108,11 @@ class VerdictController(ManagedController):
         """Return the objects that have no verdict yet, such as after a start. They are not known to be well."""
         return {_parse_item(item)[1] for item in self._unjudged}
 
+    def list_complete_kinds(self) -> list[str]:
+        """Return the kinds of which every object has a verdict."""
+        incomplete = {_parse_item(item)[0] for item in self._unjudged}
+        return [name for name, cached in self._kinds.items() if cached.informer.usable and name not in incomplete]
+
     async def reconcile(self, item: NamespacedName) -> float | None:
         """Judge one object, and store the verdict if it is due. Return the seconds until it is judged again."""
         name, key = _parse_item(item)
@@ -139,13 +136,16 @@ class VerdictController(ManagedController):
         if crd is CrdState.WITHOUT_VERDICT:
             return recheck_s or CRD_RETRY_S
 
-        if wait_s := self._get_wait_s(item, obj, verdict):
+        encoded = verdict.to_json()
+        if crd is CrdState.WITHOUT_CONSENTS:
+            encoded = {field: value for field, value in encoded.items() if field != "consents"}
+        if wait_s := self._get_wait_s(item, obj, verdict, encoded):
             return recheck_s if math.isinf(wait_s) else min(wait_s, recheck_s or math.inf)
         self._shared.require_leader()
         self._differs_since_s.pop(item, None)
         with suppress(Conflict, NotFound):  # the watch brings the newer object
             read = Precondition(entry.uid, entry.version)
-            patch = {VERDICT_FIELD: verdict.to_json()}
+            patch = _build_patch(obj, encoded)
             client = self._shared.client
             await patch_status(
                 client, resource.path(*key), read, patch, manager=FIELD_MANAGER_VERDICT, metadata_only=True
@@ -160,11 +160,12 @@ class VerdictController(ManagedController):
         if entry is None or entry.version != version or kind not in self._stored_kinds:
             return patch
         try:
-            verdict = self._judge(kind, apply_merge_patch(cached.unpack(entry.value), {"status": patch}))
+            obj = apply_merge_patch(cached.unpack(entry.value), {"status": patch})
+            verdict = self._judge(kind, obj)
         except Exception:  # a bug in a report must not keep a halt from its devices
             log.exception("cannot judge an object", kind=kind, key=str(key))
             return patch
-        return {**patch, VERDICT_FIELD: verdict.to_json()}
+        return {**patch, **_build_patch(obj, verdict.to_json())}
 
     def _judge(self, kind: str, obj: JsonObject) -> Verdict:
         now = self._shared.client.clock.wall()
@@ -183,10 +184,13 @@ class VerdictController(ManagedController):
 
     def _remember(self, item: NamespacedName, judged: JudgedObject) -> None:
         self._unjudged.discard(item)
-        if judged.resource == DEVICE and not judged.verdict.is_shown:
+        if judged.resource == DEVICE and not judged.verdict.is_shown and not judged.verdict.consents:
             self._judged.pop(item, None)
-        else:
-            self._judged[item] = judged
+            return
+        old = self._judged.get(item)
+        self._judged[item] = judged
+        if judged != old:
+            asyncio.get_running_loop().call_soon(self.on_judged, old, judged)
 
     def _forget(self, item: NamespacedName) -> None:
         self._unjudged.discard(item)
@@ -198,7 +202,7 @@ class VerdictController(ManagedController):
             return 30.0
         return registry.get_description(kind).get_recheck_s(obj)
 
-    def _get_wait_s(self, item: NamespacedName, obj: JsonObject, verdict: Verdict) -> float:
+    def _get_wait_s(self, item: NamespacedName, obj: JsonObject, verdict: Verdict, encoded: JsonObject) -> float:
         """Return how long the write of a verdict must still wait: 0 if it is due, and infinite if it is stored."""
         kind = get_str(obj, "kind")
         stored = get_object(obj, "status", VERDICT_FIELD)
@@ -206,7 +210,7 @@ class VerdictController(ManagedController):
         is_busy = self._fleet is not None and self._fleet.is_busy(now_s)
         if stored:
             self._stored_kinds.add(kind)
-        if stored == verdict.to_json():
+        if stored == encoded:
             self._differs_since_s.pop(item, None)
             return math.inf
 
@@ -214,6 +218,8 @@ class VerdictController(ManagedController):
         if math.isinf(delay_s):
             self._differs_since_s.pop(item, None)
             return max(_RETRY_S, 6 * self._get_debounce_s(kind)) if is_busy else delay_s
+        # The object has changed a debounce before it was judged.
+        delay_s = min(delay_s, max(MAX_LAG_S - self._get_debounce_s(kind), 0.0))
         left_s = self._differs_since_s.setdefault(item, now_s) + delay_s - now_s
 
         # A reconcile that runs would have to start again, because it writes only to the version that it has read.
@@ -265,6 +271,12 @@ class VerdictController(ManagedController):
     def _get_debounce_s(self, kind: str) -> float:
         counted = UPGRADE.gvk.kind if kind == ROLLOUT.gvk.kind else kind  # a rollout's verdict reads all its upgrades
         return _DEBOUNCE_S + len(self._kinds.get(counted, ())) * _DEBOUNCE_S_PER_OBJECT
+
+
+def _build_patch(obj: JsonObject, encoded: JsonObject) -> JsonObject:
+    """Return the merge patch of a status that stores a verdict. Such a patch keeps what it does not name."""
+    removed = dict.fromkeys(get_object(obj, "status", VERDICT_FIELD).keys() - encoded.keys())
+    return {VERDICT_FIELD: {**encoded, **removed}}
 
 
 def _build_item(kind: str, key: NamespacedName) -> NamespacedName:

@@ -8,7 +8,7 @@ from typing import Final
 import structlog
 
 from gitops_ctl.api.names import OUR_GROUPS
-from gitops_ctl.api.schemas.compat import stores_verdict
+from gitops_ctl.api.schemas.compat import stores_consents, stores_verdict
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CRDS_PATH, Resource, is_own_crd
@@ -22,6 +22,8 @@ class CrdState(enum.Enum):
     """What the manager may do with the objects of a kind."""
 
     CURRENT = enum.auto()
+    WITHOUT_CONSENTS = enum.auto()
+    """Their verdicts are stored without the list of consents, which the CRDs of 0.5.0 lack."""
     WITHOUT_VERDICT = enum.auto()
     """They are judged for metrics and notifications only. The CRD is older, or is Kueue's."""
     FOREIGN = enum.auto()
@@ -58,4 +60,4 @@ class CrdStates:
         if not stores_verdict(crd):
             log.warning("verdicts are not stored", crd=name, error="the CRD is that of an earlier release")
             return CrdState.WITHOUT_VERDICT
-        return CrdState.CURRENT
+        return CrdState.CURRENT if stores_consents(crd) else CrdState.WITHOUT_CONSENTS

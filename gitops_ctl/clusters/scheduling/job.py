@@ -5,7 +5,15 @@ from dataclasses import replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Final, cast
 
-from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, MOVING_IDLE, drain_age_s, is_draining
+from gitops_ctl.api.fields import DueConsent
+from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP
+from gitops_ctl.clusters.scheduling.queues.migration import (
+    CONDITION,
+    MOVING_IDLE,
+    drain_age_s,
+    is_draining,
+    read_due_digest,
+)
 from gitops_ctl.clusters.scheduling.queues.model import NONE, PHASE, TAS_QUEUE, ManagedQueue, is_managed
 from gitops_ctl.core.conditions import get_condition, get_ready_condition, is_true
 from gitops_ctl.core.duration import format_duration
@@ -18,6 +26,7 @@ from gitops_ctl.jobs.description import (
     KindDescription,
     build_consent_step,
     build_finding,
+    build_own_consent,
     build_row,
     describe_unproven,
     describe_unread,
@@ -103,6 +112,15 @@ class TopologyDescription(KindDescription):
         else:
             yield from super().list_findings(obj, live)
 
+    def list_consents(self, obj: JsonObject, live: LiveObjects) -> Iterator[DueConsent]:
+        if digest := get_str(obj, "status", "blockedDropDigest"):
+            yield build_own_consent(obj, ANNOTATION_ALLOW_NODE_DROP, digest)
+
+        # A queue is Kueue's kind and stores no verdict, so the sources have its consent.
+        for queue in _list_queues(live):
+            for consent in QueueDescription(resources.CLUSTER_QUEUE).list_consents(queue, live):
+                yield consent.model_copy(update={"object": str(ObjectId.from_object(queue))})
+
 
 class QueueDescription(KindDescription):
     """Describes a managed ClusterQueue."""
@@ -136,6 +154,11 @@ class QueueDescription(KindDescription):
             yield build_finding(row, step, is_failure=True)
         elif get_str(row, "ready") != "True":
             yield build_finding(row)
+
+    def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterator[DueConsent]:
+        condition = get_condition(get_object(obj, "status"), CONDITION) or EMPTY
+        if digest := read_due_digest(get_str(condition, "message")):
+            yield build_own_consent(obj, ANNOTATION_ALLOW_DRAIN, digest)
 
     def is_under_way(self, row: JsonObject) -> bool:
         return get_str(row, "reason") in ("Migrating", MOVING_IDLE)

@@ -20,11 +20,12 @@ from gitops_ctl.api.names import (
     ANNOTATION_APPLY,
     CISCO_GROUP,
     CONFIG_GROUP,
+    CONSENT_ANNOTATIONS,
 )
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ListFileCommits
 from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, DeclaredConfig
@@ -154,16 +155,15 @@ class ConfigAuthorizer:
         declared_digest = await self._digest_declared_spec(config, document)
         declaration = DeclaredConfig(file=document.file)  # an invalid spec names no device and no Secret
         if declared_digest:
-            declaration = _describe_document(document, revision)
+            declaration = _describe_document(document, revision, declared_digest)
 
         if refusal := check_spec(declared, live_digest=config.spec_digest, declared_digest=declared_digest):
             secrets = declaration.secrets if refusal.is_outdated else ()
             return replace(declaration, problem=refusal.message, is_outdated=refusal.is_outdated, secrets=secrets)
 
-        is_signed = revision.provenance.get(document.place, format_pointer(_WINDOW_CONSENT)) is not None
         return replace(
             declaration,
-            ignores_window=is_signed and get_str(document.tree, *_WINDOW_CONSENT) == declared_digest,
+            ignores_window=declaration.has_window_consent,
             predates_restore=await predates_restore(revision, declaration.commit),
             earlier_commits=await self._list_earlier_commits(config, declaration, revision) if is_stopped else (),
         )
@@ -227,7 +227,7 @@ def _list_device_access(config: Document, provenance: Provenance) -> frozenset[s
     return frozenset(digest_device_access(device.tree) for device in devices)
 
 
-def _describe_document(document: Document, revision: AcceptedRevision) -> DeclaredConfig:
+def _describe_document(document: Document, revision: AcceptedRevision, spec_digest: str) -> DeclaredConfig:
     """Return the `DeclaredConfig` of a valid configuration in Git: its commit and signer, settings and consents."""
     provenance = revision.provenance
     config = view_config(document.tree)
@@ -241,7 +241,11 @@ def _describe_document(document: Document, revision: AcceptedRevision) -> Declar
         void[HALTED_CHANGE] = detail
     if detail := provenance.get_void_reason(document.place, _OUTAGE_CONSENT):
         void[OUTAGE] = detail
+    if detail := provenance.get_void_reason(document.place, format_pointer(_WINDOW_CONSENT)):
+        void[ANNOTATION_ALLOW_OUTSIDE_WINDOW] = detail
 
+    annotations = get_object(document.tree, "metadata", "annotations")
+    is_window_signed = provenance.get(document.place, format_pointer(_WINDOW_CONSENT)) is not None
     return DeclaredConfig(
         file=document.file,
         # The operator vouched for the pinned root, so its content needs no signer.
@@ -257,6 +261,9 @@ def _describe_document(document: Document, revision: AcceptedRevision) -> Declar
         source=revision.source,
         blob=document.blob,
         holds_outages=is_guarded(document.tree),
+        spec_digest=spec_digest,
+        has_window_consent=is_window_signed and get_str(document.tree, *_WINDOW_CONSENT) == spec_digest,
+        given_consents={name: get_str(annotations, name) for name in CONSENT_ANNOTATIONS.intersection(annotations)},
         has_outage_consent=provenance.get(document.place, _OUTAGE_CONSENT) is not None,
         void_consents=void,
     )

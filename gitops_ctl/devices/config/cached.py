@@ -6,6 +6,7 @@ grant, does not depend on them.
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
 from sys import intern
 from typing import Final
 
@@ -29,21 +30,28 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, read_hostname
-from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
-from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.objects import SILENCE_LIMIT_S, get_driver_name, get_inline, view_config
+from gitops_ctl.devices.config.reasons import NO_ANSWER_REASONS, ConfigReason
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner
 
 _SLOT_REQUESTS: Final = frozenset({ConfigReason.SLOT_PENDING, ConfigReason.PROGRESSING, *HOLD_REASONS})
-_NO_ANSWER: Final = frozenset({TransactionReason.UNREACHABLE, TransactionReason.MANAGEMENT_LOST})
 
 
 class _AttemptSummary(msgspec.Struct, rename="camel"):
     """The part of the worker's `WriteRecord` that the manager reads."""
 
+    transaction: str = ""
     reported: str = ""
     is_locked: bool = False
+
+
+class _TransactionSummary(msgspec.Struct):
+    """The part of the record in `transaction` that the manager reads."""
+
+    deadline: datetime
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,7 +154,7 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         lacks_timer=status.transaction_mode in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(status.attempt),
         is_lost=_is_lost(status),
-        is_silent=bool(status.attempt) and any(item.reason in _NO_ANSWER for item in status.conditions),
+        silent_until=_find_end_of_silence(status),
         wants_slot=_wants_slot(status, generation),
         # Only a worker that obeys `singleUse` and `harmlessOnly` sets `spentGeneration`.
         obeys_slot_terms=outcome is not None and 0 < (outcome.spent_generation or 0) == outcome.generation,
@@ -174,15 +182,30 @@ def _is_lost(status: IOSXEConfigStatus) -> bool:
     It reports that at once if no commit was sent, and otherwise after the rollback timer. A recovery from such a record
     leaves the running configuration alone.
     """
-    if not status.attempt:
-        return False
-    try:
-        attempt = msgspec.json.decode(status.attempt, type=_AttemptSummary)
-    except msgspec.DecodeError:
-        return False  # the worker reports `AttemptUnreadable`
+    attempt = _read_attempt(status)
 
     # A session that still holds its lock may still carry out its last request.
     return bool(attempt.reported) and not attempt.is_locked
+
+
+def _find_end_of_silence(status: IOSXEConfigStatus) -> str:
+    """Return when the worker gives up a write whose device does not answer; "" if there is no such write."""
+    if not any(item.reason in NO_ANSWER_REASONS for item in status.conditions):
+        return ""
+    try:
+        deadline = msgspec.json.decode(_read_attempt(status).transaction, type=_TransactionSummary).deadline
+    except msgspec.DecodeError:
+        return ""
+    return to_rfc3339(deadline + timedelta(seconds=SILENCE_LIMIT_S))
+
+
+def _read_attempt(status: IOSXEConfigStatus) -> _AttemptSummary:
+    if not status.attempt:
+        return _AttemptSummary()
+    try:
+        return msgspec.json.decode(status.attempt, type=_AttemptSummary)
+    except msgspec.DecodeError:
+        return _AttemptSummary()  # the worker reports `AttemptUnreadable`
 
 
 def _wants_slot(status: IOSXEConfigStatus, generation: int) -> bool:

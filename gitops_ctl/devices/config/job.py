@@ -8,8 +8,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.api.base import parse_or_none
 from gitops_ctl.api.cisco.device import CiscoDevice
-from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE
+from gitops_ctl.api.fields import DueConsent
+from gitops_ctl.api.names import ANNOTATION_ALLOW_CERTIFICATE, ANNOTATION_MODEL, ANNOTATION_SITE
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.conditions import get_condition, pluralize
@@ -28,18 +30,22 @@ from gitops_ctl.devices.config.explain.progress import ConfigProgress, DerivedRe
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.summary import summarize_config_state
 from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device, list_foreign_steps
+from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import REGION, ZONE
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     NO_STATUS,
     KindDescription,
+    build_own_consent,
 )
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
 from gitops_ctl.kube.resources import DEVICE
 
 _STATUS_DRIFT_ENTRIES: Final = 5
+_HALT_REASONS: Final = UNDO_REASONS | {GrantReason.COMMIT_FAILED}
 _DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
 
 
@@ -57,14 +63,19 @@ class ConfigDescription(KindDescription):
 
     def get_recheck_s(self, obj: JsonObject) -> float:
         config = LiveConfig(obj)
-        awaits_worker = config.status.attempt or config.status.observed_generation != config.generation
-        return 60.0 if awaits_worker else 300.0
+        if config.status.attempt:
+            return 10.0  # time alone makes a write overdue, which is a failure
+        return 60.0 if config.status.observed_generation != config.generation else 300.0
 
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         verdict = judge_device(obj, now=live.now)
         if verdict.ready not in ("True", PARTIAL):
             reason = verdict.reason or NO_STATUS
             yield Finding(reason, verdict.message, verdict.steps, verdict.is_failure, verdict.since, verdict.commit)
+
+    def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterable[DueConsent]:
+        listed = LiveConfig(obj).grant.due_consents or ()
+        return filter(None, (parse_or_none(DueConsent, get_json(consent)) for consent in listed))
 
     def is_under_way(self, row: JsonObject) -> bool:
         return get_str(row, "ready") == "Unknown" and get_str(row, "reason") != DerivedReason.STALE
@@ -73,19 +84,28 @@ class ConfigDescription(KindDescription):
         yield from format_config_details(row)
         yield from _format_outside_git(row)
 
-    def list_notices(self, config: ObjectSummary) -> Iterator[NotifiedProblem]:
-        ready = config.ready
-        if config.halt is not None:
+    def list_notices(self, config: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
+        finding = next(iter(verdict.findings), None)
+        if finding is None:
+            return
+        if config.halt is not None and finding.reason in _HALT_REASONS:
             digest, message = config.halt
             yield NotifiedProblem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
+        if finding.reason in (GrantReason.CONSENT_REQUIRED, GrantReason.RESTORED) and verdict.consents:
+            # Each value needs its own signature, so a wait for another one is another problem.
+            value = verdict.consents[0].value.removeprefix("sha256:")
+            yield NotifiedProblem(Topic.APPROVAL_WAITING, finding.reason, verdict.message, value)
+            return
+
+        # The phase is the worker's word. It says nothing of a verdict with another cause, such as a newer commit.
+        ready = config.ready
+        if finding.reason != ready.reason:
+            return
         if config.phase == "Drifted":
-            yield NotifiedProblem(Topic.DRIFT, ready.reason, ready.message)
-        elif ready.reason in ("ConsentRequired", "Restored"):
-            # Each plan needs its own signature, so a wait for another plan is another problem.
-            yield NotifiedProblem(Topic.APPROVAL_WAITING, ready.reason, ready.message, config.plan_digest)
+            yield NotifiedProblem(Topic.DRIFT, finding.reason, finding.message)
         elif config.phase == "Failed" and config.get_condition("Stalled").status == "True":
             # A correction that fails for the same reason is another failure.
-            yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
+            yield NotifiedProblem(Topic.ROLLOUT_FAILED, finding.reason, ready.message, config.attempted)
 
 
 class DeviceDescription(KindDescription):
@@ -120,6 +140,11 @@ class DeviceDescription(KindDescription):
 
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         return super().list_findings(obj, live) if _has_failed(obj) else iter(())
+
+    def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterator[DueConsent]:
+        certificate = view_as(CiscoDevice, obj).status.certificate
+        if certificate and certificate.phase == "CertificateAwaitingConsent" and certificate.material_digest:
+            yield build_own_consent(obj, ANNOTATION_ALLOW_CERTIFICATE, certificate.material_digest)
 
     def is_shown(self, obj: JsonObject, _live: LiveObjects) -> bool:
         return _has_failed(obj)

@@ -78,7 +78,7 @@ class ConfigState:
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         is_lost: the device stopped answering in that attempt, and no request or timer of it can still change the device.
-        is_silent: the worker has found during that attempt that the device does not answer.
+        silent_until: set if the device does not answer in that attempt: when the worker gives the attempt up.
         wants_slot: the worker is waiting for a slot, or is about to use one.
         obeys_slot_terms: the last outcome, of whichever generation, is from a worker that obeys `harmlessOnly`.
         is_checked_since_grant: the grant's reason is `NotStarted`, and the worker has read the device since.
@@ -108,7 +108,7 @@ class ConfigState:
     lacks_timer: bool = False
     is_writing: bool = False
     is_lost: bool = False
-    is_silent: bool = False
+    silent_until: str = ""
     wants_slot: bool = False
     obeys_slot_terms: bool = False
     is_checked_since_grant: bool = False
@@ -221,6 +221,9 @@ class DeclaredConfig:
         device_access: the `access` of each CiscoDevice in Git that may be its device; empty if Git does not decide.
         source, blob: the GitSource that declares it, and the blob of `file` there; unset if the spec is invalid.
         holds_outages: its write waits for a consent if it would cause an outage.
+        spec_digest: of the declared spec, as a consent to ignore the windows names it.
+        has_window_consent: it has such a consent, signed. Unlike `ignores_window`, the spec need not be live yet.
+        given_consents: the value of each consent annotation in Git, valid or not.
         has_outage_consent: it has a signed one. That may be for other outages.
         void_consents: consent type, HALTED_CHANGE or OUTAGE, to the reason why the one in Git does not count.
     """
@@ -243,6 +246,9 @@ class DeclaredConfig:
     source: NamespacedName | None = None
     blob: str = ""
     holds_outages: bool = False
+    spec_digest: str = ""
+    has_window_consent: bool = False
+    given_consents: Mapping[str, str] = field(default_factory=dict)
     has_outage_consent: bool = False
     void_consents: Mapping[str, str] = field(default_factory=dict)
 
@@ -319,10 +325,14 @@ def read_hostname(configuration: JsonObject) -> str:
 
 
 class OutageHold(NamedTuple):
-    """Why a write waits for a consent to an outage, and the commits that would cause it, newest first."""
+    """Why a write waits for a consent to an outage, and the commits that would cause it, newest first.
+
+    `consent` is the value of the annotation that this configuration lacks; empty if it only waits with its commit.
+    """
 
     message: str
     commits: tuple[str, ...]
+    consent: str = ""
 
 
 class Pace(NamedTuple):

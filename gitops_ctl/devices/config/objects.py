@@ -69,6 +69,9 @@ async def find_similar_device(client: "KubeClient", namespace: str, name: str) -
 OVERDUE_AFTER_S: Final = 600.0
 """A write that takes longer than this is overdue. Its verdict says so, and so do the objects that wait for it."""
 
+SILENCE_LIMIT_S: Final = 150.0
+"""A device that does not answer in a write keeps its slot for this long after the end of its rollback timer."""
+
 CHECK_TIME_REFRESH_S: Final = 3600.0
 """While nothing changes, the worker stores the time of its last check only this often."""
 

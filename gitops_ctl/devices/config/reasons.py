@@ -102,5 +102,8 @@ class TransactionReason(StrEnum):
     RETRY_LIMIT = "RetryLimitReached"
 
 
+NO_ANSWER_REASONS: Final = (TransactionReason.UNREACHABLE, TransactionReason.MANAGEMENT_LOST)
+"""The device does not answer."""
+
 HARM_REASONS: Final = (TransactionReason.NETWORK_DEGRADED, TransactionReason.MANAGEMENT_LOST)
 """Failures that show a broken network. A device that refuses a change proves nothing about the others."""

@@ -212,7 +212,8 @@ class GrantReconciler:
 
         declarations = await self.authorizer.read_declarations(configs)
         devices = await self._read_devices()
-        windows, paces = await self._windows.read(configs.values(), self._deps.inventory)
+        outdated = {key for key, declaration in declarations.items() if declaration.is_outdated}
+        windows, paces = await self._windows.read(configs.values(), self._deps.inventory, outdated)
         states = [config.state for config in configs.values()]
         outages = await self._deps.read_outage_holds(states, declarations, devices, self._deps.inventory.get_graph())
         self._seen_plans.update(states)

@@ -43,11 +43,12 @@ class WindowReader:
         self._known = {}
 
     async def read(
-        self, configs: Collection[CachedConfig], inventory: DeviceInventory
+        self, configs: Collection[CachedConfig], inventory: DeviceInventory, outdated: Collection[NamespacedName] = ()
     ) -> tuple[dict[NamespacedName, WriteWindow], dict[NamespacedName, Pace]]:
         """Return, by configuration, whether its Sync allows a write now, and the Sync's limit on concurrent writes.
 
-        The first mapping has only the configurations that may need a write or an undo.
+        The first mapping has only the configurations that may need a write or an undo, and the `outdated` ones, for
+        which Git has a newer spec.
 
         An object's metadata names its Sync. That is not verified here, because an object with forged metadata gets no
         grant anyway. A pause or suspension of the CiscoDevice's Sync stops the writes too, but its windows do not
@@ -57,7 +58,7 @@ class WindowReader:
             TransientError, BlockedError: a Sync cannot be read.
         """
         # Find the Syncs of the configurations that may be written, and those of their devices.
-        syncs = _list_writable(configs)
+        syncs = _list_writable(configs, outdated)
         device_syncs = _find_device_syncs({config.device for config, _ in syncs}, inventory)
 
         # A repair or an undo that is under way needs no window any more, but upgrades still keep away from it.
@@ -96,13 +97,16 @@ class WindowReader:
         return _SyncSettings(now_s, window, SyncHolds.from_sync(obj), read_devices_at_once(obj))
 
 
-def _list_writable(configs: Collection[CachedConfig]) -> list[tuple[ConfigState, NamespacedName]]:
+def _list_writable(
+    configs: Collection[CachedConfig], outdated: Collection[NamespacedName]
+) -> list[tuple[ConfigState, NamespacedName]]:
     """Return the configurations that may need a write or an undo, each with its Sync."""
     may_undo = any(config.state.has_failed or config.state.is_halted for config in configs)
     writable = []
     for config in configs:
         owner = config.marked.owner
-        if owner is not None and (config.state.may_need_slot or (may_undo and config.state.changed_at)):
+        is_due = config.state.may_need_slot or config.state.key in outdated
+        if owner is not None and (is_due or (may_undo and config.state.changed_at)):
             writable.append((config.state, NamespacedName(owner.namespace, owner.sync)))
     return writable
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import Final
 
+from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import (
@@ -24,6 +25,7 @@ from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     KindDescription,
 )
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube import resources
@@ -70,6 +72,13 @@ class RolloutDescription(KindDescription):
 
         return list_rollout_findings(obj, self.summarize(obj, live), live)
 
+    def list_consents(self, obj: JsonObject, live: LiveObjects) -> Iterable[DueConsent]:
+        if get_str(obj, "status", "phase") != "AwaitingApproval":
+            return ()
+        from gitops_ctl.devices.upgrades.explain.findings import list_due_approvals  # noqa: PLC0415 - as above
+
+        return list_due_approvals(obj, self.summarize(obj, live), live)
+
     def get_recheck_s(self, obj: JsonObject) -> float | None:
         # Windows open and close, and the upgrades of its devices move on.
         return None if get_str(obj, "status", "phase") in ENDED else 30.0
@@ -77,7 +86,9 @@ class RolloutDescription(KindDescription):
     def is_under_way(self, row: JsonObject) -> bool:
         return get_str(row, "ready") == "Unknown"
 
-    def list_notices(self, rollout: ObjectSummary) -> Iterator[NotifiedProblem]:
+    def list_notices(self, rollout: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
+        if not verdict.steps:
+            return
         ready = rollout.ready
         resume = rollout.get_condition("CanaryResumeRequired")
         if rollout.phase == "Failed" or _is_halted(rollout):

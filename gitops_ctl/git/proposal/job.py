@@ -17,6 +17,7 @@ from gitops_ctl.jobs.description import (
     build_finding,
     build_row,
 )
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
 from gitops_ctl.kube import resources
@@ -40,8 +41,8 @@ class ProposalDescription(KindDescription):
     def is_under_way(self, row: JsonObject) -> bool:
         return get_str(row, "ready") == "Unknown"
 
-    def list_notices(self, proposal: ObjectSummary) -> Iterator[NotifiedProblem]:
-        if proposal.phase == "Open":
+    def list_notices(self, proposal: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
+        if proposal.phase == "Open" and verdict.steps and verdict.failure is None:
             yield NotifiedProblem(
                 Topic.APPROVAL_WAITING, "ProposalOpen", proposal.ready.message, proposal.url, proposal.url
             )

@@ -19,6 +19,7 @@ from gitops_ctl.jobs.description import (
     KindDescription,
     build_finding,
 )
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.repository import build_retry_step, build_suspended_finding, omit_revision, summarize_object
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
@@ -40,9 +41,9 @@ class SourceDescription(KindDescription):
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         return _list_source_findings({**self.summarize(obj, live), "suspend": get_bool(obj, "spec", "suspend")})
 
-    def list_notices(self, source: ObjectSummary) -> Iterator[NotifiedProblem]:
+    def list_notices(self, source: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
         verified = source.get_condition("Verified")
-        if verified.status == "False":
+        if verified.status == "False" and verdict.failure is not None:
             yield NotifiedProblem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
 
 

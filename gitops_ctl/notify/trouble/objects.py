@@ -10,7 +10,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.names import ZONE
 from gitops_ctl.jobs import registry
-from gitops_ctl.jobs.verdict import Verdict
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER
 from gitops_ctl.notify.model import NotificationSubject
 from gitops_ctl.notify.trouble.model import Trouble, TroubleReason
@@ -91,7 +91,7 @@ def find_key_trouble(subject: NotificationSubject, source: ObjectSummary) -> lis
 def find_job_trouble(subject: NotificationSubject, summary: ObjectSummary, verdict: Verdict) -> list[Trouble]:
     """Return the first failure in an object's verdict as trouble, unless another notification tells of it."""
     failure = verdict.failure
-    if failure is None or not verdict.is_shown or summary.is_suspended or _is_announced(subject, summary):
+    if failure is None or not verdict.is_shown or summary.is_suspended or _is_announced(subject, summary, verdict):
         return []
 
     # Devices fail in numbers, so those with one cause share a notification.
@@ -103,11 +103,11 @@ def find_job_trouble(subject: NotificationSubject, summary: ObjectSummary, verdi
     return [Trouble(TroubleReason.NOT_READY, subject, message, fix, group)]
 
 
-def _is_announced(subject: NotificationSubject, summary: ObjectSummary) -> bool:
+def _is_announced(subject: NotificationSubject, summary: ObjectSummary, verdict: Verdict) -> bool:
     """Return True if a notice or another detector tells of the object."""
     if subject.kind in _ACCESS_KINDS and has_access_trouble(summary):
         return True
     if subject.kind == GIT_SOURCE.gvk.kind and find_fetch_trouble(subject, summary):
         return True
-    notices = registry.get_description(subject.kind).list_notices(summary)
+    notices = registry.get_description(subject.kind).list_notices(summary, verdict)
     return any(notice.is_failure or notice.reason == "ConsentMissing" for notice in notices)

@@ -418,8 +418,15 @@ class _ApplyAttempt:
         if not is_consented(desired, ANNOTATION_RECREATE, uid):
             fields = format_list(error.immutable_fields)
             text = f"{fields} cannot change in place; to recreate the object, commit {ANNOTATION_RECREATE}: {uid}"
+            consent = desired.describe_consent(ANNOTATION_RECREATE, uid)
             held = HeldObject(
-                desired.id, ErrorCode.RECREATE_REQUIRED, text, desired.file, desired.line, recreate_uid=uid
+                desired.id,
+                ErrorCode.RECREATE_REQUIRED,
+                text,
+                desired.file,
+                desired.line,
+                recreate_uid=uid,
+                consent=consent,
             )
             return ApplyResult(self.action, held=held)
 

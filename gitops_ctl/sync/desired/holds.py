@@ -66,7 +66,8 @@ async def _evaluate_action(action: ApplyAction, target: ApplyTarget) -> ApplyAct
     result = evaluate_hold(desired, live=live)
     if isinstance(result, DesiredManifest):
         return replace(action, desired=result)
-    held = HeldObject(desired.id, result.code, result.message, desired.file, desired.line)
+    consent = desired.describe_consent(*result.consent) if result.consent else None
+    held = HeldObject(desired.id, result.code, result.message, desired.file, desired.line, consent=consent)
     return ApplyResult(action, held=held, retry=result.code in TRANSIENT_HOLDS)
 
 

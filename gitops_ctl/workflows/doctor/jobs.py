@@ -8,8 +8,9 @@ from gitops_ctl.api.summary import summarize
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.reasons import find_action
+from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.state import Finding
-from gitops_ctl.jobs.verdict import Verdict, judge_objects, list_unread
+from gitops_ctl.jobs.verdict import judge_objects, list_unread
 from gitops_ctl.notify.model import NotificationSubject
 from gitops_ctl.notify.trouble.objects import describe_access_trouble, has_access_trouble
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject

@@ -7,6 +7,7 @@ from gitops_ctl.api.names import LABEL_OWNER
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.judgement import add_wrong_values, encode_consents
 from gitops_ctl.jobs.registry import RegisteredKind
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
 from gitops_ctl.jobs.verdict import judge_objects
@@ -85,6 +86,9 @@ def list_rows(live: LiveObjects) -> list[JsonObject]:
         if "nextSteps" not in row and verdict.ready != "True":
             usable = (step for step in verdict.steps if step.words and not step.needs_file)  # the message has a consent
             row = {**row, "nextSteps": [{"text": step.text, "command": step.format_command()} for step in usable]}
+        if verdict.consents:
+            message = add_wrong_values(get_str(row, "message"), verdict.consents)
+            row = {**row, "message": message, "consents": encode_consents(verdict.consents)}
         rows.append(row)
     return rows
 

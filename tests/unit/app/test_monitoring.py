@@ -35,8 +35,8 @@ pytestmark = pytest.mark.ci
 class Harness:
     """Controllers that do not run, whose informers the test fills."""
 
-    def __init__(self, cache):
-        self.clock, self.metrics, self.held = SteppedClock(), Metrics(), set()
+    def __init__(self, cache, clock=None):
+        self.clock, self.metrics, self.held = clock or SteppedClock(), Metrics(), set()
         client = direct_client(ApiServer(), component="manager", clock=self.clock)
         self.controllers = build_controllers(
             client,
@@ -96,7 +96,7 @@ class Site:
         self.away, self.got, self.ids = set(), {"a": [], "b": []}, set()
 
     def put(self, name, *, namespace="campus", **status):
-        obj = {"metadata": {"namespace": namespace, "name": name, "uid": name}, "status": status}
+        obj = {"metadata": {"namespace": namespace, "name": name, "uid": name, "generation": 1}, "status": status}
         self.objects[name] = obj
         if self.manager is not None:
             self.manager.put(self.configs, obj, version=str(status))
@@ -116,19 +116,22 @@ class Site:
     @asynccontextmanager
     async def run(self, *, is_elected=True):
         """Run a manager, and kill it at the end. It holds no shard."""
-        self.manager, self.elected = Harness(self.directory), asyncio.Event()
+        self.manager, self.elected = Harness(self.directory, self.clock), asyncio.Event()
         if is_elected:
             self.elected.set()
         deps = NotifyDependencies(self.clock, self.send, lambda *_: None, self.manager.metrics.notifications)
         notifier, store = Notifier(self.settings, deps), record.RecordStore(self.client, "default")
-        work = asyncio.gather(notifier.run(), self.manager.monitor.notify(notifier, store, self.elected, self.client))
+        controllers = self.manager.controllers
+        notifying = self.manager.monitor.notify(notifier, store, self.elected, self.client)
+        work = asyncio.gather(controllers.verdicts.run(), notifier.run(), notifying)
         try:
             await self.clock.advance(1)
-            self.configs = self.manager.controllers.domains.fleet.load().configs.informer.members[0]
+            self.configs = controllers.deliveries.configs["IOSXEConfig"]
             for obj in self.objects.values():
                 self.manager.put(self.configs, obj)
             self.configs.synced.set()
-            await self.clock.advance(5)
+            controllers.sources.informer.synced.set()
+            await self.clock.advance(SWEEP_S)
             yield
             await self.clock.advance(5)
             assert not work.done()
@@ -165,6 +168,7 @@ async def test_a_failure_waits_through_restarts_for_an_endpoint_that_is_away_eve
     site.away = {"b"}
     async with site.run():
         site.fail("one")
+        await site.clock.advance(1)
         site.put("one", phase="InSync")
     async with site.run():
         await site.clock.advance(MAX_AGE_S + MAX_RETRY_S)
@@ -190,10 +194,11 @@ async def test_a_problem_that_clears_during_a_start_is_not_repeated_and_one_that
 
 
 async def test_a_halt_is_sent_once_for_each_namespace_and_raises_no_alert_for_each_device(site):
-    grant = {"generation": 1, "state": "Halted", "halt": {"digest": "sha256:" + "a" * 64}}
+    grant = {"generation": 1, "state": "Halted", "reason": "CommitFailed", "halt": {"digest": "sha256:" + "a" * 64}}
     async with site.run():
         for name, namespace in (("one", "campus"), ("two", "campus"), ("three", "access")):
             site.put(name, namespace=namespace, grant=grant)
+        await site.clock.advance(1)
         assert site.manager.read("resource_attention") == {}
     del site.objects["one"]
     await site.restart()
@@ -205,7 +210,10 @@ async def test_a_replica_notifies_once_it_is_elected_and_then_for_every_shard(si
     verified = a_condition(type="Verified", status="False", lastTransitionTime="2026-01-03T00:00:00Z")
     async with site.run(is_elected=False):
         site.fail("one")
-        site.manager.put(site.manager.controllers.sources.informer, with_status(a_source(), conditions=[verified]))
+        site.manager.put(
+            site.manager.controllers.sources.informer,
+            with_status(a_source(), conditions=[{**verified, "type": "Ready"}, verified]),
+        )
         await site.clock.advance(SWEEP_S)
         assert site.got["a"] == []
         site.elected.set()

@@ -5,7 +5,6 @@ from itertools import pairwise
 
 import pytest
 
-from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.kube.telemetry.metrics import Metrics
@@ -13,7 +12,8 @@ from gitops_ctl.notify.notifier import RELOAD_S, REPEAT_S, Notifier
 from gitops_ctl.notify.outbox import BURST, INTERVAL_S, MAX_AGE_S, MAX_QUEUED, MAX_RETRY_S, NotifyDependencies
 from gitops_ctl.notify.trouble.model import SERVER, Trouble, TroubleReason
 from tests.support.clocks import SteppedClock
-from tests.support.notify.endpoints import a_subject, write_settings
+from tests.support.notify.endpoints import write_settings
+from tests.support.notify.judged import judge_change
 
 pytestmark = pytest.mark.ci
 
@@ -46,8 +46,7 @@ class Harness:
         self.delivered.setdefault(endpoint.name, []).extend(item.subject.key.name for item in notifications)
 
     def drift(self, name, namespace="team-a"):
-        subject = a_subject(name, kind="IOSXEConfig", namespace=namespace)
-        self.notifier.observe_change(subject, NO_SUMMARY, ObjectSummary(phase="Drifted"))
+        self.notifier.observe_change(*judge_change("Drifted", "DriftDetected", name=name, namespace=namespace))
 
     def read(self, name, receiver="chat"):
         return self.metrics.registry.get_sample_value(f"gitops_ctl_{name}", {"receiver": receiver} if receiver else {})
@@ -127,8 +126,7 @@ async def test_a_dead_endpoint_is_retried_with_backoff_reported_once_and_given_u
 async def test_a_failure_that_an_endpoint_never_accepts_blocks_no_other(harness):
     harness.start(endpoint("ok"))
     for name in ("a", "refused", "b", "c"):
-        subject = a_subject(name, kind="IOSXESoftwareRollout")
-        harness.notifier.observe_change(subject, NO_SUMMARY, ObjectSummary(phase="Failed"))
+        harness.notifier.observe_change(*judge_change("Failed", "EditRefused", name=name))
     await harness.clock.advance(2 * MAX_AGE_S)
     assert (harness.delivered, harness.read("notifications_queued")) == ({"chat": ["a", "b", "c"]}, 1)
 

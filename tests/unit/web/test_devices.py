@@ -8,7 +8,7 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.jobs.state import get_key
 from gitops_ctl.web.devices import build_device_rows, parse_order, sort_device_rows
-from gitops_ctl.web.snapshot import Snapshot
+from gitops_ctl.web.snapshot import Snapshot, _trim
 from gitops_ctl.web.waits import list_waits
 from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.api.rollouts import a_device
@@ -141,3 +141,11 @@ def test_rows_sort_by_numbers_and_worst_first(order, names):
     )
     rows = sort_device_rows(list(build_device_rows(snapshot).values()), parse_order(order))
     assert " ".join(row.key[1] for row in rows) == names
+
+
+def test_the_web_view_sees_an_overdue_write_and_not_its_token():
+    writing = a_condition(status="False", reason="Progressing", lastTransitionTime=LONG_AGO)
+    config = a_checked_config(phase="Applying", attempt="token", conditions=[writing])
+    trimmed = _trim(config)
+    (row,) = build_device_rows(take_snapshot(trimmed)).values()
+    assert (row.status["ready"], row.status["reason"], "token" in str(trimmed)) == ("False", "WriteOverdue", False)

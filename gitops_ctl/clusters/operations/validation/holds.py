@@ -55,7 +55,7 @@ def check_migration_in_progress(request: HoldInputs) -> ObjectDiagnostic | None:
         f"spec.cni.operation, are applied once spec.cni.kubeProxy is {target} again; to go back, add the consent with "
         f"`gitops-ctl cni kube-proxy {get_mode(request.new)}`"
     )
-    return ObjectDiagnostic(ErrorCode.SWITCH_IN_PROGRESS, message, MODE)
+    return ObjectDiagnostic(ErrorCode.SWITCH_IN_PROGRESS, message, MODE, consent=_get_due_consent(request))
 
 
 def _running_target(obj: JsonObject) -> str:
@@ -81,7 +81,8 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
         return _hold_unchecked_change(request.old, request.new)
     subject = AdmissionSubject(request.new, request.old, ICHOR_GROUP, VERSION, "talosclusters")
     for diagnostic in consent_policy().evaluate(subject):
-        return ObjectDiagnostic(ErrorCode.CONSENT_MISSING, diagnostic.message.removeprefix(_prefix()), CONSENT)
+        message = diagnostic.message.removeprefix(_prefix())
+        return ObjectDiagnostic(ErrorCode.CONSENT_MISSING, message, CONSENT, consent=_get_due_consent(request))
     if request.authors is None or get_mode(request.new) == get_mode(request.old):
         return None
     if request.authors.get_introducer(CONSENT) is not None:
@@ -91,8 +92,15 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
         "the annotation was not introduced since the trusted root; remove it, then add it again in a later commit"
     )
     return ObjectDiagnostic(
-        ErrorCode.CONSENT_MISSING, f"the consent to {get_mode(request.new)} is not valid: {reason}", CONSENT
+        ErrorCode.CONSENT_MISSING,
+        f"the consent to {get_mode(request.new)} is not valid: {reason}",
+        CONSENT,
+        consent=_get_due_consent(request),
     )
+
+
+def _get_due_consent(request: HoldInputs) -> tuple[str, str]:
+    return ANNOTATION_CONFIRM_SWITCH, get_mode(request.new)
 
 
 def _hold_unchecked_change(old: JsonObject, new: JsonObject) -> ObjectDiagnostic | None:

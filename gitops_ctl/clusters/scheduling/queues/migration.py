@@ -56,6 +56,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 
 CONDITION: Final = "TopologyReady"
 AWAITING_APPROVAL: Final = "AwaitingDrainApproval"
+_CONSENT_PREFIX: Final = f"evicting needs the consent {ALLOW_DRAIN}: "
 MOVING_IDLE: Final = "MovingIdleNodes"
 NO_USABLE_NODES: Final = "NoUsableNodes"
 NODES_SHARED: Final = "NodesGivenOutTwice"
@@ -561,11 +562,19 @@ def _build_approval_condition(context: _QueueContext, plan: QueuePlan, removed: 
     change = f"a change of {format_list(sorted(removed), limit=3)}"
     if context.desired.moving:
         change = f"moving {format_list(context.desired.moving)} out of {format_list(sorted(removed), limit=3)}"
-    # The digest comes first, because the message may be truncated and approving is impossible without it.
+    # The digest comes first, because the message may be truncated and `read_due_digest` finds it there.
     message = (
-        f"evicting needs the consent {ALLOW_DRAIN}: {digest}, or a {DRAIN_WINDOW} (require-drain-approval); "
+        f"{_CONSENT_PREFIX}{digest}, or a {DRAIN_WINDOW} (require-drain-approval); "
         f"{change} waits for that or for the Workloads to end, and the last plan stays in effect; to consent, run "
         f"`gitops-ctl consent drain {digest} FILE --name {context.queue.name}` on the queue's file, and commit it; "
         f"{_describe_usage(context)}"
     )
     return _build_condition("False", AWAITING_APPROVAL, message)
+
+
+def read_due_digest(message: str) -> str:
+    """Return the digest that starts the message of `_build_approval_condition`; "" for any other message.
+
+    The status of a queue is Kueue's, so the digest can have no field there.
+    """
+    return message.removeprefix(_CONSENT_PREFIX).partition(",")[0] if message.startswith(_CONSENT_PREFIX) else ""

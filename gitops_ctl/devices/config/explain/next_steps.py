@@ -78,9 +78,7 @@ class DeviceSteps:
         if reason == GrantReason.RESTORED:
             return (self._build_diff_step(), self._build_consent_step("write exactly this", "after-restore", digest))
         if grant.outage_commits:
-            text = "To accept the outage, sign the consent that this writes:"
-            consent = build_checkout_step(text, "consent", "waiting", "--only", "outage")
-            return _build_revert("To take the change back:", grant.outage_commits), consent
+            return self._list_for_outage(grant.outage_commits)
         missing = set(plan.consents_needed) - {item.type for item in grant.consents if item.digest == digest}
         if not missing or grant.state not in ("Granted", "Waiting") or plan.blockers:
             return ()  # `consent` would refuse
@@ -124,6 +122,13 @@ class DeviceSteps:
 
     def build_doctor_step(self) -> NextStep:
         return build_cluster_step("To check that the network worker is running:", "doctor", namespace="")
+
+    def _list_for_outage(self, commits: Sequence[str]) -> tuple[NextStep, ...]:
+        revert = _build_revert("To take the change back:", commits)
+        if self.commit not in commits:  # whoever made this later commit is not asked to accept the outage
+            return (revert,)
+        text = "To accept the outage, sign the consent that this writes:"
+        return revert, build_checkout_step(text, "consent", "waiting", "--only", "outage")
 
     def _build_revert_step(self, commit: str) -> NextStep:
         """Return the suggestion to run `git revert` for a commit, and then `gitops-ctl commit` to check and sign that.

@@ -49,6 +49,8 @@ _UNDER_WAY: Final = PASSING_REASONS | {
 }
 """The device is not ready, and gets there without a person."""
 _AWAITS_WORKER: Final = (GrantReason.PLAN_PENDING, DerivedReason.PENDING, "LatestGenerationNotObserved")
+_GRANT_WAITS: Final = frozenset({ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING, *GrantReason})
+_BEING_WRITTEN: Final = "the device is being written"
 _WORKER_FAULTS: Final = (DerivedReason.STALE, DerivedReason.WORKER_DOWN, DerivedReason.WRITE_OVERDUE)
 _WORKER_PATIENCE_S: Final = 900
 
@@ -99,7 +101,7 @@ def judge_device(config: JsonObject, *, now: datetime | None, source: JsonObject
         message = "the network worker has not taken up the newest configuration for too long"
         verdict = DeviceVerdict("Unknown", DerivedReason.STALE.value, message, live.grant.since or "")
     elif verdict.reason == "LatestGenerationNotObserved" and live.grant.reason in SLOT_REASONS:
-        verdict = DeviceVerdict("Unknown", ConfigReason.PROGRESSING.value, "the device is being written")
+        verdict = DeviceVerdict("Unknown", ConfigReason.PROGRESSING.value, _BEING_WRITTEN)
     return _add_steps(live, replace(verdict, state=verdict.reason, is_enforced=live.is_enforced))
 
 
@@ -169,6 +171,9 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     ready = view_as(ConditionEntry, get_ready_condition(live.json))
     reason = grant.reason
     is_reconciling = is_true(get_json(live.status), "Reconciling")
+    if grant.wait_reason:
+        readiness = "False" if grant.wait_reason in WARNING_REASONS else "Unknown"
+        return DeviceVerdict(readiness, grant.wait_reason, grant.message, grant.since or "")
     if reason in WARNING_REASONS:
         return DeviceVerdict("False", _name_obstacle(live), grant.message, grant.since or "")
     readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
@@ -177,16 +182,29 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
         return by_worker  # the worker says why it has no plan
     if grant.state == "Waiting" or reason == GrantReason.PAUSED:
         return DeviceVerdict("Unknown", reason, grant.message, grant.since or "")
+    return _assess_worker(live, by_worker, is_reconciling=is_reconciling) if is_present(ready) else _assess_unread(live)
+
+
+def _assess_unread(live: LiveConfig) -> DeviceVerdict:
+    no_grant = "no grant yet; if that lasts, enable managedTopology in the chart, or use `up --devices`"
+    hint = "no worker has reported yet" if is_present(live.grant) else no_grant
+    return DeviceVerdict("Unknown", DerivedReason.PENDING.value, hint)
+
+
+def _assess_worker(live: LiveConfig, by_worker: DeviceVerdict, *, is_reconciling: bool) -> DeviceVerdict:
+    """Return the readiness by the Ready condition. The worker calls each wait and each step of a write `False`."""
     if by_worker.reason in UNEQUAL_REASONS:
         return replace(by_worker, ready="False")  # the worker has nothing left to do, but a person has
-    if not is_present(ready):
-        no_grant = "no grant yet; if that lasts, enable managedTopology in the chart, or use `up --devices`"
-        hint = "no worker has reported yet" if is_present(grant) else no_grant
-        return DeviceVerdict("Unknown", DerivedReason.PENDING.value, hint)
+    if by_worker.reason == ConfigReason.GRANT_PENDING and not is_present(live.grant):
+        return replace(by_worker, ready="Unknown")  # in a large change, a device gets no grant until its turn
+    if not is_reconciling or live.grant.reason not in SLOT_REASONS:
+        return by_worker
 
+    # Until its first step, the worker still tells of the wait that the slot has ended.
+    if by_worker.reason in _GRANT_WAITS:
+        return DeviceVerdict("Unknown", ConfigReason.PROGRESSING.value, _BEING_WRITTEN, live.grant.since or "")
     # A device that is lost in its write keeps others waiting for minutes, so that is a failure at once.
-    is_under_way = is_reconciling and reason in SLOT_REASONS and by_worker.reason != TransactionReason.MANAGEMENT_LOST
-    return replace(by_worker, ready="Unknown") if is_under_way else by_worker
+    return by_worker if by_worker.reason == TransactionReason.MANAGEMENT_LOST else replace(by_worker, ready="Unknown")
 
 
 def _name_obstacle(live: LiveConfig) -> str:

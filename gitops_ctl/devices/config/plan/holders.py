@@ -18,11 +18,13 @@ class HolderNames:
 
     def __init__(self, fleet: FleetState, *, is_queue_long: bool) -> None:
         self._names_all = not is_queue_long
-        self._silent = {config.device for config in fleet.configs if config.is_silent and config.is_changing}
+        self._silent = {
+            config.device: config.silent_until for config in fleet.configs if config.silent_until and config.is_changing
+        }
 
         slow = {config.device for config in fleet.configs if _is_slow(config, fleet)}
         upgrading = {key for key, device in fleet.devices.items() if device.is_upgrading}
-        self._staying = self._silent | slow | upgrading
+        self._staying = self._silent.keys() | slow | upgrading
 
     def format_after(self, list_holders: Callable[[], Collection[NamespacedName]]) -> str:
         """Return `, after NAMES` for the holders that are to be named, or "". They are listed only if one may be."""
@@ -32,8 +34,11 @@ class HolderNames:
         return f", after {self.format(named)}" if named else ""
 
     def format(self, holders: Collection[NamespacedName]) -> str:
-        """Return the names of the holders. Those that do not answer come first, and say so."""
-        silent = [f"{device.name} (which does not answer)" for device in sorted(self._silent.intersection(holders))]
+        """Return the names of the holders. Those that do not answer come first, and say until when they stay."""
+        silent = [
+            f"{device.name} (which does not answer, and keeps its turn until about {self._silent[device]})"
+            for device in sorted(self._silent.keys() & holders)
+        ]
         others = sort_names(device.name for device in holders if device not in self._silent)
         return format_list([*silent, *others], limit=3)
 

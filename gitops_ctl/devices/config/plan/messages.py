@@ -4,6 +4,7 @@ import shlex
 from collections.abc import Collection
 
 from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Halt, PublishedPlan
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import format_consent_command
 from gitops_ctl.devices.config.model import (
@@ -13,17 +14,15 @@ from gitops_ctl.devices.config.model import (
     DeviceState,
     get_rollback_advice,
 )
+from gitops_ctl.devices.config.plan.consents import list_missing_types
 from gitops_ctl.devices.config.reasons import ConfigReason
 
 
 def describe_missing_consents(config: ConfigState, declaration: DeclaredConfig) -> str:
     """Say which signed consents a configuration's planned write lacks, and how to give them; "" if it lacks none."""
     plan = config.plan
-    if plan is None:
-        return ""
-    given = {consent.type for consent in declaration.consents if consent.digest == plan.digest}
-    missing = [consent for consent in plan.consents_needed if consent not in given]
-    if not missing:
+    missing = list_missing_types(config, declaration)
+    if plan is None or not missing:
         return ""
 
     # The command is the same for all devices, so a change of many needs it only once.
@@ -91,7 +90,8 @@ def describe_undo(config: ConfigState) -> str:
 def describe_closed_window(closed: str, config: ConfigState, declaration: DeclaredConfig) -> str:
     """Return `closed`, the reason why a change waits for a maintenance window, with the command to write it anyway."""
     command = f"gitops-ctl consent outside-window {shlex.quote(declaration.file)} --name {config.key.name}"
-    return f"{closed}. To write it now, run `{command}` and sign the change"
+    void = _describe_void(ANNOTATION_ALLOW_OUTSIDE_WINDOW, declaration)
+    return f"{closed}. To write it now, run `{command}` and sign the change{void}"
 
 
 def format_retry(config: ConfigState) -> str:

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
+from gitops_ctl.devices.config.plan.consents import find_wait_reason
 from gitops_ctl.devices.config.plan.groups import ChangeGroups
 from gitops_ctl.devices.config.plan.messages import (
     describe_blocker,
@@ -92,18 +93,21 @@ class GrantRules:
     def _check_declaration(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
         """Return the decision to refuse or wait if Git lacks the live spec or another object has its keys, or None."""
         if declaration.is_outdated and self._commits.find_commit(config) is not None:
-            window = self._fleet.get_window(config)
-            message = f"waiting for a newer commit to be applied: {declaration.problem}"
-            # A pause holds only the write. A closed window or a suspension keeps the commit from being applied.
-            if window.closed and window.hold_reason != GrantReason.WRITES_PAUSED:
-                message = window.closed
-            return GrantDecision("Waiting", GrantReason.SUPERSEDED, message)
+            return GrantDecision("Waiting", GrantReason.SUPERSEDED, self._describe_newer_spec(config, declaration))
 
         if declaration.problem:
             return GrantDecision("Denied", GrantReason.NOT_DECLARED, declaration.problem)
         if config.key in self._claims.conflicts:
             return GrantDecision("Waiting", GrantReason.CONFLICT, self._claims.conflicts[config.key])
         return None
+
+    def _describe_newer_spec(self, config: ConfigState, declaration: DeclaredConfig) -> str:
+        """Say what the spec in Git waits for, while the object still has an earlier one."""
+        reason = find_wait_reason(self._fleet, config)
+        if not reason:
+            return f"waiting for a newer commit to be applied: {declaration.problem}"
+        closed = self._fleet.get_window(config).closed
+        return describe_closed_window(closed, config, declaration) if reason == GrantReason.WINDOW_CLOSED else closed
 
     def _check_device(self, config: ConfigState) -> GrantDecision | None:
         """Return the decision to wait if the CiscoDevice is missing or outside the fleet policy, or None.

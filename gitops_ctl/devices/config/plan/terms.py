@@ -13,6 +13,7 @@ from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, SLOT_REASON
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
+from gitops_ctl.devices.config.plan.consents import find_wait_reason, list_due_consents
 from gitops_ctl.devices.config.plan.restore import decide_restore_state
 from gitops_ctl.devices.config.plan.slots import SlotTable
 from gitops_ctl.devices.config.plan.state import FleetState
@@ -45,6 +46,8 @@ class GrantBuilder:
         # A success ends such a slot, so the next device need not wait for the grant `Completed`.
         is_single_use = decision.reason == GrantReason.ADMITTED and self._commits.is_large(commit)
         hold = self._fleet.outages.get(config.key) if decision.reason == GrantReason.CONSENT_REQUIRED else None
+        halt = self._choose_halt(config, decision, commit)
+        wait_reason = find_wait_reason(self._fleet, config) if decision.reason == GrantReason.SUPERSEDED else ""
 
         return Grant(
             generation=config.generation,
@@ -61,11 +64,13 @@ class GrantBuilder:
             allow_unconfirmed_writes=self._fleet.get_device(config).allows_unconfirmed_writes,
             sibling_keys=self._claims.list_sibling_keys(config) or None,
             outage_commits=hold.commits[:MAX_EARLIER_COMMITS] if hold else None,
+            due_consents=list_due_consents(self._fleet, config, decision, halt) or None,
+            wait_reason=wait_reason or None,
             needs_slot=needs_slot or None,
             harmless_only=is_harmless_only or None,
             single_use=is_single_use or None,
             not_after=self._find_window_end(config, decision),
-            halt=self._choose_halt(config, decision, commit),
+            halt=halt,
             restore=decide_restore_state(config, declaration),
         )
 

@@ -7,7 +7,7 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, IOSXEConfigStatus
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.reasons import NO_ANSWER_REASONS, ConfigReason, TransactionReason
 from gitops_ctl.devices.config.worker.status import describe_loss
 from gitops_ctl.kube.runtime.events import EventKind
 
@@ -101,6 +101,8 @@ def _needs_attention(status: IOSXEConfigStatus, ready: ConditionEntry) -> bool:
 
     It does not if it is True, shows progress or a write under way, or repeats the reason of the manager's grant.
     """
+    if status.attempt and ready.reason in NO_ANSWER_REASONS:
+        return True  # the result of this write is minutes away
     if ready.status == "True" or status.attempt or ready.reason in _PROGRESS_REASONS:
         return False
     return status.grant is None or ready.reason != status.grant.reason

@@ -1,8 +1,10 @@
 """Decide what a rollout waits for, with the rules of `explain rollout`. No I/O."""
 
+import json
 from collections.abc import Iterator
 from typing import Final
 
+from gitops_ctl.api.fields import DueConsent, build_due_consent
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
 from gitops_ctl.devices.model.device import decode_device
@@ -59,6 +61,19 @@ def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -
         yield Finding(reason, message, (step,), is_failure=True, since=since)
     else:
         yield Finding(reason, message, since=since)
+
+
+def list_due_approvals(obj: JsonObject, row: JsonObject, live: LiveObjects) -> Iterator[DueConsent]:
+    """Yield the approval that a rollout waits for. It is a field of the spec, so its value is JSON."""
+    rollout = parse_frozen_rollout(obj)
+    if rollout is None:
+        return
+    approval = build_approval(rollout, _build_inputs(obj, row, live).list_preflights(rollout))
+
+    # The Sync adds who approved, which nobody writes by hand.
+    given = {name: value for name, value in get_object(obj, "spec", "approval").items() if name in approval}
+    text = json.dumps(given, sort_keys=True) if given else ""
+    yield build_due_consent("", json.dumps(approval, sort_keys=True), given=text, field="spec.approval")
 
 
 def _build_upgrade_finding(row: JsonObject) -> Finding:

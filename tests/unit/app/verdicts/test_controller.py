@@ -229,3 +229,59 @@ def test_configurations_and_rollouts_have_metrics(run):
         assert (read("ready_age_seconds")["IOSXEConfig"], read("check_age_seconds")) == (60, {"IOSXEConfig": 60})
 
     run(objects, steps)
+
+
+def a_config_with_grant(state, reason, ready_reason, *, generation=2, **status):
+    """A configuration whose worker is at work, with a grant of `generation`."""
+    config = an_object("IOSXEConfig", **{"phase": "Pending", **status})
+    del config["status"]["outcome"]
+    config["status"]["grant"] |= {"state": state, "reason": reason, "generation": generation}
+    config["status"]["conditions"] = [condition("False", ready_reason), condition("True", ready_reason, "Reconciling")]
+    return config
+
+
+@pytest.mark.parametrize("is_fleet_busy", [False, True])
+@pytest.mark.parametrize(("reason", "ready"), [("ManagementPathLost", "False"), ("Verifying", "Unknown")])
+def test_the_verdict_of_a_switch_with_a_slot_is_at_most_15_seconds_behind(run, reason, ready, is_fleet_busy):
+    granted = a_config_with_grant("Granted", "Canary", "GrantPending")
+
+    async def steps(manager):
+        assert manager.read_columns(granted) == ("Unknown", "Progressing")
+        if is_fleet_busy:
+            manager.controllers.domains.fleet.load().configs._reconciler.invalidate()
+        manager.put(a_config_with_grant("Granted", "Canary", reason, phase="Verifying", attempt="record"))
+        await asyncio.sleep(15)
+        assert manager.read_columns(granted) == (ready, reason)
+
+    run([granted], steps)
+
+
+def test_a_switch_that_only_waits_for_its_turn_in_a_large_change_gets_no_write(run):
+    waiting = a_config_with_grant("Granted", "Completed", "GrantPending", generation=1)
+
+    async def steps(manager):
+        manager.controllers.domains.fleet.load().configs._reconciler.invalidate()
+        manager.put(waiting)
+        await asyncio.sleep(120)
+        assert (manager.count_writes(), judge_device(waiting, now=None).ready) == (1, "Unknown")
+
+    run([an_object("IOSXEConfig")], steps)
+
+
+@pytest.mark.parametrize("has_consents", [True, False])
+def test_a_consent_is_stored_until_it_is_given_and_the_crd_of_0_5_0_gets_the_rest(run, has_consents):
+    crd = build_open_crd(resources.SYNC)
+    if not has_consents:
+        status = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["status"]
+        fields = {"ready": "string", "reason": "string", "message": "string", "observedGeneration": "integer"}
+        verdict = {"type": "object", "properties": {name: {"type": kind} for name, kind in fields.items()}}
+        status["properties"]["verdict"] = verdict
+    blocked = an_object("Sync", "fail", blockedPruneDigest="sha256:1")
+
+    async def steps(manager):
+        assert ("consents" in manager.get_verdict(blocked), manager.count_writes()) == (has_consents, 1)
+        manager.put(an_object("Sync"))
+        await asyncio.sleep(600)
+        assert ("consents" in manager.get_verdict(blocked), manager.count_writes()) == (False, 2)
+
+    run([blocked], steps, crds=[crd])

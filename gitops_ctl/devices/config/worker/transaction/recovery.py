@@ -3,10 +3,11 @@
 An edit, a confirmed commit, a confirm and a CLI block are never sent twice. A cancel, a discard and a save may be.
 """
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, UnusableResponse
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered
 from gitops_ctl.devices.config.reasons import TransactionReason
@@ -392,13 +393,18 @@ def _report_unreadable(
         TransactionStep.ROLLING_BACK,
     )
     if is_timer_running and state.compute_overdue_s() < state.options.margin_s:
-        return _wait_for_timer(state, TransactionReason.MANAGEMENT_LOST, message)
+        return _wait_for_timer(state, TransactionReason.MANAGEMENT_LOST, f"{message}; {_describe_limit(state)}")
 
     outcome = _wait(state, TransactionReason.MANAGEMENT_LOST, message)
     may_lock_account = is_login_refused(error) or isinstance(error, LoginUnanswered)
     if may_lock_account:
         return state.keep_attempt(outcome, LOGIN_RETRY_S.first_s)
     return outcome
+
+
+def _describe_limit(state: TransactionState) -> str:
+    end = state.attempt.deadline + timedelta(seconds=state.options.margin_s + _GIVE_UP_S)
+    return f"unless it answers, it keeps its turn until about {to_rfc3339(end)}"
 
 
 def _wait_for_timer(state: TransactionState, reason: TransactionReason, detail: str) -> TransactionOutcome:
@@ -415,7 +421,9 @@ def _wait(state: TransactionState, reason: TransactionReason, message: str) -> T
     Both keep the record, so that the attempt is settled once the device is back.
     """
     if state.compute_overdue_s() < state.options.margin_s + _GIVE_UP_S:
-        return state.keep_attempt(state.build_outcome(TransactionResult.PENDING, reason, message))
+        return state.keep_attempt(
+            state.build_outcome(TransactionResult.PENDING, reason, f"{message}; {_describe_limit(state)}")
+        )
     outcome = state.build_outcome(
         TransactionResult.FAILED, reason, f"{message}; the state of the device is unknown: inspect it"
     )

@@ -1,12 +1,26 @@
 """A switch that stops answering in its write, and the names of the holders in a wait."""
 
-from datetime import timedelta
+import json
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.plan.state import is_held_by_writes
+from gitops_ctl.devices.config.worker.events import list_events
 from gitops_ctl.devices.config.worker.model import WriteRecord, encode_record
+from gitops_ctl.devices.config.worker.transaction import recovery
+from gitops_ctl.devices.config.worker.transaction.model import (
+    Attempt,
+    TransactionOptions,
+    TransactionStep,
+    encode_attempt,
+)
+from gitops_ctl.devices.drivers.model import TransactionMode
+from tests.support.api.documents import a_condition
 from tests.support.devices.config.configs import a_config
 from tests.support.devices.config.fleet import SECOND, Fleet, a_plan, a_policy, key
 from tests.unit.devices.config.plan.test_pace import build_campus, build_fleet, list_granted
@@ -144,7 +158,21 @@ def test_a_long_queue_names_a_holder_that_is_silent_or_slow(is_silent):
     fleet.reconcile()
     assert "sw01" not in fleet.grant("sw19").message
 
-    fleet.set("sw01", is_writing=True, is_silent=is_silent)
+    fleet.set("sw01", is_writing=True, silent_until="2026-01-01T00:07:00Z" if is_silent else "")
     fleet.now += timedelta(minutes=0 if is_silent else 2)
     fleet.reconcile()
     assert "sw01" in fleet.grant("sw19").message
+    assert ("2026-01-01T00:07:00Z" in fleet.grant("sw19").message) is is_silent
+
+
+def test_a_silent_switch_keeps_its_slot_until_the_worker_gives_up_and_gets_an_event():
+    deadline = datetime(2026, 1, 1, tzinfo=UTC)
+    attempt = Attempt(mode=TransactionMode.CONFIRMED_COMMIT, step=TransactionStep.ROLLING_BACK, deadline=deadline)
+    record = json.dumps({**json.loads(build_record("")), "transaction": encode_attempt(attempt)})
+    lost = a_condition(type="Ready", status="False", reason="ManagementPathLost")
+    status = {"attempt": record, "conditions": [lost]}
+
+    end = deadline + timedelta(seconds=TransactionOptions().margin_s + recovery._GIVE_UP_S)
+    assert trim_config({**a_config(), "status": status}).state.silent_until == to_rfc3339(end)
+    events = list_events(IOSXEConfigStatus(attempt=record), parse(IOSXEConfigStatus, status))
+    assert [(event.type, event.reason) for event in events] == [("Warning", "ManagementPathLost")]
