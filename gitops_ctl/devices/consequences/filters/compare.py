@@ -102,7 +102,7 @@ class _Comparison:
     def list_decisions(self, within: PacketSet) -> Iterator[tuple[bool, Decision]]:
         """Yield the new verdict and its decision, for each pair of an old and a new entry that disagree on a packet."""
         # A packet that the edit changes is decided by a removed entry before, or by an added one afterwards.
-        pairs = set()
+        pairs: set[tuple[int, int]] = set()
         for before in self._removed:
             overlapping = self._new.select_overlapping(self._old.entries[before])
             pairs.update((after, before) for after in list_indexes(overlapping))

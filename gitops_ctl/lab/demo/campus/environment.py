@@ -42,9 +42,9 @@ _RELEASES: Final = {"a": "17.12", "b": "17.15", "c": "17.15"}
 """By zone. The two releases have different YANG nodes for the VLANs of a trunk."""
 _WORKER_ADDRESS: Final = "203.0.113.10"
 """The worker's address as the switches see it, inside the example's management network."""
-_PERMIT: Final = {"sequence": 10, "action": "permit", "prefix": "203.0.113.0", "prefix_mask": "0.0.0.255"}
-_ACCESS_CLASS: Final = {"direction": "in", "access_list": "MANAGEMENT", "vrf_also": True}
-_LOGINS: Final = {
+_PERMIT: Final[JsonObject] = {"sequence": 10, "action": "permit", "prefix": "203.0.113.0", "prefix_mask": "0.0.0.255"}
+_ACCESS_CLASS: Final[JsonObject] = {"direction": "in", "access_list": "MANAGEMENT", "vrf_also": True}
+_LOGINS: Final[JsonObject] = {
     "access_lists": {"standard": [{"name": "MANAGEMENT", "entries": [_PERMIT]}]},
     "line": {
         "vtys": [{"number_from": 0, "number_to": 4, "transport_input": ["ssh"], "access_classes": [_ACCESS_CLASS]}]
