@@ -39,6 +39,7 @@ from tools.bench.fleet_storage import measure_first_comparison, measure_packed_c
 from tools.bench.history import measure_history
 from tools.bench.image_size import measure_image_size
 from tools.bench.image_transfer import measure_image_transfer
+from tools.bench.list_edits import measure_list_edits
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.netconf_apply import measure_apply
@@ -136,6 +137,10 @@ async def network_as_code(report: Report, sizes: Sizes, directory: Path) -> None
     counts = [sizes.of(count) for count in (2000, 4000, 8000)]
     await asyncio.to_thread(measure_large_device, directory, report, counts=counts, rounds=sizes.rounds)
     await asyncio.to_thread(measure_fleet, directory / "fleet", report, devices=sizes.of(1000), rounds=sizes.rounds)
+
+
+async def list_edits(report: Report, sizes: Sizes, _folder: Path) -> None:
+    await asyncio.to_thread(measure_list_edits, report, entries=sizes.of(1000), rounds=sizes.rounds)
 
 
 async def consequences(report: Report, sizes: Sizes, directory: Path) -> None:
@@ -305,6 +310,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "fleet-growth": partial(fleet_growth, 20),
     "campus": campus,
     "consequences": consequences,
+    "list-edits": list_edits,
     "controller-report": controller_report,
     "many-syncs": many_syncs,
     "image-size": image_size,
@@ -318,6 +324,7 @@ HEADLINE = (
     "campus",
     "nac-resolve",
     "consequences",
+    "list-edits",
     "onboard",
     "backups",
     "check",
