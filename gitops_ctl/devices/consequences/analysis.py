@@ -81,21 +81,30 @@ def find_consequences(
 
 
 def find_outages(
-    before: Mapping[str, Switch], after: Mapping[str, Switch], cabling: NetworkCabling
+    before: Mapping[str, Switch],
+    after: Mapping[str, Switch],
+    cabling: NetworkCabling,
+    declared: Mapping[str, Switch] | None = None,
 ) -> list[Consequence]:
-    """Return only the outages among the results of `find_consequences`, at a lower cost."""
-    change = _build_change(before, after, cabling)
+    """Return only the outages among the results of `find_consequences`, at a lower cost.
+
+    If `after` has only some of the writes that Git asks for, `declared` has them all.
+    """
+    change = _build_change(before, after, cabling, declared)
     return _complete(change, _list_outages(change)) if change else []
 
 
 def _build_change(
-    before: Mapping[str, Switch], after: Mapping[str, Switch], cabling: NetworkCabling
+    before: Mapping[str, Switch],
+    after: Mapping[str, Switch],
+    cabling: NetworkCabling,
+    declared: Mapping[str, Switch] | None = None,
 ) -> NetworkChange | None:
     edited = {name: switch for name, switch in after.items() if name in before and switch != before[name]}
     if not any(may_worsen(before[name], switch) for name, switch in edited.items()):
         return None
     switches = dict(sorted({**after, **before}.items()))
-    return NetworkChange(Network(switches, select_in_band(cabling, switches)), edited)
+    return NetworkChange(Network(switches, select_in_band(cabling, switches)), edited, declared)
 
 
 def _list_losses(paths: VlanPaths) -> Iterator[Consequence]:
@@ -118,7 +127,7 @@ def _list_short_outages(
     stride = -(-len(steps) // MAX_JUDGED_WAVES) or 1
     for number in steps[::stride]:
         written = {name: change.edited[name] for wave in waves[:number] for name in wave if name in change.edited}
-        for outage in _list_outages(NetworkChange(change.before, written)):
+        for outage in _list_outages(NetworkChange(change.before, written, change.edited)):
             if outage.name not in known:
                 known.add(outage.name)
                 yield outage._replace(level=Level.RISK, doubt=f"that lasts only from wave {number} to a later one")
