@@ -40,13 +40,14 @@ def find_consequences(
     after: Mapping[str, Switch],
     cabling: NetworkCabling,
     waves: Sequence[Collection[str]] = (),
+    declared: Mapping[str, Switch] | None = None,
 ) -> list[Consequence]:
     """Return what gets worse when switches go from `before` to `after`, the worst first.
 
     `after` needs only the switches that change. One that is new is taken to have its data already. `waves` is the
-    order in which they are written, if that is known.
+    order in which they are written, if that is known. `declared` is as for `find_outages`.
     """
-    change = _build_change(before, after, cabling)
+    change = _build_change(before, after, cabling, declared)
     if change is None:
         return []
 
@@ -127,7 +128,7 @@ def _list_short_outages(
     stride = -(-len(steps) // MAX_JUDGED_WAVES) or 1
     for number in steps[::stride]:
         written = {name: change.edited[name] for wave in waves[:number] for name in wave if name in change.edited}
-        for outage in _list_outages(NetworkChange(change.before, written, change.edited)):
+        for outage in _list_outages(NetworkChange(change.before, written, {**change.edited, **change.declared})):
             if outage.name not in known:
                 known.add(outage.name)
                 yield outage._replace(level=Level.RISK, doubt=f"that lasts only from wave {number} to a later one")
