@@ -5,23 +5,28 @@ Each seed is one campus with several changes. `SIMULATION_SEED` names the first 
 
 import os
 from collections import Counter
+from datetime import UTC, datetime
 from random import Random
 
 import pytest
 
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.consequences.analysis import find_consequences, find_outages
 from gitops_ctl.devices.consequences.cabling import build_network_cabling, read_sample
 from gitops_ctl.devices.consequences.model import Effect, Level
+from gitops_ctl.devices.consequences.vlans import has_vlan
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
+from gitops_ctl.devices.model.port_lists import encode_learned_vlans
 from tests.support.devices.consequences.frame_judge import OWN_PORT, FrameJudge, Host
 from tests.support.devices.consequences.open_vswitch import start_open_vswitch
-from tests.support.devices.consequences.random_campus import MANAGEMENT, render_data
+from tests.support.devices.consequences.random_campus import MANAGEMENT, ROUTER, add_unmanaged_switches, render_data
 from tests.support.devices.consequences.random_edits import build_worn_campus, make_change
 
 pytestmark = [pytest.mark.peers, pytest.mark.ci]
 
 FIRST_SEED = int(os.environ.get("SIMULATION_SEED", "1"))
 CHANGES_PER_CAMPUS = 5
+NOW = datetime(2026, 11, 30, 12, tzinfo=UTC)
 
 
 @pytest.fixture
@@ -33,18 +38,24 @@ def open_vswitch():
 def build_device(campus, name):
     """Return the CiscoDevice of a switch, with the neighbors and ports that its worker would have read."""
     cables = [pair for ends in campus.list_live_cables() for pair in (ends, ends[::-1]) if pair[0][0] == name]
+    ports = campus.switches[name].ports
+    cables += [((name, key), (f"small-{name}-{key[-1]}", "1")) for key, port in ports.items() if port.has_small_switch]
     neighbors = [
-        {"source": "cdp", "interface": port, "id": peer, "remoteInterface": far} for (_, port), (peer, far) in cables
+        {"source": "cdp", "interface": port, "id": peer, "remoteInterface": far}
+        | {"capability": "Router" if peer == ROUTER else "Switch"}
+        for (_, port), (peer, far) in cables
     ]
     cabled = {item["interface"] for item in neighbors}
-    ports = campus.switches[name].ports
-    interfaces = [{"name": key, "operUp": port.is_desk or key in cabled} for key, port in ports.items()]
+    interfaces = [
+        {"name": key, "operUp": port.is_desk or bool(port.tagged) or key in cabled} for key, port in ports.items()
+    ]
+    # The model itself must leave out the addresses behind other switches.
+    learned = encode_learned_vlans({}, {key: port.remembered for key, port in ports.items()}, links=(), now=NOW)
+    sample = {"complete": True, "observedAt": to_rfc3339(NOW), "neighbors": neighbors, "interfaces": interfaces}
     return {
         "metadata": {"name": name},
         "spec": {"address": campus.get_address(name, MANAGEMENT)},
-        "status": {
-            "healthObservation": {"network": {"complete": True, "neighbors": neighbors, "interfaces": interfaces}}
-        },
+        "status": {"healthObservation": {"network": sample | {"learnedVlans": learned}}},
     }
 
 
@@ -75,6 +86,15 @@ def select_cut_off(before, after):
     }
 
 
+def is_on_trunk(campus, host):
+    return host.port != OWN_PORT and bool(campus.switches[host.device].ports[host.port].tagged)
+
+
+def is_warned(campus, host, found):
+    parents = {near[0] for near, far in campus.unmanaged_cables if far[0] == host.device}
+    return any(item.device in parents and has_vlan(item.vlans, host.vlan) for item in found)
+
+
 def judge_change(open_vswitch, before, after):
     """Return the hosts and the consequences of one change, by verdict."""
     arrivals = FrameJudge(open_vswitch, after).follow_hosts()
@@ -87,12 +107,19 @@ def judge_change(open_vswitch, before, after):
     outages = [item for item in found if item.level is Level.OUTAGE]
     named = set(list_hosts(outages))
 
+    # Who is behind a switch that nobody manages is not known. Its VLAN must be named on a switch above it.
+    behind = {host for host in cut_off if host.device in before.unmanaged}
+    warned = {host for host in behind if is_warned(before, host, found)}
+    cut_off -= warned
+
     # The model cannot see into the router, nor where a cable without a link leads. It must warn of those hosts.
     has_new_cable = not set(after.list_live_cables()) <= set(before.list_live_cables())
     unknowable = {host for host in cut_off - named if has_new_cable or arrivals[host].at_router}
     doubted = unknowable & set(list_hosts(item for item in found if item.doubt))
     return {
         "outage": named & cut_off,
+        "on a trunk": {host for host in named & cut_off if is_on_trunk(before, host)},
+        "behind a switch": warned,
         "doubted": doubted,
         "false": named - cut_off,
         "missed": cut_off - named - doubted,
@@ -107,11 +134,13 @@ def judge_campuses(open_vswitch, count):
     for seed in range(FIRST_SEED, FIRST_SEED + count):
         random = Random(seed)
         campus = build_worn_campus(random)
+        judge = FrameJudge(open_vswitch, campus)
+        add_unmanaged_switches(campus, random, {name: judge.select_working(name) for name in campus.switches})
         for number in range(CHANGES_PER_CAMPUS):
             changed, log = make_change(campus, random)
             verdicts = {name: items for name, items in judge_change(open_vswitch, campus, changed).items() if items}
             counts.update(list(verdicts) or ["harmless"])
-            for name in verdicts.keys() - {"outage", "doubted"}:
+            for name in verdicts.keys() - {"outage", "on a trunk", "behind a switch", "doubted"}:
                 wrong.append(f"seed {seed}, change {number}: {name}: {sorted(verdicts[name])} after {log}")
         open_vswitch.delete_bridges()
     return counts, wrong
@@ -128,4 +157,5 @@ def test_no_outage_is_missed_and_none_is_false(open_vswitch, changes):
     assert not wrong
     # A sample that is nearly all of one kind, or mostly in doubt, would prove little.
     assert min(counts["outage"], counts["harmless"]) > changes / 4
+    assert min(counts["on a trunk"], counts["behind a switch"]) > changes / 20
     assert counts["doubted"] < changes / 10

@@ -39,24 +39,27 @@ class FrameJudge:
     def __init__(self, open_vswitch, campus):
         self._open_vswitch = open_vswitch
         self._campus = campus
-        self._bridges = {name: _build_bridge(switch) for name, switch in campus.switches.items()}
+        self._switches = campus.switches | campus.unmanaged
+        self._bridges = {name: _build_bridge(switch) for name, switch in self._switches.items()}
         self._far_ends = {near: far for ends in campus.list_live_cables() for near, far in (ends, ends[::-1])}
         open_vswitch.add_bridges(tuple(ports.values()) for ports in self._bridges.values())
 
     def follow_hosts(self):
-        """Return where the broadcast of each host arrives. A port that is shut down has no host."""
+        """Return where the broadcast of each host arrives. A port that is shut down, or lacks its VLAN, has no host."""
         found = {}
         for name, switch in self._campus.switches.items():
             own = Host(name, OWN_PORT, MANAGEMENT)
             found[own] = self._follow(own, MANAGEMENT) if switch.has_svi(MANAGEMENT) else Arrivals(False, False)
+        for name, switch in self._switches.items():
             for key, port in switch.ports.items():
-                if port.is_desk and not port.is_shut:
-                    computer = Host(name, key, port.settings.vlan)
-                    found[computer] = self._follow(computer, None)
-                    if port.settings.voice:
-                        phone = Host(name, key, port.settings.voice)
-                        found[phone] = self._follow(phone, phone.vlan)
+                for vlan, tag in _list_senders(port):
+                    found[Host(name, key, vlan)] = self._follow(Host(name, key, vlan), tag)
         return found
+
+    def select_working(self, device):
+        """Return the VLANs in which a switch reaches a gateway."""
+        vlans = filter(self._switches[device].has_vlan, KNOWN_VLANS)
+        return {vlan for vlan in vlans if self._follow(Host(device, OWN_PORT, vlan), vlan).at_gateway}
 
     def _follow(self, host, tag):
         reached = set()
@@ -76,7 +79,7 @@ class FrameJudge:
                 elif far and self._passes_back(far, host.vlan):
                     waiting.append((*far, sent_tag))
 
-        switches = (self._campus.switches[name] for name in reached)
+        switches = (self._switches[name] for name in reached)
         at_svi = any(switch.routes and switch.has_svi(host.vlan) for switch in switches)
         at_subinterface = host.vlan == GUESTS and self._campus.router_tag in router_tags
         return Arrivals(at_svi or at_subinterface, bool(router_tags))
@@ -96,6 +99,16 @@ class FrameJudge:
         return {names[index]: sent_tag for index, sent_tag in sent.items()}
 
 
+def _list_senders(port):
+    """Return the VLAN of each host on a port, with the tag that it sends."""
+    settings = port.settings
+    if port.is_shut:
+        return []
+    if port.is_desk:
+        return [(settings.vlan, None), *([(settings.voice, settings.voice)] if settings.voice else [])]
+    return [(vlan, vlan) for vlan in port.tagged if settings.allowed is None or vlan in settings.allowed]
+
+
 def _build_bridge(switch):
     ports = {name: _build_port(switch, port.settings) for name, port in switch.ports.items() if not port.is_shut}
     return {OWN_PORT: BridgePort("trunk"), **{name: port for name, port in ports.items() if port}}
@@ -106,7 +119,7 @@ def _build_port(switch, settings):
     if not settings.is_trunk:
         wanted = (settings.vlan, settings.voice) if settings.voice else (settings.vlan,)
     else:
-        wanted = (*KNOWN_VLANS, NEW_VLAN) if settings.allowed is None else settings.allowed
+        wanted = [vlan for vlan in (*KNOWN_VLANS, NEW_VLAN) if settings.allowed is None or vlan in settings.allowed]
     vlans = tuple(sorted(filter(switch.has_vlan, wanted)))
 
     if settings.vlan not in vlans:

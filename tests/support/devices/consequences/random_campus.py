@@ -2,6 +2,7 @@
 
 One or two distribution switches have the gateways, two of them with HSRP. Closets hang on one of them, on both, or on
 other closets, by single cables or port channels. A router that nobody manages may have the gateway of the guests.
+Hosts are on access ports and on trunks, and behind small switches that nobody manages.
 """
 
 from dataclasses import dataclass, field
@@ -27,12 +28,19 @@ class Switchport:
 
 @dataclass
 class CampusPort:
-    """An Ethernet port. The members of a port channel share one `Switchport`."""
+    """An Ethernet port. The members of a port channel share one `Switchport`.
+
+    `tagged` has the VLANs of the hosts on a trunk, and `remembered` those of them that the switch has in its table. A
+    desk with `has_small_switch` announces that switch.
+    """
 
     settings: Switchport
     channel: int = 0
     is_shut: bool = False
     is_desk: bool = False
+    has_small_switch: bool = False
+    tagged: frozenset[int] = frozenset()
+    remembered: frozenset[int] = frozenset()
 
 
 @dataclass
@@ -66,13 +74,15 @@ class RandomCampus:
     switches: dict[str, CampusSwitch] = field(default_factory=dict)
     cables: list[tuple[tuple[str, str], tuple[str, str]]] = field(default_factory=list)
     router_tag: int | None = None
+    unmanaged: dict[str, CampusSwitch] = field(default_factory=dict)
+    unmanaged_cables: list[tuple[tuple[str, str], tuple[str, str]]] = field(default_factory=list)
 
     def list_live_cables(self):
         """Return the cables that have a link. CDP shows only these."""
-        return [ends for ends in self.cables if not any(self._is_shut(*end) for end in ends)]
+        return [ends for ends in (*self.cables, *self.unmanaged_cables) if not any(self._is_shut(*end) for end in ends)]
 
     def _is_shut(self, device, port):
-        return device != ROUTER and self.switches[device].ports[port].is_shut
+        return device in self.switches and self.switches[device].ports[port].is_shut
 
     def get_address(self, device, vlan):
         """Return the address of an SVI. Without HSRP, that of the first switch is the gateway."""
@@ -105,8 +115,41 @@ def build_campus(random):
     for switch in campus.switches.values():
         for _ in range(random.randint(0, 1) if switch.routes else random.randint(1, 4)):
             vlan = random.choice((10, 10, 30, GUESTS) if has_router else (10, 10, 30))
-            switch.add_port(CampusPort(Switchport(False, vlan, voice=random.choice((0, 20))), is_desk=True))
+            settings = Switchport(False, vlan, voice=random.choice((0, 20)))
+            switch.add_port(CampusPort(settings, is_desk=True, has_small_switch=random.random() < 0.2))
+        if random.random() < 0.5:
+            switch.add_port(_build_host_trunk(random, (10, 20, 30, GUESTS) if has_router else (10, 20, 30)))
     return campus
+
+
+def _build_host_trunk(random, vlans):
+    """Return the port of an access point or a hypervisor. It lists its VLANs, or the switch has learned them."""
+    used = frozenset(random.sample(vlans, random.randint(1, 3)))
+    if random.random() < 0.5:
+        remembered = frozenset(vlan for vlan in sorted(used) if random.random() < 0.5)
+        return CampusPort(Switchport(True, allowed=set(used)), tagged=used, remembered=remembered)
+    return CampusPort(Switchport(True, allowed=random.choice((None, set(range(2, 61))))), tagged=used, remembered=used)
+
+
+def add_unmanaged_switches(campus, random, working):
+    """Put switches that nobody manages on trunks, each with hosts. Some are a second path between two switches.
+
+    Their trunks get only VLANs that are `working` on those switches. In any other, a gateway could be behind them.
+    """
+    for number in range(random.randint(0, 2)):
+        parents = random.sample(list(campus.switches), random.choice((1, 1, 2)))
+        vlans = set.intersection(*(working[parent] for parent in parents))
+        name = f"unmanaged-{number}"
+        switch = campus.unmanaged[name] = CampusSwitch(0, False, None, set())
+        for vlan in sorted(vlans):
+            switch.add_port(CampusPort(Switchport(False, vlan), is_desk=True))
+        for parent in parents:
+            port = CampusPort(Switchport(True, allowed=set(vlans)), remembered=frozenset(vlans))
+            ends = (
+                (parent, campus.switches[parent].add_port(port)),
+                (name, switch.add_port(CampusPort(Switchport(True)))),
+            )
+            campus.unmanaged_cables.append(ends)
 
 
 def _connect(campus, random, upper, lower):
@@ -150,6 +193,8 @@ def _render_port(name, port):
     data = {"type": "GigabitEthernet", "id": name.removeprefix("GigabitEthernet"), "shutdown": port.is_shut}
     if port.channel:
         return data | {"port_channel_id": port.channel, "port_channel_mode": "active"}
+    if port.is_desk or port.tagged:
+        data["spanning_tree"] = {"portfast_trunk" if port.tagged else "portfast": True}
     return data | {"switchport": _render_switchport(port.settings)}
 
 

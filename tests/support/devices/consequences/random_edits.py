@@ -3,6 +3,7 @@
 from copy import deepcopy
 
 from tests.support.devices.consequences.random_campus import (
+    GUESTS,
     KNOWN_VLANS,
     MANAGEMENT,
     ROUTED,
@@ -98,6 +99,20 @@ class CampusEditor:
         port.is_shut = True
         self.log.append(f"{end}: shutdown")
 
+    def edit_outer_trunk(self):
+        """Shut the trunk of a host or of a switch that nobody manages, or take a VLAN off it."""
+        switches = self.campus.switches.items()
+        ends = [(name, key) for name, switch in switches for key, port in switch.ports.items() if port.tagged]
+        ends += [near for near, _ in self.campus.unmanaged_cables]
+        for end, port in self._find_ports(self._random.sample(ends, min(len(ends), 1))).items():
+            if self._random.random() < 0.3:
+                self._shut({end: port})
+            else:
+                vlan = self._random.choice((10, 20, 30, GUESTS))
+                trunk = port.settings
+                trunk.allowed = (set(range(1, 4095)) if trunk.allowed is None else trunk.allowed) - {vlan}
+                self.log.append(f"{end}: allowed vlan remove {vlan}")
+
     def move_desk(self):
         end, port = self._pick_desk()
         port.settings.vlan = self._random.choice([vlan for vlan in (*KNOWN_VLANS, NEW_VLAN) if vlan != 20])
@@ -140,6 +155,7 @@ _EDITS = (
     CampusEditor.enable_links,
     CampusEditor.swap_links,
     CampusEditor.shut_desk,
+    CampusEditor.edit_outer_trunk,
     CampusEditor.move_desk,
     CampusEditor.delete_vlan,
     CampusEditor.remove_svis,
