@@ -7,6 +7,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import preflight, 
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_helm import change_cni
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import migrate_machines
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_objects import (
+    migrate_machines_back,
     probe_service,
     remove_kube_proxy,
     require_kube_proxy,
@@ -49,8 +50,8 @@ STEPS: Final[dict[Mode, tuple[OperationStep, ...]]] = {
     Mode.ENABLED: (
         OperationStep("enabled/1-preflight", Phase.PREFLIGHT, preflight),
         OperationStep("enabled/2-set-mode", Phase.SWITCHING, None),
-        # Enable kube-proxy in each machine's configuration, restore its missing objects, and wait for its Pods.
-        OperationStep("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines),
+        # Enable kube-proxy on the control planes, restore its objects, change the workers, and wait for its Pods.
+        OperationStep("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines_back),
         OperationStep("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore_kube_proxy),
         # Turn Cilium's replacement off. These steps go back if a kube-proxy object disappears meanwhile.
         OperationStep("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(change_cni)),

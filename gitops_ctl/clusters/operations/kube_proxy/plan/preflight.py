@@ -56,7 +56,10 @@ def run_preflight_checks(
                 "kube-proxy, and copy spec.cni from `gitops-ctl cni import --print`",
             )
         )
-    problems += _check_machines(machines, observed, target=target)
+    # kube-proxy returns before the workers change. Each of them is checked at its turn, and must not delay that.
+    is_restoring = target is Mode.ENABLED and observed.proxy is not None and not observed.proxy.present
+    checked = [machine for machine in machines if machine.is_control_plane or not is_restoring]
+    problems += _check_machines(checked, observed, target=target)
     problems += _check_cilium(cluster, observed)
     if target is Mode.REPLACED:
         problems += _check_kube_prism([item for item in machines if not item.is_held_worker], observed)

@@ -41,7 +41,7 @@ GATES = {"api": 2, "services": 5, "node": 5}
 CONTROL_PLANE_GATES = {"proxy": 2, "manifest": 2, "static-pods": 5}
 
 
-def migrate_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+def migrate_machines(inputs: StepInputs, observed: ClusterObservation, *, starts_workers: bool = True) -> StepOutcome:
     """Evaluate the step that gives each machine the target's kube-proxy setting, control planes first.
 
     It verifies the machines that were changed and requests the next ones. The step passes when every machine that is
@@ -61,6 +61,8 @@ def migrate_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOu
         return context.outcome()
 
     for machine in inputs.machines:
+        if not (starts_workers or machine.is_control_plane):
+            continue
         if _is_waiting(context, context.progress[machine.name]) and _may_start(inputs, context, machine):
             _start_machine(inputs, context, machine, observed)
             if machine.name not in context.started:

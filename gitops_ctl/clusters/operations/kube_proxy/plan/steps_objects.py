@@ -6,6 +6,7 @@ from gitops_ctl.clusters.operations import messages
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, is_proxy_gone
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import check_holds
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import wait_for_agents, wait_if_unreadable
+from gitops_ctl.clusters.operations.kube_proxy.plan.steps_machines import migrate_machines
 from gitops_ctl.clusters.operations.messages import NOT_REACHABLE, NOT_READY
 from gitops_ctl.clusters.operations.model import Action, MachinePhase, Receipt, RequestResult, WorkerRequest
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ObservedService
@@ -61,6 +62,21 @@ def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepO
     if blocked := _check_removal(inputs, observed) or _probe_before_removal(inputs, observed):
         return blocked
     return request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
+
+
+def migrate_machines_back(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Enable kube-proxy on the control planes, restore its objects, and only then change the workers.
+
+    Services may be down until the objects exist, and those need nothing from a worker. So no worker may delay them.
+    """
+    planes = {machine.name for machine in inputs.machines if machine.is_control_plane and not machine.held}
+    if not planes or not _is_absent(observed):
+        return migrate_machines(inputs, observed)
+
+    is_changing = any(request.machine for request in inputs.state.requests)
+    if is_changing or not planes <= _list_migrated_machines(inputs):
+        return migrate_machines(inputs, observed, starts_workers=False)
+    return restore_kube_proxy(inputs, observed)
 
 
 def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:

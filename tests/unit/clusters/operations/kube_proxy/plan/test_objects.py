@@ -19,13 +19,18 @@ def removing() -> PlanHarness:
 
 
 def restoring() -> PlanHarness:
-    """kube-proxy is enabled on every machine, and its objects are missing."""
+    """kube-proxy is enabled on the control planes, and its objects are missing."""
     harness = make_harness("enabled")
-    while harness.step != "enabled/4-verify-kube-proxy":
-        harness.rest()
+    harness.rest()
+    while "restore-kube-proxy" not in harness.actions:
         harness.later(seconds=10)
         harness.work()
+        harness.rest()
     return harness
+
+
+def count_restores(harness: PlanHarness) -> int:
+    return sum(effect.startswith("enabled/") and "/north#" in effect for effect in harness.live.effects)
 
 
 def test_the_removal_comes_once_after_every_machine() -> None:
@@ -140,8 +145,31 @@ def test_what_is_missing_is_restored_once() -> None:
     harness = restoring()
     harness.run()
     assert harness.phase == "AwaitingCNIChange"
-    assert len([effect for effect in harness.live.effects if "4-verify-kube-proxy" in effect]) == 1
+    assert count_restores(harness) == 1
     assert harness.live.proxy
+
+
+def test_kube_proxy_returns_before_any_worker_changes() -> None:
+    harness = restoring()
+    changed = {name for name, machine in harness.live.machines.items() if machine.proxy == "enabled"}
+    assert changed == {name for name, machine in harness.live.machines.items() if machine.role == "controlplane"}
+
+
+@pytest.mark.parametrize(
+    ("fault", "reason"), [({"reachable": False}, "MachineUnreachable"), ({"staged": True}, "StagedConfigPending")]
+)
+def test_a_worker_that_cannot_be_changed_does_not_keep_kube_proxy_away(fault: dict[str, bool], reason: str) -> None:
+    harness = make_harness("enabled")
+    worker = next(machine for machine in harness.live.machines.values() if machine.role == "worker")
+    for name, value in fault.items():
+        assert hasattr(worker, name)
+        setattr(worker, name, value)
+    harness.run()
+    assert harness.live.proxy
+
+    harness.later(minutes=3)
+    harness.run(seconds=1)
+    assert harness.paused[0] == reason
 
 
 def test_objects_that_talos_made_itself_need_no_restore() -> None:
@@ -149,15 +177,15 @@ def test_objects_that_talos_made_itself_need_no_restore() -> None:
     harness.live.proxy, harness.live.proxy_pods = True, 5
     harness.run()
     assert harness.phase == "AwaitingCNIChange"
-    assert not [effect for effect in harness.live.effects if "4-verify-kube-proxy" in effect]
+    assert count_restores(harness) == 0
 
 
 def test_manifests_that_are_not_rendered_yet_are_waited_for_and_nothing_is_applied() -> None:
     harness = restoring()
     harness.live.renders_at = harness.now + timedelta(minutes=12)
     harness.run()
-    assert harness.phase == "VerifyingNewSide"
-    assert harness.condition("VerifyingNewSide")["message"] == "the kube-proxy DaemonSet has not been created yet"
+    assert harness.step == "enabled/3-switch-machines"
+    assert harness.condition("Succeeded")["message"] == "the kube-proxy DaemonSet has not been created yet"
     assert harness.actions == ["observe", "restore-kube-proxy"]
     for _ in range(3):
         harness.later(minutes=5)
@@ -186,7 +214,7 @@ def test_objects_that_vanish_again_after_a_restore_pause() -> None:
     harness.live.proxy = False
     harness.run()
     # The first restore request finished long ago, so this is a new request.
-    assert len([effect for effect in harness.live.effects if "4-verify-kube-proxy" in effect]) == 2
+    assert count_restores(harness) == 2
 
 
 def test_a_target_that_cannot_be_read_after_the_removal_is_not_taken_for_one_with_kube_proxy() -> None:
