@@ -5,15 +5,12 @@ from typing import Final
 
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.summary import ObjectSummary
-from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import (
     JsonObject,
-    get_objects,
     get_str,
 )
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
-from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
-from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
+from gitops_ctl.devices.upgrades.explain.progress import CHECKS_FAILED, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import (
     RolloutStanding,
     decide_standing,
@@ -93,7 +90,7 @@ class RolloutDescription(KindDescription):
         resume = rollout.get_condition("CanaryResumeRequired")
         if rollout.phase == "Failed" or _is_halted(rollout):
             yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
-        if rollout.phase == "AwaitingApproval":
+        if rollout.phase == "AwaitingApproval" and verdict.reason != CHECKS_FAILED:
             yield NotifiedProblem(Topic.APPROVAL_WAITING, ready.reason, ready.message, rollout.plan_digest)
         elif rollout.phase == "Paused" and resume.status == "True":
             yield NotifiedProblem(Topic.APPROVAL_WAITING, resume.type, ready.message)
@@ -114,14 +111,8 @@ def assess_rollout(obj: JsonObject) -> Progress:
     reason = get_str(row, "reason") if stage.is_failure else standing.value
     if standing is RolloutStanding.AWAITING_APPROVAL:
         # The comment on the merged request is all that a colleague at the forge sees until the checks pass.
-        return Progress(stage, reason, _describe_failed_checks(row) or get_str(row, "cause"), (step, _BY_PULL_REQUEST))
+        return Progress(stage, reason, get_str(row, "cause"), (step, _BY_PULL_REQUEST))
     return Progress(stage, reason, get_str(row, "cause"), (step,) if advice else ())
-
-
-def _describe_failed_checks(row: JsonObject) -> str:
-    devices = get_objects(row, "devices")
-    failed = (item for item in devices if get_str(item, "reason") != RolloutBlockReason.PREFLIGHT)
-    return format_list([text for item in failed if (text := get_str(item, "message"))], limit=3)
 
 
 def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonObject:

@@ -13,6 +13,7 @@ from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.approval_block import build_approval
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
+from gitops_ctl.devices.upgrades.explain.progress import CHECKS_FAILED
 from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.devices.upgrades.explain.standing import (
     RolloutStanding,
@@ -42,7 +43,8 @@ def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -
         if get_str(row, "ready") != "True":
             yield build_finding(row)
         return
-    if steps := tuple(_list_decision_steps(first, inputs, row)):
+    awaits_repair = get_str(row, "phase") == "AwaitingApproval" and get_str(row, "reason") == CHECKS_FAILED
+    if not awaits_repair and (steps := tuple(_list_decision_steps(first, inputs, row))):
         yield Finding(first.reason, first.message, steps, since=since)
         return
     reason = get_str(row, "reason")
@@ -66,7 +68,7 @@ def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -
 def list_due_approvals(obj: JsonObject, row: JsonObject, live: LiveObjects) -> Iterator[DueConsent]:
     """Yield the approval that a rollout waits for. It is a field of the spec, so its value is JSON."""
     rollout = parse_frozen_rollout(obj)
-    if rollout is None:
+    if rollout is None or get_str(row, "reason") == CHECKS_FAILED:
         return
     approval = build_approval(rollout, _build_inputs(obj, row, live).list_preflights(rollout))
 
@@ -86,7 +88,8 @@ def _build_upgrade_finding(row: JsonObject) -> Finding:
 
     step = build_checkout_step("To see each switch and the next step:", "upgrade", "--name", get_str(row, "name"))
     steps = (step,) if needs_person else ()
-    return Finding(standing.value, message, steps, is_failure=needs_person, since=get_str(row, "since"))
+    reason = CHECKS_FAILED if get_str(row, "reason") == CHECKS_FAILED else standing.value
+    return Finding(reason, message, steps, is_failure=needs_person, since=get_str(row, "since"))
 
 
 def _build_inputs(obj: JsonObject, row: JsonObject, live: LiveObjects) -> ExplainInputs:

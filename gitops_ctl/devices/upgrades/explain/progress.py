@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.conditions import format_list, get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import ROLLOUT_UID_KEY
@@ -18,6 +18,8 @@ from gitops_ctl.devices.upgrades.plan.waves import CANARY_WAVE, LAST_WAVE
 KIND: Final = "IOSXESoftwareRollout"
 HEALTH_WAIT: Final = "PostMutationHealthGate"
 """Each device is Blocked with this reason between its upgrade and the next reading of its health."""
+CHECKS_FAILED: Final = "PreflightFailed"
+"""The reason of a rollout that is not approved yet, and whose switches have all failed their checks."""
 _READY: Final = {"Succeeded": "True", "Cancelled": "True", "Failed": "False"}
 _STOPPED: Final = frozenset({"PolicyChanged", "SourceChanged"})
 _UNITS: Final = (("GiB", 2**30), ("MiB", 2**20), ("KiB", 2**10))
@@ -201,13 +203,23 @@ def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> 
         phase = "Executing"
         message = "the manager has not taken up the approved activation yet"
 
+    # An approval would upgrade no switch that has failed its checks. With none left, the failure is all there is to say.
+    ready = _get_ready(status, phase)
+    reason = _get_reason(status, phase)
+    failed = [device.message for device in devices if phase == "AwaitingApproval" and _has_failed_checks(device)]
+    if failed and len(failed) == len(devices):
+        ready = "False"
+        reason = CHECKS_FAILED
+    if failed:
+        message = format_list(failed, limit=3) + ("" if reason == CHECKS_FAILED else f"; {message}")
+
     numbers = "; ".join(format_wave(number, members) for number, members in waves.items())
     return {
         "kind": KIND,
         "namespace": get_str(rollout, "metadata", "namespace"),
         "name": get_str(rollout, "metadata", "name"),
-        "ready": _get_ready(status, phase),
-        "reason": _get_reason(status, phase),
+        "ready": ready,
+        "reason": reason,
         "message": "; ".join(part for part in (numbers, message) if part),
         "cause": message,
         "revision": "",
@@ -222,6 +234,11 @@ def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> 
         "down": list(_list_down_targets(status, devices)),
         "conditions": list(get_objects(status, "conditions")),
     }
+
+
+def _has_failed_checks(device: DeviceUpgradeProgress) -> bool:
+    """Return True if a target of a plan that is not approved yet has the result of a failed preflight."""
+    return bool(device.message) and device.reason not in _ORDINARY_WAITS
 
 
 def _list_down_targets(status: JsonObject, devices: Iterable[DeviceUpgradeProgress]) -> Iterator[str]:

@@ -1,0 +1,25 @@
+"""The stored verdict names the cause that `status` shows, and asks for no approval that cannot help."""
+
+from tests.unit.jobs.test_consents import an_object, read_verdict
+
+
+def judge_rollout(failed):
+    """Return the verdict on a rollout of five switches that is not approved, and whose first ones fail their check."""
+    rollout = an_object("IOSXESoftwareRollout", "wait", phase="AwaitingApproval")
+    for number, target in enumerate(rollout["status"]["targets"]):
+        result = ("WrongVersion", "the image is 17.15.04") if number < failed else ("PreflightPassed", "")
+        target |= {"phase": "Planned", "reason": result[0], "message": result[1]}
+    return read_verdict(rollout)
+
+
+def test_a_rollout_whose_checks_all_failed_names_the_cause_and_asks_for_no_approval():
+    verdict = judge_rollout(failed=5)
+    assert (verdict["ready"], verdict["reason"]) == ("False", "PreflightFailed")
+    assert "the image is 17.15.04" in verdict["message"]
+    assert ("approv" in verdict["message"], verdict.get("consents", [])) == (False, [])
+
+
+def test_a_rollout_with_one_failed_check_names_it_and_can_be_approved():
+    verdict = judge_rollout(failed=1)
+    assert (verdict["ready"], verdict["reason"], len(verdict["consents"])) == ("Unknown", "AwaitingApproval", 1)
+    assert "the image is 17.15.04" in verdict["message"]
