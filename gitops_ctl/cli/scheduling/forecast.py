@@ -176,6 +176,8 @@ def _format_quotas(before: Mapping[str, object], after: Mapping[str, object]) ->
 def _warning_rows(forecast: Forecast, unmet: tuple[UnmetLevel, ...]) -> Iterator[tuple[str, ...]]:
     for workload, level in forecast.stranded:
         yield "Workload", workload.name, "stranded", f"requires {level}, which no flavor of its queue would have"
+    for split in forecast.splits:
+        yield "Workload", split.workload.name, "split", split.describe()
     for item in unmet:
         yield (
             "Document",
@@ -211,6 +213,10 @@ def _to_json(forecast: Forecast, unmet: tuple[UnmetLevel, ...]) -> JsonObject:
             _queue_to_json(queue, changes.get(queue.queue, DocumentChange.SAME)) for queue in forecast.preview.queues
         ],
         "goneQueues": [name for name, change in forecast.queues if change is DocumentChange.REMOVED],
+        "split": [
+            {"workload": item.workload.name, "level": item.level, "before": item.before, "after": list(item.after)}
+            for item in forecast.splits
+        ],
         "evicted": [
             {"workload": item.workload.name, "queue": item.workload.queue, "why": item.reason}
             for item in forecast.evicted

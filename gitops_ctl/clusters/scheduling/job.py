@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final, cast
 
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP
+from gitops_ctl.clusters.scheduling.deployments.preview import plan_deployments
 from gitops_ctl.clusters.scheduling.queues.migration import (
     CONDITION,
     MOVING_IDLE,
@@ -166,6 +167,10 @@ class QueueDescription(KindDescription):
 
 class ModelDescription(KindDescription):
     """Describes a ModelDeployment."""
+
+    def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
+        yield from plan_deployments(change)
+        yield from super().plan_change(change)
 
     def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
         return summarize_model(obj)

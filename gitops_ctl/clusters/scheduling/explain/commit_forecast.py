@@ -82,6 +82,9 @@ class CommitForecast:
         for workload, level in self.result.stranded:
             if workload.queue == queue:
                 yield f"{workload.name} requires {level}, which no flavor would have."
+        for split in self.result.splits:
+            if split.workload.queue == queue:
+                yield f"{split.workload.name} {split.describe()}."
 
 
 async def fetch_forecast(

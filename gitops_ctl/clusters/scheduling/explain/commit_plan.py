@@ -1,7 +1,7 @@
 """Plan a commit's changes of TopologySources from its documents: their levels and the Nodes they label."""
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from gitops_ctl.clusters.scheduling.explain.commit_forecast import CommitForecast
 
 _NEEDS_A_CLUSTER: Final = (
-    "Not known: profiles, flavors, queue drains and evicted Workloads. Run gitops-ctl plan topology against "
-    "the cluster to see them."
+    "Not known: profiles, flavors, queue drains, and split or evicted Workloads. Run gitops-ctl plan topology "
+    "against the cluster to see them."
 )
 
 _Nodes = Mapping[str, Mapping[str, str]]
@@ -105,3 +105,16 @@ def _format_nodes(before: _Nodes | None, after: _Nodes | None) -> Iterator[str]:
     for what, names in (("added", after.keys() - before), ("relabelled", moved), ("dropped", before.keys() - after)):
         if names:
             yield f"Nodes {what} ({len(names)}): {format_list(sorted(names))}"
+    yield from _format_moves(before, after, sorted(moved))
+
+
+def _format_moves(before: _Nodes, after: _Nodes, nodes: Sequence[str]) -> Iterator[str]:
+    """Yield one line for each group of Nodes that leave and join the same racks, or other domains."""
+    groups: dict[str, list[str]] = {}
+    for node in nodes:
+        old = before[node]
+        new = after[node]
+        keys = (key for key in {**old, **new} if old.get(key) != new.get(key))
+        moves = (f"{key.rpartition('/')[2]} {old.get(key, 'none')} -> {new.get(key, 'none')}" for key in keys)
+        groups.setdefault(", ".join(moves), []).append(node)
+    yield from (f"~ {format_list(names)}: {moves}" for moves, names in groups.items())

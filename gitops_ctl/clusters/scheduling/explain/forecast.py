@@ -23,6 +23,7 @@ from gitops_ctl.clusters.scheduling.explain.preview import (
     build_preview,
     project_labels,
 )
+from gitops_ctl.clusters.scheduling.explain.splits import WorkloadSplit, find_splits
 from gitops_ctl.clusters.scheduling.flavors.plan import MARK as FLAVOR_MARK
 from gitops_ctl.clusters.scheduling.flavors.tolerations import TOLERATE_TAINTS
 from gitops_ctl.clusters.scheduling.names import PROFILE
@@ -169,6 +170,7 @@ class Forecast:
     Attributes:
         queues: the change to each managed queue, by name.
         stranded: each Workload with a required level that no flavor of its queue would have, and that level.
+        splits: the running Workloads whose Nodes would no longer share a domain.
     """
 
     sources: tuple[SourceChange, ...]
@@ -177,6 +179,7 @@ class Forecast:
     queues: tuple[tuple[str, DocumentChange], ...]
     evicted: tuple[Eviction, ...]
     stranded: tuple[tuple[KueueWorkload, str], ...]
+    splits: tuple[WorkloadSplit, ...] = ()
 
     @property
     def has_changes(self) -> bool:
@@ -230,6 +233,7 @@ def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, o
         tuple((name, change) for name, (change, obj) in sorted(queues.items()) if is_managed(obj)),
         tuple(_find_evictions(queues, preview, workloads)),
         tuple(_find_stranded(preview, workloads, live)),
+        tuple(find_splits(live.workloads, labels, preview)),
     )
 
 

@@ -63,7 +63,7 @@ class KueueWorkload:
             since=get_str(reserved, "lastTransitionTime"),
             evicted_since=get_str(evicted, "lastTransitionTime") if is_true(status, "Evicted") else "",
             is_finished=is_true(status, "Finished"),
-            hosts=_read_hosts(assigned),
+            hosts=read_hosts(assigned),
         )
 
 
@@ -122,7 +122,7 @@ def uncovered_resources(workloads: Iterable[KueueWorkload], queue: ManagedQueue)
     return {resource: tuple(matching[resource]) for resource in sorted(matching)}
 
 
-def _read_hosts(assignments: Iterable[JsonObject]) -> frozenset[str] | None:
+def read_hosts(assignments: Iterable[JsonObject]) -> frozenset[str] | None:
     """Return the host names in the `topologyAssignment` of each PodSet, whose values Kueue stores without repetition."""
     hosts: set[str] = set()
     for assignment in (get_object(item, "topologyAssignment") for item in assignments):

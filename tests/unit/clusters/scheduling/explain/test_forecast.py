@@ -4,6 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from gitops_ctl.clusters.scheduling.explain.commit_forecast import CommitForecast
 from gitops_ctl.clusters.scheduling.explain.forecast import DocumentChange, LiveCluster, ProposedDocuments, forecast
 from gitops_ctl.clusters.scheduling.explain.preview import QueueOutcome
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
@@ -343,6 +344,35 @@ def test_a_node_that_moves_to_another_zone_is_a_change():
         ("b", ZONE, "hall7", "hall8")
     ]
     assert result.preview.profiles == ()
+
+
+def place(name, *pod_sets, **members):
+    """A running Workload, with the hosts of each of its PodSets."""
+    obj = workload(name, queue="pool", flavor=ZONED_FLAVOR, **members)
+    slices = ([{"valuesPerLevel": [{"individual": {"roots": list(hosts)}}]}] for hosts in pod_sets)
+    placed = ({"levels": ["kubernetes.io/hostname"], "slices": item} for item in slices)
+    obj["status"]["admission"]["podSetAssignments"] = [{"topologyAssignment": item} for item in placed]
+    return obj
+
+
+def test_a_move_names_the_running_jobs_that_it_splits():
+    jobs = (
+        place("split", "ab", required=ZONE),
+        place("moves-whole", "bc"),
+        place("two-parts", "a", "b"),
+        place("done", "ab", finished=True),
+    )
+    elsewhere = {**HALL, "zone": "hall8"}
+    moved = snapshot("hall-7/2", {"a": HALL, "b": elsewhere, "c": elsewhere})
+    cluster = live(("a", "b", "c"), workloads=jobs)
+    commit = declared(source(REGION, ZONE, live=False), moved)
+    result = reported(cluster, commit)
+    splits = [(item.workload.name, item.level, item.before, item.after) for item in result.splits]
+    assert splits == [("default/split", ZONE, "hall7", ("hall7", "hall8"))]
+
+    (plan,) = CommitForecast(cluster, commit, result, SchedulingOptions()).plan_queues()
+    (risk,) = plan.risks
+    assert all(word in risk for word in ("default/split", "hall7", "hall8", "requires one zone"))
 
 
 def test_a_source_that_becomes_stale_is_a_change_and_one_that_stays_so_is_none():

@@ -159,7 +159,12 @@ def test_a_change_of_topology_names_levels_and_nodes_and_what_needs_a_cluster(ha
     report = touching(harness, snapshot(n1="a", n2="b", n4="a"))
     (plan,) = report.plans
     assert plan.object == "Topology hall"
-    assert plan.lines == ("Nodes added (1): n4", "Nodes relabelled (1): n2", "Nodes dropped (1): n3")
+    assert plan.lines == (
+        "Nodes added (1): n4",
+        "Nodes relabelled (1): n2",
+        "Nodes dropped (1): n3",
+        "~ n2: zone a -> b",
+    )
     assert "n3" in report.risks[0]
     assert "gitops-ctl plan topology" in report.risks[1]
     (plan,) = touching(harness, hall(ZONE, RACK)).plans
