@@ -10,6 +10,7 @@ import msgspec
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
+from gitops_ctl.app.checks.rights_checker import RightsChecker
 from gitops_ctl.app.delivery_monitor import DeliveryMonitor
 from gitops_ctl.app.lifecycle import Runnable
 from gitops_ctl.app.on_demand import run_together
@@ -163,7 +164,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         client,
         SharedCaches(sources.informer, syncs.informer, git, clones, revisions),
         events=events,
-        check=LiveStateChecker(sandbox, client),
+        check=RightsChecker(LiveStateChecker(sandbox, client), client),
         http=http,
         options=ChecksOptions(
             allow_file=allow_file,

@@ -6,6 +6,7 @@ from typing import TypeAlias
 
 from gitops_ctl.api.names import CONFIG_GROUP, GROUP
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.jobs.state import LiveObjects
@@ -65,6 +66,7 @@ class ObjectPlan:
         consents: the consents that it gives or still needs, each with its command.
         devices: the devices that it touches.
         is_listing: the effects only name documents and their fields. A pull request folds that away.
+        refusal: why the live object cannot take the change. No commit is made, and a pull request fails its check.
     """
 
     subject: str
@@ -73,6 +75,7 @@ class ObjectPlan:
     consents: tuple[str, ...] = ()
     devices: tuple[ObjectId, ...] = ()
     is_listing: bool = False
+    refusal: Refused | None = None
 
 
 def plan_documents(change: DeclaredChange, kind: GroupKind) -> Iterator[ObjectPlan]:

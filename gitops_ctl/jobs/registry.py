@@ -70,7 +70,11 @@ KINDS: Final = (
         for resource in resources.DEVICE_CONFIGS.values()
     ),
     RegisteredKind(
-        resources.NETWORK_CONTROLLER, "network_controllers", "ControllerDescription", inputs=(resources.SECRET,)
+        resources.NETWORK_CONTROLLER,
+        "network_controllers",
+        "ControllerDescription",
+        inputs=(resources.SECRET,),
+        plans_live=True,
     ),
     RegisteredKind(
         resources.NETWORK_CONTROLLER_CONFIG,
@@ -86,6 +90,7 @@ KINDS: Final = (
         "RolloutDescription",
         related=(resources.UPGRADE, resources.DEVICE, resources.PROPOSAL),
         has_history=True,
+        plans_live=True,
     ),
     RegisteredKind(resources.IOSXE_TELEMETRY, "devices.telemetry", "TelemetryDescription"),
     RegisteredKind(resources.MODEL_DEPLOYMENT, "clusters.scheduling", "ModelDescription"),

@@ -34,6 +34,7 @@ from gitops_ctl.network_controllers.summary import (
     summarize_controller,
     summarize_controller_config,
 )
+from gitops_ctl.network_controllers.validation.documents import find_refused_edit
 
 _PASSING_REASONS: Final = ("GrantPending", "LeaseHeldElsewhere", "LeaseLost", "WorkerUnavailable", "RateLimited")
 """Ready is False, and usually changes without a person."""
@@ -56,7 +57,10 @@ class ControllerDescription(KindDescription):
     def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
         for name, old, new in change.list_changed(self.resource):
             fields = [field for field in list_changed_fields(old, new) if field in _ACCESS_FIELDS]
-            if old and new and fields:
+            live = change.live.get_object(self.resource, name.namespace or change.namespace, name.name)
+            if refusal := find_refused_edit(old, new, live):
+                yield ObjectPlan(f"Network controller {name.name}", refusal=refusal)
+            elif old and new and fields:
                 risk = (
                     f"With another {format_list(fields)}, its login and every enforced config may go to another system."
                 )

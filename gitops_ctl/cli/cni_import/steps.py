@@ -31,6 +31,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.system import Provider, bring_up
+from gitops_ctl.workflows.bootstrap.job_rights import TALOS_JOB
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.checkout.files import normalize_repository_path
 from gitops_ctl.workflows.cni_import import documents, repository, values_source
@@ -207,7 +208,7 @@ class ClusterImport:
             yield f"let it open pull requests for {branch}, with the token and a signing key of its own"
 
     async def _install(self, setup: RepositorySetup, cluster: ImportedCluster, client: KubeClient) -> None:
-        await setup.follow(client, secrets=documents.build_secrets(cluster), kinds=_KINDS)
+        await setup.follow(client, job=TALOS_JOB, secrets=documents.build_secrets(cluster), kinds=_KINDS)
         await values_source.apply_values_source(client, setup.tenant, branch=self._deployed.branch, access=self._access)
         echo("waiting for the cluster worker to read the machines", err=True)
         await wait_until_observed(client, cluster, timeout_s=self._request.timeout_s)

@@ -13,15 +13,18 @@ from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, r
 from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_sync_name, suggest_existing_names
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import NAMESPACE, Resource
 from gitops_ctl.sync.explain.cluster_uid import fetch_cluster_uid
 from gitops_ctl.sync.inventory.store import load_recorded_ids
 from gitops_ctl.sync.model import OwnerId
+from gitops_ctl.workflows.bootstrap.grant import add_object_rights
 from gitops_ctl.workflows.bootstrap.rbac import (
     LABEL_RBAC_NAMESPACE,
     ROLE_KINDS,
@@ -55,9 +58,24 @@ _RBAC = f"/apis/{RBAC_GROUP}/v1"
     is_flag=True,
     help="Instead of printing, allow the Sync to apply the software rollouts of its namespace. Needs an admin.",
 )
+@click.option(
+    "--grant",
+    "granted",
+    multiple=True,
+    type=ObjectId.parse,
+    metavar="OBJECT",
+    help="Instead of printing, add the rights for an object, such as Service/serving/chat. Repeatable. Needs an admin.",
+)
 @cluster_options
-def rights(
-    *, name: str, cluster_wide: bool, escalate: bool, no_watch: bool, grant_upgrades: bool, target: ClusterTarget
+def rights(  # noqa: PLR0913 - one parameter per option
+    *,
+    name: str,
+    cluster_wide: bool,
+    escalate: bool,
+    no_watch: bool,
+    grant_upgrades: bool,
+    granted: tuple[ObjectId, ...],
+    target: ClusterTarget,
 ) -> None:
     """Print minimal RBAC objects for the ServiceAccount of SYNC.
 
@@ -70,6 +88,12 @@ def rights(
     escalate and bind. These verbs are printed only with --escalate; applying the output without that flag revokes them.
     """
     ref = parse_sync_name(name, namespace=target.namespace)
+    if granted:
+        if cluster_wide or escalate or no_watch or grant_upgrades:
+            raise click.UsageError("--grant cannot be combined with another option of this command")
+        run_async(_grant_objects(target, ref, granted))
+        echo(f"{ref} may apply {format_list([str(item) for item in granted])} now.")
+        return
     if grant_upgrades:
         if cluster_wide or escalate or no_watch:
             raise click.UsageError("--grant-upgrades cannot be combined with --cluster-wide, --escalate or --no-watch")
@@ -80,6 +104,15 @@ def rights(
     options = RbacOptions(cluster_wide=cluster_wide, escalate=escalate, watch=not no_watch)
     result = run_async(_build_rbac_objects(target, ref=ref, options=options))
     echo(*yaml.safe_dump_all(result, sort_keys=False).splitlines())
+
+
+async def _grant_objects(target: ClusterTarget, ref: ObjectRef, objects: Collection[ObjectId]) -> None:
+    async with connect(target) as client:
+        sync = await _fetch_local_sync(client, ref)
+        await add_object_rights(
+            client, ServiceAccountRef(sync.metadata.namespace, sync.spec.service_account_name), objects
+        )
+        await request_comparisons(client, [ref.path], make_request_token(client.clock))
 
 
 async def _grant_upgrades(target: ClusterTarget, ref: ObjectRef) -> None:

@@ -1,6 +1,6 @@
 """Ask the jobs what a commit does besides configuring switches."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 
@@ -10,26 +10,35 @@ from gitops_ctl.cli.connection import ClusterTarget, run_with_client
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.registry import KINDS, RegisteredKind
 from gitops_ctl.jobs.state import LiveObjects
+from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, CONFIG_MAP, NETWORK_CONTROLLER_CONFIG, SYNC, TOPOLOGY_SOURCE
+from gitops_ctl.kube.reviews import is_allowed
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.declared import load_declared_change
+from gitops_ctl.workflows.changes.documents import load_changed_documents
 from gitops_ctl.workflows.changes.draft import CommitDraft
+from gitops_ctl.workflows.changes.missing_rights import DeclaredObject, list_missing_rights
 from gitops_ctl.workflows.status.objects import fetch_live_objects
 
 
 def plan_jobs(
     checkout: Checkout, draft: CommitDraft, changed: ChangedSpecs, target: ClusterTarget, view: ClusterView
 ) -> list[ObjectPlan]:
-    """Return what a draft does besides configuring switches. A plan says itself what it cannot know without a cluster."""
+    """Return what a draft does besides configuring switches. A plan says itself what it cannot know without a cluster.
+
+    Raises:
+        Refused: a live object cannot take its change.
+    """
     commits = (draft.parent, draft.commit)
     unread = LiveObjects(SystemClock().wall())
     change = load_declared_change(checkout.store, checkout.documents, commits, target.namespace, unread)
@@ -45,7 +54,47 @@ def plan_jobs(
             change = _read_controllers(replace(change, live=live), target)
     if not view.error:
         change = _read_queues(change, target)
-    return [*list_plans(change), *_plan_rendered(change, changed, view)]
+
+    plans = list(list_plans(change))
+    _require_accepted(plans)
+    _, documents = load_changed_documents(checkout.store, changed.files, checkout.documents)
+    return [*_plan_rights(documents.values(), draft, target, view), *plans, *_plan_rendered(change, changed, view)]
+
+
+def _require_accepted(plans: Iterable[ObjectPlan]) -> None:
+    for plan in plans:
+        if refusal := plan.refusal:
+            message = f"the cluster would refuse this change: {refusal.message}"
+            raise Refused(message, code=refusal.code, subject=plan.subject, hint=refusal.hint)
+
+
+def _plan_rights(
+    documents: Iterable[Document], draft: CommitDraft, target: ClusterTarget, view: ClusterView
+) -> list[ObjectPlan]:
+    """Return a plan with the rights that a Sync lacks for a draft's new and changed documents, if there are any."""
+    # A command that writes a document itself also sees to its rights.
+    objects = [DeclaredObject(item.id, item.file) for item in documents if item.file not in draft.rewritten]
+    if view.error or not objects:
+        return []
+
+    async def read(client: KubeClient) -> list[str]:
+        lines = []
+        for source in map(NamespacedName.from_object, view.sources):
+            lines += await list_missing_rights(client, source, objects, partial(_ask_about, client))
+        return lines
+
+    try:
+        risks = run_with_client(target, read)
+    except GitopsError as error:
+        echo(f"Not known: whether the Sync has the rights for these objects ({error.message}).", err=True)
+        return []
+    return [ObjectPlan("Rights", risks=tuple(risks))] if risks else []
+
+
+async def _ask_about(client: KubeClient, account: str, action: JsonObject) -> bool:
+    namespace = account.split(":")[2]
+    groups = ("system:authenticated", "system:serviceaccounts", f"system:serviceaccounts:{namespace}")
+    return await is_allowed(client, user=account, groups=groups, action=action)
 
 
 def _list_changed(change: DeclaredChange, kind: RegisteredKind) -> list[ObjectId]:

@@ -33,7 +33,7 @@ from gitops_ctl.devices.onboarding.cluster_objects import build_secret, decode_s
 from gitops_ctl.devices.onboarding.model import AccessOptions
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.files import DirectoryFiles
-from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.network_controllers.adapters.registry import Registration
 from gitops_ctl.network_controllers.direct import ControllerAccess
 from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
@@ -41,6 +41,7 @@ from gitops_ctl.network_controllers.model import normalize_endpoint
 from gitops_ctl.network_controllers.validation.project import ControllerProject, load_controller_project
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.bootstrap.install import build_sync
+from gitops_ctl.workflows.bootstrap.job_rights import CONTROLLER_JOB
 from gitops_ctl.workflows.onboarding.controller_comparison import ControllerComparison, wait_for_comparison
 from gitops_ctl.workflows.onboarding.controller_files import (
     ControllerDraft,
@@ -286,12 +287,13 @@ class ControllerOnboarding:
         setup = self._setup
         resources = {
             ObjectId(kind.gvk.group, kind.gvk.kind, setup.layout.namespace, self._request.name): kind
-            for kind in (NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG)
+            for kind in CONTROLLER_JOB.kinds
         }
+        needs = TenantNeeds(resources, CONTROLLER_JOB, stored)
         async with connect(setup.system.target) as client:
             with open_progress(sys.stderr) as progress, open_checkout(self._repository.checkout) as checkout:
                 progress.update("setting up the comparison")
-                await apply_tenant(client, checkout, setup.tenant, setup.live.existing, TenantNeeds(resources, stored))
+                await apply_tenant(client, checkout, setup.tenant, setup.live.existing, needs)
                 progress.update("comparing the controller with Git")
                 limit_s = self._request.setup.timeout_s
                 return await wait_for_comparison(client, setup.tenant, config.id.name, head=head, limit_s=limit_s)

@@ -16,9 +16,12 @@ from gitops_ctl.workflows.onboarding.policy_rules import (
     list_rules_to_extend,
 )
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
+from gitops_ctl.workflows.upgrade.rule import SOLE_ADMIN_RULE, build_first_rule
 
 _PURPOSE = CommitPurpose(
-    "devices", DEVICE_RULES, "Then run this `onboard` command again. It stores the logins, and compares the devices."
+    "devices",
+    (*DEVICE_RULES, SOLE_ADMIN_RULE),
+    "Then run this `onboard` command again. It stores the logins, and compares the devices.",
 )
 _CONTROLLER_PURPOSE = CommitPurpose(
     "network controllers", CONTROLLER_RULES, "Then run this `onboard` command again. It stores the login, and compares."
@@ -56,3 +59,6 @@ class DeviceCommitPlan(CommitPlan):
             self._extended = list(list_rules_to_extend(load_policy(self._policy, path=POLICY_PATH), more))
             policy = load_policy(self._extend_rules(), path=POLICY_PATH)
             self._rules = list(list_missing_rules(policy, more, self._directories))
+            # Only beside other rules: adding a switch must not come to need an admin.
+            if self._rules and (rule := build_first_rule(policy)):
+                self._rules.append(rule)

@@ -56,6 +56,7 @@ from gitops_ctl.kube.kubeconfig import (
 )
 from gitops_ctl.kube.resources import CRDS_PATH, is_own_crd
 from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
+from gitops_ctl.workflows.bootstrap.job_rights import TOPOLOGY_JOB
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, require_no_rehearsal
 from gitops_ctl.workflows.checkout.repository import find_user_repository
 from gitops_ctl.workflows.crds import SOURCE_CRD, build_foreign_error
@@ -111,7 +112,7 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
         await models.update_manager(client, manager, cluster)
         if manager.directory.is_locked():
             echo(f"The manager runs on this machine. To stop it: {manager.directory.format_command('down')}", err=True)
-        await setup.follow(client, kinds=_KINDS, more=models.resources)
+        await setup.follow(client, job=TOPOLOGY_JOB, kinds=_KINDS, more=models.resources)
         await _require_consents(client, draft, timeout_s=request.timeout_s)
         require_usable_nodes(draft.plan, draft.files)
         await wait_for_queues(client, draft.expected, draft.files, timeout_s=request.timeout_s)

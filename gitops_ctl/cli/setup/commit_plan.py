@@ -91,7 +91,8 @@ class CommitPlan:
         for rule in self._rules:
             verbs, kinds, roles = (", ".join(map(str, get_list(rule, name))) for name in ("verbs", "kinds", "roles"))
             people = f", {rule['threshold']} of them" if "threshold" in rule else ""
-            yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}{people}"
+            own = ", also for their own commits" if rule.get("distinctFromAuthor") is False else ""
+            yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}{people}{own}"
 
     def describe_commit(self, what: str) -> str:
         """Return the phrase that tells the user that `what` will be committed, or proposed if review is on."""

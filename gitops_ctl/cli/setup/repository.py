@@ -28,6 +28,7 @@ from gitops_ctl.kube.reconcile_requests import make_request_token, request_compa
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.bootstrap.install import build_sync
+from gitops_ctl.workflows.bootstrap.job_rights import JobKinds
 from gitops_ctl.workflows.bootstrap.permissions import list_resources
 from gitops_ctl.workflows.bootstrap.rbac import Resources
 from gitops_ctl.workflows.bootstrap.update import ExistingObjects, fetch_existing
@@ -185,6 +186,7 @@ class RepositorySetup:
         self,
         client: KubeClient,
         *,
+        job: JobKinds,
         secrets: Sequence[JsonObject] = (),
         kinds: Collection[str] = (),
         more: Resources | None = None,
@@ -192,7 +194,7 @@ class RepositorySetup:
         """Apply the GitSource, the Sync, its permissions and `secrets`, and wait until HEAD is applied.
 
         An existing Sync gets further permissions only for objects of `kinds`, because HEAD is not verified yet,
-        and for the objects `more`.
+        for the objects `more`, and for the kinds of the `job`.
         """
         tenant = self.tenant
         with open_checkout(self.checkout) as checkout:
@@ -201,7 +203,7 @@ class RepositorySetup:
             declared = list_resources(checkout.store, tree, path=tenant.path, target_namespace="")
             resources = {item: resource for item, resource in declared.items() if item.kind in kinds}
             await apply_tenant(
-                client, checkout, tenant, self._existing, TenantNeeds({**resources, **(more or {})}, secrets)
+                client, checkout, tenant, self._existing, TenantNeeds({**resources, **(more or {})}, job, secrets)
             )
 
         paths = (GIT_SOURCE.path(tenant.namespace, tenant.source), SYNC.path(tenant.namespace, tenant.sync))

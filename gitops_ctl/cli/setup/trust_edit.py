@@ -30,6 +30,7 @@ from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.policy.shadowed_rules import list_wider_rules
 from gitops_ctl.workflows.checkout.files import normalize_repository_path
+from gitops_ctl.workflows.upgrade.rule import describe_own_approvals
 
 _EPILOG: Final = (
     "Only the new lines are written, and nothing is committed. The command says who has to sign the change.\n\n"
@@ -87,7 +88,11 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
             raise Refused(f"the policy could never be changed again: {lockout}", code=ErrorCode.USAGE, hint=HINT)
         replace_file(file, changed, before=text)
         print_change(Path(policy_path), before=text, after=changed)
-        meaning = (*_describe_overridden_rules(before, after), *_describe_signers(directory, policy_path=policy_path))
+        meaning = (
+            *_describe_overridden_rules(before, after),
+            *describe_own_approvals(before, after),
+            *_describe_signers(directory, policy_path=policy_path),
+        )
         print_signing_steps(Path(policy_path), meaning="\n".join(meaning), root=None if root == Path() else root)
         return EXIT_CHANGED
 

@@ -30,6 +30,7 @@ from gitops_ctl.network_controllers.explain.removals import (
 )
 from gitops_ctl.network_controllers.explain.values import ValueFormatter, format_text
 from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
+from gitops_ctl.network_controllers.validation.documents import find_refused_edit
 from gitops_ctl.network_controllers.worker.plan.journal import Journal, decode_journal
 
 _COUNTED: Final = {ADDED: "to add", CHANGED: "to change", DELETED: "to delete", STAYS: "left as they are"}
@@ -81,7 +82,7 @@ def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -
                 continue
         observed = cast("Mapping[Key, Observed] | None", change.observed.get(name))
         plan = plan_config(ConfigRevisions(name.name, earlier, declared, live, observed))
-        yield replace(plan, risks=(*plan.risks, *doubts))
+        yield replace(plan, risks=(*plan.risks, *doubts), refusal=find_refused_edit(old, new, live))
 
 
 def _list_changed_configs(change: DeclaredChange) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:

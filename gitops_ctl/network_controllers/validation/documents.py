@@ -5,6 +5,7 @@ from typing import Final
 
 from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.loader import Document
@@ -39,6 +40,14 @@ def list_related_objects(documents: Sequence[Document]) -> frozenset[ObjectId]:
     configs = (document for document in documents if document.id.group_kind == NETWORK_CONTROLLER_CONFIG)
     targets = [reference.target for document in configs for reference in find_config_references(document.tree)]
     return frozenset((*targets, *(target._replace(namespace="") for target in targets)))
+
+
+def find_refused_edit(old: JsonObject, new: JsonObject, live: JsonObject) -> Refused | None:
+    """Return why the live object cannot take an edit of its document; None if it can, or if any of them is empty."""
+    if not (old and new and live) or check_identity(HoldInputs(new, old)) is None:
+        return None
+    problem = check_identity(HoldInputs(new, live))
+    return Refused(problem.message, code=problem.code, hint="undo the edit") if problem else None
 
 
 def check_identity(inputs: HoldInputs) -> ObjectDiagnostic | None:

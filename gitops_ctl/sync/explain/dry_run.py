@@ -320,7 +320,9 @@ class _DryRun:
             live = await cluster.client.find(path, account=self._request.account)
         except KindNotServed:
             return entry.id, None
-        except (BlockedError, TerminalError):
+        except BlockedError:
+            return entry.id, UNSEEN if entry.uid else None  # as the prune does, for an apply that was forbidden
+        except TerminalError:
             return entry.id, UNSEEN
         return entry.id, build_view(live) if live is not None else None
 

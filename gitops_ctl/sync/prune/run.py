@@ -261,6 +261,7 @@ async def remove_unlisted(
     denied: dict[ObjectId, str] = {}
     await _read_unobserved(removal, entries, sync_state=sync_state, denied=denied)
     removal = await _confirm_missing(removal, entries, denied=denied)
+    removal = _forget_uncreated(removal, denied=denied)
 
     plan = await plan_removal(removal, entries, sync_state=sync_state)
     classified = plan.classified
@@ -484,6 +485,20 @@ async def _confirm_missing(
         if entry.id in observed:
             return observed[entry.id]
         return removal.inputs.observe(entry)
+
+    return replace(removal, inputs=replace(removal.inputs, observe=observe))
+
+
+def _forget_uncreated(removal: RemovalInputs, *, denied: Collection[ObjectId]) -> RemovalInputs:
+    """Return `removal` with the objects counted as missing that were never seen, and that the Sync may not even read.
+
+    Such an entry is left by an apply that was forbidden. Waiting for a read would keep its revert from ever ending.
+    """
+
+    def observe(entry: InventoryEntry) -> LiveObservation:
+        observed = removal.inputs.observe(entry)
+        is_uncreated = not entry.uid and entry.id in denied and isinstance(observed, Unobserved)
+        return None if is_uncreated else observed
 
     return replace(removal, inputs=replace(removal.inputs, observe=observe))
 

@@ -1,14 +1,20 @@
-"""The RBAC objects of `bootstrap --grant`, which let a new Sync apply the root commit at its first attempt."""
+"""Adds to the rights of a Sync, as `bootstrap --grant` and `rights --grant` do. It keeps those that it has."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from gitops_ctl.api.names import RBAC_GROUP
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import NAMESPACE
-from gitops_ctl.workflows.bootstrap.rbac import ROLE_KINDS
+from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER
+from gitops_ctl.workflows.bootstrap.manifests import force_apply
+from gitops_ctl.workflows.bootstrap.rbac import ROLE_KINDS, RbacOptions, ServiceAccountRef, build_rbac, is_grantable
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +43,30 @@ async def plan_grant(
             missing.append(name)
     granted = [await _keep_rules(client, obj) for obj in rbac if ObjectId.from_object(obj).namespace not in missing]
     return RbacGrant((*namespaces, *granted), tuple(missing))
+
+
+async def add_object_rights(client: KubeClient, account: ServiceAccountRef, objects: Collection[ObjectId]) -> None:
+    """Let the account apply these objects, with the rules that `gitops-ctl rights` would print for them.
+
+    Raises:
+        Refused: no right is given for such an object, or its namespace is wrong or does not exist.
+    """
+    mapper = RestMapper(client)
+    options = RbacOptions(manager_namespace=await client.fetch_system_namespace())
+    resources = {item: await mapper.get_preferred(item.group_kind) for item in objects}
+    for item, resource in resources.items():
+        if not is_grantable(item, options.manager_namespace):
+            raise Refused(f"{item} controls gitops-ctl itself", code=ErrorCode.USAGE, hint="apply it with kubectl")
+        if resource.namespaced != bool(item.namespace):
+            form = f"{item.group_kind}/{'NAMESPACE/' if resource.namespaced else ''}{item.name}"
+            raise Refused(f"{item} has the wrong scope", code=ErrorCode.USAGE, hint=f"write it as {form}")
+
+    grant = await plan_grant(client, build_rbac(account, resources, options), declared=objects, created="")
+    if missing := grant.missing_namespaces:
+        hint = f"create it, or add --grant Namespace/{missing[0]} if Git declares it"
+        raise Refused(f"the namespace {format_list(missing)} does not exist", code=ErrorCode.USAGE, hint=hint)
+    for obj in grant.objects:
+        await force_apply(client, mapper, obj=obj, manager=TENANT_MANAGER)
 
 
 async def _keep_rules(client: KubeClient, obj: JsonObject) -> JsonObject:

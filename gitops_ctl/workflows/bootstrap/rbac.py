@@ -81,8 +81,7 @@ def build_rbac(account: ServiceAccountRef, resources: Resources, options: RbacOp
     scopes: dict[str, dict[ObjectId, Resource]] = defaultdict(dict)
     for item, resource in resources.items():
         is_misplaced = resource.namespaced and not item.namespace and not options.cluster_wide
-        is_own = item.group == GROUP and item.kind != "ModelDeployment"
-        if not is_own and not is_misplaced and not is_guard(item, options.manager_namespace):
+        if not is_misplaced and is_grantable(item, options.manager_namespace):
             scopes[item.namespace if resource.namespaced and not options.cluster_wide else ""][item] = resource
     objects: list[JsonObject] = []
     # The ClusterRole comes last, because it may revoke permissions that the Roles take over.
@@ -96,6 +95,18 @@ def build_rbac(account: ServiceAccountRef, resources: Resources, options: RbacOp
         manager = ServiceAccountRef(options.manager_namespace, MANAGER_ACCOUNT)
         objects += _label_roles(build_grant(account.watch_role, rules, to=manager), account)
     return objects
+
+
+def is_grantable(item: ObjectId, manager_namespace: str) -> bool:
+    """Return False for an object that controls gitops-ctl itself, and for which `build_rbac` so grants nothing."""
+    is_own = item.group == GROUP and item.kind != "ModelDeployment"
+    return not is_own and not is_guard(item, manager_namespace)
+
+
+def build_kind_rules(resources: Iterable[Resource]) -> Iterator[JsonObject]:
+    """Yield the RBAC rules that allow applying every object of these kinds."""
+    for group, plural in sorted({(resource.gvk.group, resource.plural) for resource in resources}):
+        yield _build_rule(group, [plural], (*_APPLY_VERBS, *_POLICY_VERBS.get((group, plural), ())))
 
 
 def is_guard(item: ObjectId, manager_namespace: str) -> bool:

@@ -13,7 +13,7 @@ from gitops_ctl.kube.resources import ROLLOUT
 from gitops_ctl.kube.reviews import is_allowed
 from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER
 from gitops_ctl.workflows.bootstrap.manifests import force_apply
-from gitops_ctl.workflows.bootstrap.rbac import ROLLOUT_VERBS, ServiceAccountRef, build_grant
+from gitops_ctl.workflows.bootstrap.rbac import ROLLOUT_VERBS, ServiceAccountRef, build_grant, build_kind_rules
 
 
 def build_rollout_rights(account: ServiceAccountRef) -> tuple[JsonObject, JsonObject]:
@@ -21,8 +21,7 @@ def build_rollout_rights(account: ServiceAccountRef) -> tuple[JsonObject, JsonOb
 
     The Role is separate from that of `gitops-ctl rights`, which revokes what Git does not use at the moment.
     """
-    rule: JsonObject = {"apiGroups": [ROLLOUT.gvk.group], "resources": [ROLLOUT.plural], "verbs": list(ROLLOUT_VERBS)}
-    return build_grant(f"{account.role}:rollouts", [rule], to=account, namespace=account.namespace)
+    return build_grant(f"{account.role}:rollouts", build_kind_rules([ROLLOUT]), to=account, namespace=account.namespace)
 
 
 async def list_missing_rollout_rights(client: KubeClient, account: ServiceAccountRef) -> list[str] | None:

@@ -19,6 +19,7 @@ from gitops_ctl.workflows.bootstrap.install import (
     apply_change,
     plan_change,
 )
+from gitops_ctl.workflows.bootstrap.job_rights import DEVICE_JOB, JobKinds, build_job_rights
 from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from gitops_ctl.workflows.bootstrap.permissions import build_permissions, list_resources
 from gitops_ctl.workflows.bootstrap.rbac import Resources, ServiceAccountRef
@@ -42,9 +43,10 @@ class LiveState:
 
 @dataclass(frozen=True, slots=True)
 class TenantNeeds:
-    """The objects that a Sync must be allowed to apply, the Secrets that they use, and further roles and bindings."""
+    """The objects and the job that a Sync must be allowed to apply, their Secrets, and further roles and bindings."""
 
     resources: Resources
+    job: JobKinds
     secrets: Sequence[JsonObject] = field(default=(), repr=False)
     rights: Sequence[JsonObject] = ()
 
@@ -61,15 +63,16 @@ async def follow_repository(
     """Make the cluster follow a checkout's repository: apply the GitSource, the Sync, its permissions and `secrets`.
 
     A new GitSource trusts HEAD. An existing one keeps its trust root, so every later commit is verified. The Sync may
-    apply CiscoDevices, IOSXEConfigs, telemetry, rollouts and the configurations of `kinds`; with a new GitSource, also
-    what HEAD declares.
+    apply CiscoDevices, their configurations, telemetry and rollouts; with a new GitSource, also what HEAD declares.
+    The manager may watch the configurations of `kinds`.
     """
     resources: Resources = {
         ObjectId(kind.gvk.group, kind.gvk.kind, tenant.namespace, "device"): kind
         for kind in (DEVICE, IOSXE_CONFIG, IOSXE_TELEMETRY, *(DEVICE_CONFIGS[name] for name in kinds))
     }
     rights = build_rollout_rights(ServiceAccountRef(tenant.namespace, tenant.service_account))
-    await apply_tenant(client, checkout, tenant, live.existing, TenantNeeds(resources, secrets, rights))
+    needs = TenantNeeds(resources, DEVICE_JOB, secrets, rights)
+    await apply_tenant(client, checkout, tenant, live.existing, needs)
 
 
 async def apply_tenant(
@@ -91,7 +94,9 @@ async def apply_tenant(
         tenant, root=root, policy_digest=policy_digest, system_namespace=await client.fetch_system_namespace()
     )
     objects = list(build_desired_objects(tenant, existing, given=frozenset() if existing.sync else {"path"}))
-    rbac = [*build_permissions(tenant, resources), *needs.rights]
+    account = ServiceAccountRef(tenant.namespace, tenant.service_account)
+    job_rights = build_job_rights(account, needs.job, resources, manager_namespace=tenant.system_namespace)
+    rbac = [*build_permissions(tenant, resources), *needs.rights, *job_rights]
     grant = await plan_grant(client, rbac, declared=resources.keys(), created=tenant.namespace)
 
     # The GitSource and the Sync come last, so that they start with their permissions and the logins.

@@ -17,6 +17,13 @@ from gitops_ctl.trust.verify.authorize import is_allowed_in_forge_merge
 from gitops_ctl.workflows.forge.policy import allow_verb
 
 _VERBS: Final = ("plan", "approve", "control")
+SOLE_ADMIN_RULE: Final[JsonObject] = {
+    "kinds": [str(ROLLOUT)],
+    "verbs": list(_VERBS),
+    "roles": ["policy-admin"],
+    "distinctFromAuthor": False,
+}
+"""The rule for a new policy, which has one person."""
 _BY_PULL_REQUEST: Final = "let a reviewed pull request approve the plan of an upgrade"
 
 
@@ -31,6 +38,19 @@ class UpgradeRuleOffer:
 def build_missing_rule(policy: TrustPolicy, *, path: str) -> JsonObject | None:
     """Return the trust rule that the rollout in the file `path` lacks, or None."""
     return _build_rule(policy, [verb for verb in _VERBS if not policy.find_rule(path=path, verb=verb, kind=ROLLOUT)])
+
+
+def build_first_rule(policy: TrustPolicy) -> JsonObject | None:
+    """Return the trust rule for the verbs that no rule grants for any rollout, or None."""
+    return _build_rule(policy, [verb for verb in _VERBS if not _list_rules(policy, verb)])
+
+
+def describe_own_approvals(before: TrustPolicy, after: TrustPolicy) -> Iterator[str]:
+    """Yield a sentence for each rule that lets authors approve their own upgrades, and now has a second person."""
+    for rule in _list_rules(after, "approve"):
+        has_grown = _count_people(before, rule.roles) == 1 and _count_people(after, rule.roles) > 1
+        if has_grown and not rule.is_distinct("approve"):
+            yield f"By {rule}, an upgrade's author may approve it. To require a second person, remove distinctFromAuthor."
 
 
 def add_upgrade_rule(text: bytes, policy: TrustPolicy, rule: JsonObject) -> bytes:
@@ -68,7 +88,7 @@ def offer_upgrade_rule(text: bytes, *, policy_path: str) -> UpgradeRuleOffer:
         text = allow_verb(text, "approve")
         steps.append(_BY_PULL_REQUEST)
 
-    if rule := _build_rule(policy, [verb for verb in _VERBS if not _list_rules(policy, verb)]):
+    if rule := build_first_rule(policy):
         text = add_upgrade_rule(text, policy, rule)
         steps += describe_upgrade_rule(policy, rule)
     return UpgradeRuleOffer(text, tuple(steps))

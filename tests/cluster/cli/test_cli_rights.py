@@ -1,11 +1,16 @@
 """`gitops-ctl rights` against a running manager: its output is sufficient and minimal."""
 
 import asyncio
+import re
 import subprocess
+from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 import yaml
 
+from gitops_ctl.app.checks.rights_checker import RightsChecker
+from gitops_ctl.git.source.checks.model import PullReport
 from tests.support.cluster.controllers import config_map, people, running_controllers  # noqa: F401
 from tests.support.runner.cli import run_cli
 from tests.support.waiting import until
@@ -13,6 +18,7 @@ from tests.support.waiting import until
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 RBAC = "rbac.authorization.k8s.io"
+SERVICE = "{apiVersion: v1, kind: Service, metadata: {name: chat}, spec: {clusterIP: None}}\n"
 
 
 class Administrator:
@@ -157,3 +163,34 @@ async def test_rights_let_a_role_be_applied_only_with_escalate(harness, admin):
     assert ("escalate" in plain.out, "--escalate" in plain.err) == (False, True)
     await admin.grant("--escalate")
     await harness.until_applied(commit)
+
+
+async def test_the_revert_of_an_object_that_was_forbidden_ends_ready(harness, admin):
+    commit = await push_held(harness, {"site/a.yaml": config_map("a")})
+    await admin.grant()
+    await harness.until_applied(commit)
+
+    # The manager watches Services, and does not watch Secrets.
+    await push_held(harness, {"site/new.yaml": f"{SERVICE}---\n{document('Secret', 'snmp')}"})
+    await harness.until_applied(harness.push({"site/new.yaml": config_map("b")}))
+    assert (await harness.condition(sync="site"))["status"] == "True"
+
+
+async def test_a_pull_request_names_the_missing_right_with_a_command_that_adds_it(harness, admin):
+    await push_held(harness, {"site/a.yaml": config_map("a")})
+    await admin.grant()
+    names = [("", "Service", "", "chat"), ("", "ConfigMap", "", "b"), ("gitops-ctl.dev", "GitSource", "", "other")]
+    applied = [*((name, "site/new.yaml") for name in names), (("", "Secret", "", "unread"), "elsewhere/secret.yaml")]
+    checker = RightsChecker(AsyncMock(**{"check.return_value": PullReport(applied=tuple(applied))}), harness.admin)
+    request = SimpleNamespace(source=(harness.namespace, harness.source_path.rpartition("/")[2]))
+
+    missing, refused = (await checker.check(request)).risks
+    assert "GitSource" in refused
+    command = re.search(r"`gitops-ctl (.*)`", missing)[1].split()
+    assert command[-2:] == ["--grant", f"Service/{harness.namespace}/chat"]
+    assert (await admin.rights(*command[1:])).code == 0
+    assert (await admin.rights("site", "--grant", f"GitSource.gitops-ctl.dev/{harness.namespace}/other")).code == 1
+
+    await until(lambda: admin.may("create", "services", namespace=harness.namespace), what="the right is added")
+    assert (await checker.check(request)).risks == (refused,)
+    await harness.until_applied(harness.push({"site/new.yaml": f"{SERVICE}---\n{config_map('b')}"}))

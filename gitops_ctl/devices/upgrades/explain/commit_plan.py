@@ -1,11 +1,12 @@
-"""Plan what a commit does to software rollouts, from the documents alone."""
+"""Plan what a commit does to software rollouts, from the documents and the live rollouts."""
 
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
+from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
@@ -13,13 +14,20 @@ from gitops_ctl.devices.model.names import DEVICE_KIND, GROUP, POLICY_KEY
 from gitops_ctl.devices.upgrades.evaluate.removals import describe_removals
 from gitops_ctl.devices.upgrades.explain.preview import apply_defaults, format_forecast, preview_rollout
 from gitops_ctl.devices.upgrades.explain.preview_inputs import load_from_documents, set_default_namespace
+from gitops_ctl.devices.upgrades.explain.refused_edits import list_refused_edits
 from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
 from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanMembership
-from gitops_ctl.devices.upgrades.plan.frozen import is_from_command
+from gitops_ctl.devices.upgrades.plan.frozen import ENDED, is_from_command
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_untried
 from gitops_ctl.devices.upgrades.plan.spec import parse_plan
+from gitops_ctl.devices.upgrades.validation.holds import hold_hash_mismatch, keep_live_control
+from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.documents.rules.holds import HoldInputs
+from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, ROLLOUT
+
+_APPROVE_HINT: Final = "copy the approval from `gitops-ctl explain rollout`"
 
 
 def plan_rollouts(change: DeclaredChange) -> Iterator[ObjectPlan]:
@@ -34,9 +42,48 @@ def plan_rollouts(change: DeclaredChange) -> Iterator[ObjectPlan]:
 
         plan = replace(plan, subject=f"Upgrade {name.name}")
         if new:
-            yield replace(plan, risks=(*_describe_step(get_object(new, "spec")), *plan.risks))
+            live = change.live.get_object(ROLLOUT, name.namespace or change.namespace, name.name)
+            yield _add_step(plan, old, new, live)
         else:
-            yield replace(plan, effects=("It leaves Git. No further switch is upgraded once it is pruned.",), risks=())
+            yield replace(
+                plan,
+                effects=("It leaves Git. No further switch is upgraded once it is pruned. Each keeps its release.",),
+                risks=(),
+            )
+
+
+def _add_step(plan: ObjectPlan, old: JsonObject, new: JsonObject, live: JsonObject) -> ObjectPlan:
+    """Return the plan with what the edit makes of the rollout. Without the live one, the old document stands in."""
+    stored = live or old
+    refused = _list_refused(old, new, live)
+    if not refused:
+        return replace(plan, risks=(*_describe_step(new, stored), *plan.risks))
+
+    # An edit that an earlier commit made must not stop this one, and a rollout that was never created takes any.
+    first = refused[0]
+    edit = next((item for item in refused if live and _is_edited(item, old, new)), None)
+    refusal = Refused(edit.message, code=edit.code, hint=edit.hint) if edit else None
+    condition = "" if live else ", if the cluster has it"
+    risk = f"This rollout is held and stays as it is{condition}: {first.message}; {first.hint}."
+    return ObjectPlan(plan.subject, risks=(risk,), refusal=refusal)
+
+
+def _list_refused(old: JsonObject, new: JsonObject, live: JsonObject) -> list[ObjectDiagnostic]:
+    if not (live or old):
+        return []
+    try:
+        refused = list(list_refused_edits(new, live or old))
+    except GitopsError:
+        return []  # an invalid document was never stored, and `check` reports a new one
+    mismatch = hold_hash_mismatch(HoldInputs(new, live))
+    # A control that the commit leaves alone may be behind a stop that was made in the cluster.
+    kept = [item for item in refused if item.pointer != "/spec/control" or _is_edited(item, old, new)]
+    return [*kept, replace(mismatch, hint=_APPROVE_HINT)] if mismatch else kept
+
+
+def _is_edited(problem: ObjectDiagnostic, old: JsonObject, new: JsonObject) -> bool:
+    block = parse_pointer(problem.pointer)[:2]
+    return get_object(old, *block) != get_object(new, *block)
 
 
 def _preview(rollout: JsonObject, documents: tuple[JsonObject, ...], now: datetime) -> ObjectPlan:
@@ -74,9 +121,18 @@ def _preview_named(rollout: JsonObject, now: datetime) -> ObjectPlan:
     return ObjectPlan("", lines, devices=tuple(ObjectId(GROUP, DEVICE_KIND, namespace, name) for name in names))
 
 
-def _describe_step(spec: JsonObject) -> Iterator[str]:
+def _describe_step(new: JsonObject, stored: JsonObject) -> Iterator[str]:
+    spec = get_object(new, "spec")
+    control = get_object(keep_live_control(new, stored), "spec", "control")
     if get_bool(spec, "control", "cancel") or get_bool(spec, "control", "pause"):
         yield "With this change, this upgrade is stopped."
+    elif get_bool(control, "cancel"):
+        yield "This upgrade stays cancelled, because a cancel is final. No switch changes."
+    elif get_bool(control, "pause"):
+        resume = f"gitops-ctl rollout resume {get_str(new, 'metadata', 'name')}"
+        yield f"This upgrade stays paused, and no switch changes. Only a resume ends a pause: run `{resume}`."
+    elif get_str(stored, "status", "phase") in ENDED:
+        yield "This upgrade has ended. No switch changes."
     elif "approval" not in spec:
         yield "This change starts only read-only checks. No switch changes until the plan is approved."
     else:

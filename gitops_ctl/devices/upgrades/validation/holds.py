@@ -45,7 +45,7 @@ def hold_stale_control(question: HoldInputs) -> ObjectDiagnostic | None:
     """
     live = _get_live(question.old, "spec", "control")
     desired = get_object(question.new, "spec", "control")
-    if live is None or _control_key(desired) == _control_key(live):
+    if live is None or get_control_key(desired) == get_control_key(live):
         return None
     revision = get_int(live, "revision")
     written = get_int(desired, "revision")
@@ -66,7 +66,7 @@ def _is_new_commit(question: HoldInputs) -> bool:
     return author is not None and f"control={author.commit}" not in applied.split(",")
 
 
-def _control_key(control: JsonObject) -> tuple[int, bool, bool, str]:
+def get_control_key(control: JsonObject) -> tuple[int, bool, bool, str]:
     """Return the revision, pause, cancel and reason of a rollout's `spec.control`, for comparison."""
     return (
         get_int(control, "revision"),

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.api import patterns
-from gitops_ctl.api.names import ANNOTATION_ALLOW_CERTIFICATE, CISCO_GROUP, OPS_GROUP
+from gitops_ctl.api.names import ANNOTATION_ALLOW_CERTIFICATE, ANNOTATION_RECREATE, CISCO_GROUP, OPS_GROUP
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -55,6 +55,11 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
     from gitops_ctl.devices.upgrades.plan.warnings import WarningReason, plan_warnings  # noqa: PLC0415
 
     plan = get_object(document.tree, "spec", "plan")
+    if ANNOTATION_RECREATE in get_object(document.tree, "metadata", "annotations"):
+        # A new object would start again, without the record of the switches that this one has changed.
+        pointer = format_pointer(("metadata", "annotations", ANNOTATION_RECREATE))
+        message = f"{ANNOTATION_RECREATE} has no effect on a rollout"
+        yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, "declare a new plan under another name", "warning")
     yield from check_supported(plan)
     yield from _check_canaries(plan)
     yield from _check_endpoints(plan)

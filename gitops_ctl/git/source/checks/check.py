@@ -42,7 +42,7 @@ from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
-from gitops_ctl.git.source.checks.job_plans import list_wanted, plan_merge
+from gitops_ctl.git.source.checks.job_plans import list_applied, list_refusals, list_wanted, plan_merge
 from gitops_ctl.git.source.checks.model import (
     MAX_PATHS,
     MAX_TOUCHED,
@@ -65,6 +65,7 @@ from gitops_ctl.git.source.checks.required_approvals import (
     verify_incoming,
 )
 from gitops_ctl.git.source.checks.trial_merge import TrialMerge, write_commit
+from gitops_ctl.jobs.change import ObjectPlan
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.changes.classify import BlobDocuments, classify_changes
 from gitops_ctl.trust.changes.kind_verbs import DEVICE
@@ -152,7 +153,10 @@ class _PullCheck:
             change = self._build_change(merged, base, head, trial, has_errors=has_errors)
             compared = compare_devices(change)
             diagnostics += compared.problems
-            report = _add_previews(report, change, compared, touched=[*_list_touched(base, head), *rendered])
+            touched = [*_list_touched(base, head), *rendered]
+            plans = list(plan_merge(change, [name for _, name in touched]))
+            diagnostics += list_refusals(plans)
+            report = _add_previews(report, change, compared, plans, touched=touched)
 
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
         report = replace(report, findings=findings, errors=errors, warnings=warnings)
@@ -339,10 +343,14 @@ class _PullCheck:
 
 
 def _add_previews(
-    report: PullReport, change: PullChange, compared: PullDeviceComparison, *, touched: Sequence[tuple[str, ObjectId]]
+    report: PullReport,
+    change: PullChange,
+    compared: PullDeviceComparison,
+    plans: Sequence[ObjectPlan],
+    *,
+    touched: Sequence[tuple[str, ObjectId]],
 ) -> PullReport:
     names = [name for _, name in touched]
-    plans = list(plan_merge(change, names))
     risks = [f"{plan.subject}: {line}" for plan in plans for line in (*plan.risks, *plan.consents)]
     effects = [plan for plan in plans if plan.effects and not plan.is_listing]
     devices = sorted(_find_devices(touched, change.base, change.head).union(*(plan.devices for plan in plans)))
@@ -360,6 +368,7 @@ def _add_previews(
         network=compared.network,
         device_notes=tuple(compared.notes),
         wanted=(*compared.wanted, *list_wanted(change, names)),
+        applied=list_applied(change, names),
     )
 
 

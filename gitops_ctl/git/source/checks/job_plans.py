@@ -2,18 +2,22 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.source.checks.device_comparison import PullChange
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.registry import find_kind
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
+
+_MAX_APPLIED: Final = 1000
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +40,20 @@ def plan_merge(change: PullChange, touched: Sequence[ObjectId]) -> Iterator[Obje
     if rendered:
         names = format_list([f"{name.kind} {name.name}" for name in rendered])
         yield ObjectPlan("Rendered objects", risks=(f"Not assessed: what the change of {names} does.",))
+
+
+def list_refusals(plans: Sequence[ObjectPlan]) -> Iterator[Diagnostic]:
+    """Yield an error for each change that its live object cannot take."""
+    for plan in plans:
+        if refusal := plan.refusal:
+            yield Diagnostic(refusal.code, f"{plan.subject}: {refusal.message}", "", hint=refusal.hint)
+
+
+def list_applied(change: PullChange, touched: Sequence[ObjectId]) -> tuple[tuple[ObjectId, str], ...]:
+    """Return `PullReport.applied`. Device configurations are left out, since they are many and share one right."""
+    documents = change.head.by_id
+    names = [name for name in touched if name in documents and name.kind not in DRIVER_BY_CONFIG_KIND]
+    return tuple((name, documents[name].file) for name in names[:_MAX_APPLIED])
 
 
 def list_wanted(change: PullChange, touched: Sequence[ObjectId]) -> list[tuple[str, str, str]]:

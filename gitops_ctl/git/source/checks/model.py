@@ -179,6 +179,7 @@ class PullReport:
         unchecked_methods: the merge methods that the forge offers, and that have no verdict.
         policy_effects: what a change of the trust policy stops; empty unless `trusted`.
         risks: the risks and consents of all plans.
+        applied: the id and the file of each added or changed object for which its Sync may lack a right.
     """
 
     findings: tuple[PullDiagnostic, ...] = ()
@@ -214,6 +215,7 @@ class PullReport:
     policy_effects: tuple[str, ...] = ()
     risks: tuple[str, ...] = ()
     network: NetworkImpact | None = None
+    applied: tuple[tuple[tuple[str, str, str, str], str], ...] = ()
 
 
 def keep_offered_methods(report: PullReport, offered: Collection[str]) -> PullReport:

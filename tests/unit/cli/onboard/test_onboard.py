@@ -163,6 +163,19 @@ def test_a_repository_of_init_gets_its_rules_in_an_earlier_commit(checkout, swit
     assert "namespace: gitops" in (checkout.root / "inventory/sw1.yaml").read_text()
 
 
+@pytest.mark.parametrize("has_policy", [False, True])
+def test_the_policy_lets_its_only_admin_plan_and_approve_a_rollout(checkout, switches, has_policy):
+    if has_policy:
+        checkout.run("init")
+    onboard(checkout, switches.add("sw1"))
+
+    policy = load_policy((checkout.root / POLICY_PATH).read_bytes(), path=POLICY_PATH)
+    rollout = GroupKind.parse("IOSXESoftwareRollout.ops.cisco.vk")
+    for verb in ("plan", "approve", "control"):
+        rule = policy.find_rule(path="clusters/network/rollouts/first.yaml", verb=verb, kind=rollout)
+        assert (rule.roles, rule.is_distinct(verb)) == (("policy-admin",), False)
+
+
 def test_nothing_is_committed_that_would_be_enforced(checkout, switches):
     checkout.write({"data/ours.nac.yaml": OWN_DATA.format(switches.add("sw1").partition("=")[2])})
     checkout.run("nac", "resolve", ".", "--write", "site/configs", "-n", "net", "--drift-policy", "revert")
@@ -343,7 +356,7 @@ def test_a_first_router_gets_the_rules_of_the_switches_with_their_conditions(
     policy["roles"]["network"] = [person["name"] for person in policy["people"]]
     strict = {"verbs": ["enforce", "delete"], "roles": ["network"], "threshold": 2, "distinctFromAuthor": True}
     policy["rules"].insert(0, {"kinds": [switch], **strict})
-    policy["rules"][-2]["verbs"].remove("enforce")
+    policy["rules"][-3]["verbs"].remove("enforce")
     if has_own_rule:
         policy["rules"].insert(0, {"kinds": [router], "verbs": ["delete"], "roles": ["policy-admin"]})
     checkout.write({POLICY_PATH: yaml.safe_dump(policy)})

@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import LABEL_OWNER, POLICY_PATH
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube.resources import ROLLOUT
 from gitops_ctl.lab.simulators.gnoi.package import write_image
@@ -119,3 +119,14 @@ def test_the_plan_shows_each_removal_from_flash_and_the_approval_lists_it(site, 
     site.manager.removals = ["17.09.04.0.1.1"]
     assert "17.09.04.0.1.1" in site.run(*upgrade, "sw1", "--yes").out
     assert read_rollout(site)["approval"]["acceptedRemovals"] == [{"name": "17.09.04.0.1.1", "devices": ["sw1"]}]
+
+
+def test_an_edit_of_the_plan_of_a_live_rollout_is_not_committed(site, upgrade):
+    site.run(*upgrade, "--plan-only", "--yes")
+    site.git("push", "--quiet")
+    (live,) = site.list_live(ROLLOUT)
+    site.cluster.put(ROLLOUT, {**live, "metadata": {**live["metadata"], "labels": {LABEL_OWNER: "sync"}}})
+    (file,) = site.git("grep", "--files-with-matches", URL).split()
+    site.checkout.edit(file, URL, f"{URL}.new")
+    for command in (("plan",), ("commit", "--yes")):
+        assert ErrorCode.APPLY_REFUSED.label in site.refuse(*command).err

@@ -1,0 +1,44 @@
+"""Add to the check of a pull request the rights that a Sync lacks for it. The check itself cannot reach the cluster."""
+
+from dataclasses import dataclass, replace
+
+import structlog
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport
+from gitops_ctl.git.source.checks.previews import MAX_RISKS, limit_lines
+from gitops_ctl.git.source.checks.publisher import PullChecker
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.reviews import is_allowed_as
+
+log = structlog.get_logger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class RightsChecker:
+    """Runs `checker`, and puts the missing rights before the other risks of its report."""
+
+    checker: PullChecker
+    client: KubeClient
+
+    async def check(self, request: PullCheckRequest) -> PullReport:
+        report = await self.checker.check(request)
+        if not report.applied:
+            return report
+
+        from gitops_ctl.workflows.changes.missing_rights import DeclaredObject, list_missing_rights  # noqa: PLC0415 - it loads the installer
+
+        source = NamespacedName(*request.source)
+        objects = [DeclaredObject(ObjectId(*name), file) for name, file in report.applied]
+        try:
+            lines = await list_missing_rights(self.client, source, objects, self._ask)
+        except GitopsError as error:
+            log.warning("rights not read for a pull request", source=str(source), error=error.message)
+            lines = ["Not known: whether the Sync has the rights for these objects."]
+        return replace(report, risks=(*limit_lines(lines, limit=MAX_RISKS), *report.risks))
+
+    async def _ask(self, account: str, action: JsonObject) -> bool:
+        # The manager may not ask about others, but it may act as the account of a Sync.
+        return await is_allowed_as(self.client, account=account, action=action)
