@@ -108,3 +108,28 @@ def test_a_row_that_is_cut_off_is_named():
 
 def test_a_configuration_after_a_table_gives_no_neighbors():
     assert len(read_neighbors(LLDP + "version 17.15\ninterface Vlan1\n standby 1 110\n").neighbors) == 3
+
+
+@pytest.mark.parametrize(
+    ("text", "capability"),
+    [
+        (
+            "Device ID  Local Intrfce  Holdtme  Capability  Platform  Port ID\nn  Gig 1/0/1  150  R S I  C9300  Gig 0/1",
+            "Router",
+        ),
+        (
+            "Device ID  Local Intrfce  Holdtme  Capability  Platform  Port ID\nn  Gig 1/0/1  150  S I r  C2960  Gig 0/1",
+            "Switch",
+        ),
+        ("Device ID  Local Intf  Hold-time  Capability  Port ID\nn  Gi1/0/1  120  B,R  port1", "Router"),
+        ("Device ID  Local Intf  Hold-time  Capability  Port ID\nn  Gi1/0/1  120  port1", ""),
+        (
+            "Device ID: n\nPlatform: cisco CBS250,  Capabilities: Switch IGMP\nInterface: GigabitEthernet1/0/1,",
+            "Switch",
+        ),
+        ("Local Intf: Gi1/0/1\nChassis id: 1\nSystem Capabilities: B,R\nEnabled Capabilities: B", "Switch"),
+    ],
+)
+def test_a_neighbor_keeps_whether_it_routes(text, capability):
+    (listed,) = read_neighbors(text).neighbors
+    assert listed.neighbor.capability == capability

@@ -1,3 +1,5 @@
+import msgspec
+
 from gitops_ctl.devices.consequences.cabling import (
     Cable,
     DeviceSample,
@@ -5,7 +7,7 @@ from gitops_ctl.devices.consequences.cabling import (
     build_network_cabling,
     read_sample,
 )
-from gitops_ctl.devices.model.neighbors import Announcement
+from gitops_ctl.devices.model.neighbors import Announcement, Capability
 
 
 def see(*neighbors):
@@ -56,3 +58,9 @@ def test_a_sample_has_no_phones_or_routing_neighbors():
         PortNeighbor("GigabitEthernet0/0", Announcement("dist-2")),  # only the data tells whether it is out of band
     )
     assert (sample.address, sample.down, sample.is_read) == ("192.0.2.11", {"TenGigabitEthernet1/1/2"}, True)
+
+
+def test_a_sample_reaches_the_process_that_checks_a_pull_request_whole():
+    neighbor = PortNeighbor("Te1/1/1", Announcement("edge"), "Gi0/0/1", Capability.ROUTER)
+    sample = DeviceSample(neighbors=(neighbor,), learned={"Gi1/0/1": 1 << 10 | 1 << 4094})
+    assert msgspec.json.decode(msgspec.json.encode(sample), type=DeviceSample) == sample
