@@ -12,7 +12,7 @@ from typing import Final, Literal, TypeAlias
 from msgspec import Struct, field, structs
 
 from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
-from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, build_vlan_set, unite
+from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, unite
 from gitops_ctl.devices.model.interfaces import is_management_port, is_same_interface
 
 PortMode: TypeAlias = Literal["access", "trunk", "dynamic-auto", "dynamic-desirable", "routed"]
@@ -75,7 +75,7 @@ class Port(_Summary, frozen=True):
         """The VLANs of the computer and the phone, if this is a desk's port."""
         if self.mode in ("trunk", "routed") or self.is_shut or self.is_span_destination:
             return 0
-        return build_vlan_set((self.access_vlan, self.voice_vlan))
+        return (1 << self.access_vlan | 1 << self.voice_vlan) & ALL_VLANS
 
 
 class PortGroup(_Summary, frozen=True):
