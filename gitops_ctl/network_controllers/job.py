@@ -1,7 +1,6 @@
 """Network controllers: what a commit will send, whether the controller has it, and what is in the way."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
@@ -30,7 +29,6 @@ from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, g
 from gitops_ctl.kube import resources
 from gitops_ctl.network_controllers.summary import (
     format_controller_details,
-    list_drift_causes,
     summarize_controller,
     summarize_controller_config,
 )
@@ -154,7 +152,9 @@ class ControllerConfigDescription(ControllerDescription):
         elif _is_only_reported(row) and reason != "InSync":
             enforce = build_checkout_step("To write what Git has, from now on:", "commit", "--enforce", name)
             yield build_finding(row, build_explain_step(row, "To list the differences:"), enforce)
-        elif reason in _READ_FAILURES and (repair := _build_access_step(self._find_controller(obj, live))):
+        elif reason in (*_READ_FAILURES, *_ACCESS_REPAIRS) and (
+            repair := _build_access_step(self._find_controller(obj, live))
+        ):
             yield build_finding(row, repair, is_failure=True)
         elif reason in _WRITE_FAILURES:
             explain = ("explain", f"nccfg/{name}", "--refusals")
@@ -162,9 +162,6 @@ class ControllerConfigDescription(ControllerDescription):
             text = "If the cause was outside Git, send the same change again:"
             retry = build_cluster_step(text, "reconcile", f"nccfg/{name}", namespace=namespace)
             yield build_finding(row, refusals, retry, is_failure=True)
-        elif reason == "Drifted" and (causes := list_drift_causes(row)):
-            for finding in super().list_findings(obj, live):
-                yield replace(finding, message=f"{finding.message}; {format_list(causes, limit=3)}")
         else:
             yield from super().list_findings(obj, live)
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from gitops_ctl.core.conditions import get_ready_condition
+from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.json_value import (
     JsonObject,
     get_bool,
@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import (
     get_objects,
     get_str,
 )
-from gitops_ctl.jobs.description import build_row
+from gitops_ctl.jobs.description import build_row, is_observed
 from gitops_ctl.kube import resources
 
 _STATUS_DRIFT_ENTRIES: Final = 5
@@ -45,7 +45,8 @@ def summarize_controller(obj: JsonObject) -> JsonObject:
 def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) -> JsonObject:
     """Return the JSON summary of a NetworkControllerConfig for `status`.
 
-    If its controller has no worker, its own status is stale, so the summary has the controller's readiness instead.
+    If its controller has no worker, or one that cannot take the new spec, its own status is stale. The summary then has
+    the controller's readiness instead.
     """
     name = get_str(obj, "spec", "controllerRef", "name")
     status = get_object(obj, "status")
@@ -54,6 +55,11 @@ def summarize_controller_config(obj: JsonObject, controller: JsonObject | None) 
     if controller is not None and not get_int(controller, "status", "worker", "readyReplicas"):
         cause = _assess_readiness(controller, pending=_NO_STATUS)
         ready = {**cause, "message": f"NetworkController {name} has no worker: {get_str(cause, 'message')}"}
+    elif controller is not None and not is_observed(obj) and _has_failed(controller):
+        cause = get_ready_condition(controller)
+        ready = {**cause, "message": f"NetworkController {name} is not ready: {get_str(cause, 'message')}"}
+    elif get_str(ready, "reason") == "Drifted" and (causes := _list_drift_causes(status)):
+        ready = {**ready, "message": f"{get_str(ready, 'message')}; {format_list(causes, limit=3)}"}
     return {
         **_summarize(resources.NETWORK_CONTROLLER_CONFIG, obj, ready),
         "controller": name,
@@ -81,9 +87,13 @@ def format_controller_details(summary: JsonObject) -> Iterator[str]:
         yield f"  and {total - len(shown)} more; see `gitops-ctl explain nccfg/{name} -n {namespace}`"
 
 
-def list_drift_causes(summary: JsonObject) -> list[str]:
+def _has_failed(controller: JsonObject) -> bool:
+    return get_str(_assess_readiness(controller, pending=""), "status") == "False"
+
+
+def _list_drift_causes(status: JsonObject) -> list[str]:
     """Return the differences for which the worker gives a cause, such as a value that the controller cannot change."""
-    return [_format_change(entry) for entry in get_objects(summary, "changes") if get_str(entry, "message")]
+    return [_format_change(entry) for entry in get_objects(status, "drift") if get_str(entry, "message")]
 
 
 def explain_controller_object(obj: JsonObject) -> JsonObject:
