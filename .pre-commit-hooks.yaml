@@ -1,10 +1,9 @@
 # Hooks for repositories of configuration; docs/reference/previews.md shows how to use them.
 - id: nac-resolve
   name: gitops-ctl nac resolve
-  description: Resolve Network as Code data into one IOSXEConfig per device.
-  # pre-commit does not notice a file that is new.
-  entry: gitops-ctl nac resolve --exit-code
-  args: [., --write, resolved]
+  description: Resolve the staged Network as Code data into the files that devices and controllers get.
+  # pre-commit does not notice a file that is new, and cannot restore its stash if a hook changes the index.
+  entry: gitops-ctl nac resolve --staged --exit-code
   language: python
   # A deleted file is not among the changed ones, and a template can have any name.
   always_run: true

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Callable, Mapping, Set
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -94,7 +94,7 @@ class Snapshot(LiveObjects):
     def _summaries(self) -> Mapping[str, Mapping[Key, JsonObject]]:
         # The pages of these kinds show more than their row.
         detailed: Mapping[Resource, Callable[[JsonObject], JsonObject]] = {
-            resources.GIT_SOURCE: summarize_source,
+            resources.GIT_SOURCE: partial(summarize_source, live=self),
             resources.SYNC: summarize_sync,
             **dict.fromkeys(resources.DEVICE_CONFIGS.values(), self._summarize_device_config),
             resources.PROPOSAL: summarize_pull_request,

@@ -7,16 +7,18 @@ from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.config.explain.verdict import DRIFTED
 from gitops_ctl.git.proposal.job import summarize_proposal
+from gitops_ctl.jobs.registry import get_description
 from gitops_ctl.jobs.repository import summarize_object
+from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 
 
-def summarize_source(obj: JsonObject) -> JsonObject:
+def summarize_source(obj: JsonObject, live: LiveObjects) -> JsonObject:
     """Summarize a GitSource. The keys are part of the data of `report`."""
     source = view_as(GitSource, obj)
     spec = source.spec
     return {
-        **summarize_object(GIT_SOURCE, obj),
+        **get_description(GIT_SOURCE.gvk.kind).summarize(obj, live),
         "url": spec.url,
         "ref": spec.ref.branch or spec.ref.tag or "",
         "root": spec.trust.root.commit if spec.trust else "",

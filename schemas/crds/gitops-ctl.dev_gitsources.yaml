@@ -722,6 +722,26 @@ spec:
                 required:
                 - backupTime
                 type: object
+              staleFiles:
+                description: The device configurations whose resolved files do not match their data.
+                properties:
+                  since:
+                    description: When the first commit with stale files was accepted.
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  configs:
+                    description: Their names.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 500
+                    type: array
+                required:
+                - since
+                - configs
+                type: object
               conditions:
                 description: Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still
                   applied.

@@ -1,6 +1,6 @@
 """The GitSource kind: a Git ref, its root of trust and its accepted revision."""
 
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
@@ -344,6 +344,18 @@ class FirstSeenTip(Model):
     """Time of the first observation."""
 
 
+MAX_STALE_CONFIGS: Final = 500
+
+
+class StaleFiles(Model):
+    """The device configurations whose resolved files do not match their data."""
+
+    since: Timestamp
+    """When the first commit with stale files was accepted."""
+    configs: Annotated[tuple[ShortText, ...], Field(max_length=MAX_STALE_CONFIGS)]
+    """Their names."""
+
+
 class GitSourceStatus(Model):
     """Progress of fetching and verification."""
 
@@ -360,6 +372,7 @@ class GitSourceStatus(Model):
     """
     rejected: RejectedCommit | None = None
     restored: RestoreRecord | None = None
+    stale_files: StaleFiles | None = None
     conditions: Conditions = ()
     """Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still applied."""
 

@@ -7,6 +7,7 @@ from pathlib import Path
 import msgspec
 import pygit2
 
+from gitops_ctl.api.gitops.git_source import MAX_STALE_CONFIGS
 from gitops_ctl.core.conditions import LIST_LIMIT, MESSAGE_LIMIT, truncate
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.sandbox.limits import apply_limits, die_with_parent
@@ -27,8 +28,9 @@ def check_commit(request: StaleRequest) -> StaleReport:
     with ObjectStore.open(Path(request.repository)) as store:
         stale = find_stale_in_tree(open_commit_tree(store, request.commit), cache)
     messages = tuple(truncate(item.message, limit=MESSAGE_LIMIT) for item in stale[:LIST_LIMIT])
+    configs = tuple(name for item in stale for name in item.configs)[:MAX_STALE_CONFIGS]
     encoded = msgspec.json.encode(cache)
-    return StaleReport(messages, encoded.decode() if len(encoded) <= MAX_CACHE_BYTES else "")
+    return StaleReport(messages, encoded.decode() if len(encoded) <= MAX_CACHE_BYTES else "", configs)
 
 
 def serve(seconds: int, memory_bytes: int) -> None:

@@ -78,7 +78,7 @@ async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObj
         "kind": "Report",
         "generated": to_rfc3339(client.clock.wall()),
         "namespace": namespace,
-        "sources": [summarize_source(obj) for obj in live.get_objects(GIT_SOURCE.resource).values()],
+        "sources": [summarize_source(obj, live) for obj in live.get_objects(GIT_SOURCE.resource).values()],
         "syncs": [summarize_sync(obj) for obj in live.get_objects(SYNC.resource).values()],
         "switches": parts["switches"],
         "configurations": parts["configurations"],

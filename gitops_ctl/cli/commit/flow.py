@@ -76,6 +76,7 @@ from gitops_ctl.workflows.changes.forecast import (
     list_secret_keys,
 )
 from gitops_ctl.workflows.changes.preview import ChangePreview, build_preview, list_wanted
+from gitops_ctl.workflows.changes.reverts import list_kept_enforced
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.trees import (
     RepositoryTree,
@@ -254,6 +255,9 @@ def _open_draft(
         edits = {**edits, **plan_opt_ins(apply_edits(tree, edits), unconfirmed)}
     tree = apply_edits(tree, edits)
     resolved = find_resolved_files(tree)
+    if (enforced is None or enforced) and (kept := list_kept_enforced(checkout, tree, resolved)):
+        echo(f"note: enforcing stays on for {format_list(kept)}, so that the revert is written", err=True)
+        enforced = [*(enforced or ()), *kept]
     updates = resolve_data(checkout, tree, resolved, enforced=enforced, device=device)
     paths = [path for update in updates for path in resolved.devices.get(update.target, ())]
     paths += (file.path for update in updates if update.is_for_controller for file in update.files)

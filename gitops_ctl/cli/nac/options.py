@@ -16,7 +16,7 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
-from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
 from gitops_ctl.workflows.projects.resolve import resolve_files
@@ -33,13 +33,13 @@ product_option = click.option(
 )
 
 
-def load_project(path: Path, *, validate: bool = True) -> ResolvedProject:
+def load_project(path: Path, *, validate: bool = True, files: ProjectFiles | None = None) -> ResolvedProject:
     """Resolve the Network as Code project at `path`, and print its problems. An error ends the command.
 
-    With `validate`, the data is also checked against the drivers' mapping tables.
+    With `validate`, the data is also checked against the drivers' mapping tables. `files` stand in for those on disk.
     """
     checkout = find_checkout(path)
-    project = resolve_files(DirectoryFiles(checkout), find_root(path))
+    project = resolve_files(files or DirectoryFiles(checkout), find_root(path))
     report_problems(validate_project(project) if validate else project.problems, checkout)
     return project
 

@@ -1,27 +1,32 @@
 """`gitops-ctl nac resolve`: validates Network as Code data, and prints or writes the configurations that it yields."""
 
+import os
 import re
 import sys
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 import click
 
 from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
-from gitops_ctl.cli.nac.options import load_project, path_argument, report_problems, select_device, show_path
+from gitops_ctl.cli.nac.options import load_project, report_problems, select_device, show_path
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, KIND_BY_PRODUCT, PRODUCTS
 from gitops_ctl.documents.nac.controllers.products import list_products
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, build_group, sort_keys
-from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.nac.writer import format_yaml
-from gitops_ctl.workflows.projects.merging import stage_repaired_files
+from gitops_ctl.workflows.projects.merging import is_run_as_hook, stage_repaired_files
 from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root, plan_resolved_files, write_plan
+
+if TYPE_CHECKING:
+    from gitops_ctl.workflows.projects.staged import StagedFiles
 
 _CONTROLLER_OPTIONS: Final = ("controller", "name", "show")
 _DEVICE_SETTINGS: Final = ("drift_policy", "checks", "outages", "group", "secret_name", "reformat")
@@ -48,7 +53,7 @@ def _take_one_group(_context: click.Context, _parameter: click.Parameter, groups
 class _ResolveRequest:
     """The arguments and options of `gitops-ctl nac resolve`."""
 
-    path: Path
+    given_path: Path | None
     product: str
     directory: Path | None
     device: str | None
@@ -63,7 +68,12 @@ class _ResolveRequest:
     name: str
     show: str | None
     reformat: bool
+    staged: bool
     exit_code: bool
+
+    @property
+    def path(self) -> Path:
+        return self.given_path or Path()
 
     @property
     def is_for_devices(self) -> bool:
@@ -71,7 +81,7 @@ class _ResolveRequest:
 
 
 @click.command("resolve")
-@path_argument
+@click.argument("given_path", metavar="[PATH]", required=False, type=click.Path(exists=True, path_type=Path))
 @click.option(
     "--write",
     "directory",
@@ -129,7 +139,14 @@ class _ResolveRequest:
 @click.option(
     "--reformat", is_flag=True, help="Give existing files the layout of new ones, which has fewer merge conflicts."
 )
-@click.option("--exit-code", is_flag=True, help="Exit with 2 if a file was created, changed or removed.")
+@click.option(
+    "--staged", is_flag=True, help="Resolve the data in Git's index, and stage the result. For a pre-commit hook."
+)
+@click.option(
+    "--exit-code",
+    is_flag=True,
+    help="Exit with 2 if a file was created, changed or removed. --staged then stages nothing.",
+)
 @group_options("request", _ResolveRequest)
 def command(request: _ResolveRequest) -> None:
     """Resolve raw Network as Code data into one configuration per device, or one document for a controller.
@@ -138,8 +155,52 @@ def command(request: _ResolveRequest) -> None:
     --show, the data is validated and its devices or sections are listed.
 
     --write also repairs resolved files that have merge conflicts. During a merge or rebase, it stages them.
+
+    --staged needs no PATH and no --write: it then updates all resolved files of the repository. Edits that are not staged
+    and untracked files stay out. --write also reads the index when Git runs it as a hook.
     """
-    request = replace(request, product=request.product or _detect_product(request))
+    if request.given_path is None and not request.staged:
+        raise click.UsageError("Missing argument 'PATH'.")
+    if request.staged and request.directory is None:
+        _resolve_all_staged(request)
+    elif request.staged or _is_hook_for_checkout(request):
+        _resolve_staged(request)
+    else:
+        _resolve(request, None)
+
+
+def _is_hook_for_checkout(request: _ResolveRequest) -> bool:
+    """Return True if Git runs the command while it commits the checkout that gets the resolved files."""
+    if request.directory is None or not is_run_as_hook():
+        return False
+    checkout = find_checkout(request.path)
+    return request.directory.resolve().is_relative_to(checkout) and (checkout / ".git").exists()
+
+
+def _resolve_all_staged(request: _ResolveRequest) -> None:
+    from gitops_ctl.cli.nac.resolve_staged import open_staged, plan_all, write_plans  # noqa: PLC0415 - it loads Git
+
+    options = ("given_path", "product", "device", "namespace", *_DEVICE_SETTINGS, *_CONTROLLER_OPTIONS)
+    if any(getattr(request, name) for name in options):
+        raise click.UsageError("without --write, --staged updates all resolved files, and takes no PATH or setting")
+    with open_staged(Path()) as staged:
+        plans = plan_all(staged)
+        write_plans(staged, plans, stages=not request.exit_code)
+    _report(plans, request, partial(show_path, staged.checkout.path), set())
+
+
+def _resolve_staged(request: _ResolveRequest) -> None:
+    from gitops_ctl.cli.nac.resolve_staged import open_staged  # noqa: PLC0415 - it loads Git
+
+    with open_staged(request.path) as staged:
+        if request.directory and not request.directory.resolve().is_relative_to(staged.checkout.path):
+            raise click.UsageError("--staged writes into the index, so DIR must be in the repository")
+        _resolve(request, staged)
+
+
+def _resolve(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
+    """Resolve one project, from the index if that is `staged`, and else from the disk."""
+    request = replace(request, product=request.product or _detect_product(request, _get_files(staged)))
     foreign = _CONTROLLER_OPTIONS if request.is_for_devices else ("device", *_DEVICE_SETTINGS)
     if given := [name for name in foreign if getattr(request, name)]:
         raise click.UsageError(f"--{given[0].replace('_', '-')} does not apply to {request.product} data")
@@ -149,14 +210,18 @@ def command(request: _ResolveRequest) -> None:
     if request.directory is None and (given := [name for name in settings if getattr(request, name)]):
         raise click.UsageError(f"--{given[0].replace('_', '-')} needs --write")
     if request.is_for_devices:
-        _resolve_devices(request)
+        _resolve_devices(request, staged)
     else:
-        _resolve_controller(request)
+        _resolve_controller(request, staged)
 
 
-def _detect_product(request: _ResolveRequest) -> str:
+def _get_files(staged: "StagedFiles | None") -> ProjectFiles | None:
+    return staged.tree.files if staged else None
+
+
+def _detect_product(request: _ResolveRequest, files: ProjectFiles | None) -> str:
     path = request.path
-    products = list_products(DirectoryFiles(find_checkout(path)), find_root(path))
+    products = list_products(files or DirectoryFiles(find_checkout(path)), find_root(path))
     if not products and any(getattr(request, name) for name in _CONTROLLER_OPTIONS):
         raise click.UsageError(f"no data file in {path} has one of the keys {', '.join(CONTROLLER_PRODUCTS)}")
     if not products or products[0] in KIND_BY_PRODUCT:
@@ -166,11 +231,11 @@ def _detect_product(request: _ResolveRequest) -> str:
     return products[0]
 
 
-def _resolve_devices(request: _ResolveRequest) -> None:
+def _resolve_devices(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
     path = request.path
     output = request.output
     directory = request.directory
-    project = load_project(path, validate=request.device is None)
+    project = load_project(path, validate=request.device is None, files=_get_files(staged))
     if request.device is not None:
         configuration = sort_keys(select_device(project, request.device).configuration)
         text = format_json(configuration) if output == "json" else format_yaml(configuration)
@@ -189,7 +254,8 @@ def _resolve_devices(request: _ResolveRequest) -> None:
             reformat=request.reformat,
         )
         keys = {secret.key for device in project.devices for secret in device.secrets}
-        _write_and_report(plan_resolved_files(project, path, directory, options), request, directory, keys)
+        plan = plan_resolved_files(project, path, directory, options, _get_files(staged))
+        _write_and_report(plan, request, directory, keys, staged)
 
 
 def _select_group(project: ResolvedProject, names: str) -> JsonObject:
@@ -199,16 +265,18 @@ def _select_group(project: ResolvedProject, names: str) -> JsonObject:
     return group
 
 
-def _resolve_controller(request: _ResolveRequest) -> None:
+def _resolve_controller(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
     from gitops_ctl.cli.nac import resolve_controller  # noqa: PLC0415 - device projects need no adapter
 
-    project = resolve_controller.load_project(request.path, request.product)
+    project = resolve_controller.load_project(request.path, request.product, _get_files(staged))
     if request.directory is None:
         resolve_controller.show_project(project, request.path, show=request.show, output=request.output)
         return
     names = {"namespace": request.namespace, "controller": request.controller, "name": request.name}
-    plan = resolve_controller.plan_export(project, request.path, request.directory.resolve(), **names)
-    _write_and_report(plan, request, request.directory, {secret.key for secret in project.document.secrets})
+    plan = resolve_controller.plan_export(
+        project, request.path, request.directory.resolve(), _get_files(staged), **names
+    )
+    _write_and_report(plan, request, request.directory, {secret.key for secret in project.document.secrets}, staged)
 
 
 def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
@@ -244,19 +312,41 @@ def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
     return CommandResult("NacDevices", {"devices": devices, "skipped": project.skipped}, table)
 
 
-def _write_and_report(plan: ExportPlan, request: _ResolveRequest, directory: Path, secrets: set[str]) -> None:
-    """Write the resolved files of `plan` into `directory`, and print what changed and which `secrets` are needed.
-
-    `secrets` are keys of a Secret, or a network controller's secret aliases. With `--exit-code`, exit with 2 if a file
-    changed.
-    """
+def _write_and_report(
+    plan: ExportPlan, request: _ResolveRequest, directory: Path, secrets: set[str], staged: "StagedFiles | None"
+) -> None:
+    """Write the resolved files of `plan` into `directory`, and print what changed and which `secrets` are needed."""
     checkout = find_checkout(request.path)
     report_problems(plan.problems, checkout)
-    write_plan(plan, checkout, directory.resolve())
-    next_step = stage_repaired_files(checkout, plan)
-    actions = {"created": plan.created, "changed": plan.changed, "removed": plan.removed, "unchanged": plan.unchanged}
-    files = {action: [str(directory / Path(name).name) for name in names] for action, names in actions.items()}
-    is_device = request.is_for_devices
+    next_step = ""
+    if staged is None:
+        write_plan(plan, checkout, directory.resolve())
+        next_step = stage_repaired_files(checkout, plan)
+    else:
+        from gitops_ctl.cli.nac.resolve_staged import write_plans  # noqa: PLC0415 - it loads Git
+
+        if not request.staged:
+            staged.require_safe_to_add(plan, os.path.relpath(directory.resolve(), checkout))
+        write_plans(staged, [plan], stages=not request.exit_code)
+    _report([plan], request, lambda name: str(directory / Path(name).name), secrets, next_step)
+
+
+def _report(
+    plans: Sequence[ExportPlan],
+    request: _ResolveRequest,
+    show: Callable[[str], str],
+    secrets: set[str],
+    next_step: str = "",
+) -> None:
+    """Print the files that changed, each by the path that `show` gives. With `--exit-code`, exit with 2 if there is one.
+
+    `secrets` are keys of a Secret, or a network controller's secret aliases.
+    """
+    files = {
+        action: [show(name) for plan in plans for name in getattr(plan, action)]
+        for action in ("created", "changed", "removed", "unchanged")
+    }
+    is_device = request.is_for_devices or not request.product
     if request.output is not None:
         data = {**files, "secretKeys" if is_device else "aliases": sorted(secrets)}
         write_result(CommandResult("NacResolve", data, Table((), ())), form=OutputFormat(request.output))
@@ -271,5 +361,5 @@ def _write_and_report(plan: ExportPlan, request: _ResolveRequest, directory: Pat
             echo(f"{need}: {', '.join(sorted(secrets))}")
     if next_step:
         echo(f"The resolved files are staged. Next, {next_step}.", err=True)
-    if request.exit_code and (plan.created or plan.changed or plan.removed):
+    if request.exit_code and (files["created"] or files["changed"] or files["removed"]):
         raise click.exceptions.Exit(2)

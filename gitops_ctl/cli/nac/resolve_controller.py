@@ -12,7 +12,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.nac.controllers.export import ExportTarget, list_managed_sections, plan_config_export
 from gitops_ctl.documents.nac.controllers.resolve import MODULE_DEFAULTS, ResolvedDocument, list_origins
 from gitops_ctl.documents.nac.export import ExportPlan, sort_keys
-from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.network_controllers.installed_adapters import ADAPTERS
@@ -25,10 +25,13 @@ from gitops_ctl.workflows.projects.controllers import add_documents
 from gitops_ctl.workflows.projects.on_disk import OutputFiles, find_checkout, find_root
 
 
-def load_project(path: Path, product: str) -> ControllerProject:
-    """Resolve a network controller's Network as Code data, and print its problems. An error ends the command."""
+def load_project(path: Path, product: str, files: ProjectFiles | None = None) -> ControllerProject:
+    """Resolve a network controller's Network as Code data, and print its problems. An error ends the command.
+
+    `files` stand in for those on disk.
+    """
     checkout = find_checkout(path)
-    project = load_controller_project(DirectoryFiles(checkout), find_root(path), product, ADAPTERS)
+    project = load_controller_project(files or DirectoryFiles(checkout), find_root(path), product, ADAPTERS)
     report_problems(project.document.problems, checkout)
     return project
 
@@ -75,8 +78,15 @@ def _list_origins(document: ResolvedDocument, checkout: Path) -> CommandResult:
     return CommandResult("NacOrigins", {"origins": dict(rows)}, Table(("VALUE", "ORIGIN"), rows))
 
 
-def plan_export(
-    project: ControllerProject, path: Path, directory: Path, *, namespace: str, controller: str, name: str
+def plan_export(  # noqa: PLR0913 - one for each option
+    project: ControllerProject,
+    path: Path,
+    directory: Path,
+    files: ProjectFiles | None,
+    *,
+    namespace: str,
+    controller: str,
+    name: str,
 ) -> ExportPlan:
     """Return the file changes that would write a project's NetworkControllerConfig into `directory`."""
     if project.model is None:
@@ -91,6 +101,6 @@ def plan_export(
         controller=controller,
         name=name,
     )
-    plan = plan_config_export(project.document, project.model, OutputFiles(checkout, directory), target)
+    plan = plan_config_export(project.document, project.model, files or OutputFiles(checkout, directory), target)
     add_documents(plan)
     return plan

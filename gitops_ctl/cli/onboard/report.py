@@ -11,6 +11,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.devices.onboarding.prerequisites import AUTHORIZATION_COMMAND, CANDIDATE_COMMAND, list_missing_commands
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
+from gitops_ctl.documents.nac.export import HOOK_COMMAND
 
 _COLUMNS: Final = ("DEVICE", "RELEASE", "SERIAL", "ROLLBACK", "IMPORTED", "COMPARISON", "MISSING ON THE DEVICE")
 _FAILURES: Final = {
@@ -157,3 +158,4 @@ def _describe_next_steps(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
     if compared:
         yield "  gitops-ctl status                        # every device, at any time"
         yield "  gitops-ctl commit --enforce -m MESSAGE   # after an edit of the data: review, sign and enforce it"
+        yield f"  {HOOK_COMMAND}          # in .git/hooks/pre-commit, if you use plain `git commit`"

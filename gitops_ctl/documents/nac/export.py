@@ -34,6 +34,8 @@ MAX_OBJECT_BYTES: Final = 1280 * 1024
 _DEVICE_KINDS: Final = tuple(KIND_BY_PRODUCT.values())
 _DEVICES_PER_PROCESS: Final = 100
 _BYTES_PER_PROCESS: Final = 256 * 1024
+HOOK_COMMAND: Final = "gitops-ctl nac resolve --staged"
+"""Brings the resolved files of a commit up to date, as its pre-commit hook."""
 _HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source, secretRefs or cli.\n"
 _GENERATED_FIELDS: Final = (
     "deviceRef",

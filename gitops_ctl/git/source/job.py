@@ -3,14 +3,18 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import RESOLVED_FILES_STALE
 from gitops_ctl.api.summary import ObjectSummary
-from gitops_ctl.core.conditions import get_condition, is_true
+from gitops_ctl.api.view import view_as
+from gitops_ctl.core.conditions import format_list, get_condition, is_true
+from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import (
     EMPTY,
     JsonObject,
     get_bool,
     get_object,
+    get_objects,
     get_str,
 )
 from gitops_ctl.core.next_step import build_checkout_step
@@ -22,7 +26,9 @@ from gitops_ctl.jobs.description import (
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.repository import build_retry_step, build_suspended_finding, omit_revision, summarize_object
-from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
+from gitops_ctl.kube.resources import DEVICE_CONFIGS
+from gitops_ctl.trust.attribution.declared import parse_owner
 
 
 class SourceDescription(KindDescription):
@@ -32,8 +38,14 @@ class SourceDescription(KindDescription):
         is_settled = get_bool(obj, "spec", "suspend") or get_str(self.summarize(obj, live), "ready") == "True"
         return Progress(CommitStage.APPLIED) if is_settled else super().assess_delivery(obj, live)
 
-    def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
-        return summarize_object(self.resource, obj)
+    def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
+        row = summarize_object(self.resource, obj)
+        if get_str(row, "reason") == RESOLVED_FILES_STALE and (written := _describe_written(obj, live)):
+            return {**row, "message": f"{get_str(row, 'message')}; {written}"}
+        return row
+
+    def get_recheck_s(self, obj: JsonObject) -> float | None:
+        return 10.0 if get_object(obj, "status", "staleFiles") else None  # its devices may be written meanwhile
 
     def assess_readiness(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         return omit_revision(self.summarize(obj, live))
@@ -47,13 +59,43 @@ class SourceDescription(KindDescription):
             yield NotifiedProblem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
 
 
+def _describe_written(source: JsonObject, live: LiveObjects) -> str:
+    """Name the devices that were written from a stale file, which is no longer only a missing change; "" if none was."""
+    stale = view_as(GitSource, source).status.stale_files
+    if stale is None:
+        return ""
+
+    times = {}
+    for resource in DEVICE_CONFIGS.values():
+        configs = live.get_objects(resource)
+        for key in [key for key in configs if key[1] in stale.configs]:
+            owner = parse_owner(configs[key])
+            if owner and (owner.namespace, owner.source) == get_key(source):
+                times[key[1]] = _find_last_change(configs[key])
+
+    written = sort_names(name for name, at in times.items() if at >= stale.since)
+    if not written:
+        return ""
+    verb = "has" if len(written) == 1 else "have"
+    first = min(times[name] for name in written)
+    return f"{format_list(written, limit=3)} {verb} already got the stale files, from {first} on"
+
+
+def _find_last_change(config: JsonObject) -> str:
+    """Return when a commit was last written to the device of a configuration; "" if none was."""
+    writes = get_objects(config, "status", "history")
+    changes = (write for write in writes if (write.get("trigger"), write.get("result")) == ("Change", "Applied"))
+    return next((get_str(write, "at") for write in changes), "")
+
+
 def _list_source_findings(row: JsonObject) -> Iterator[Finding]:
     rejected = get_object(row, "rejected")
     stale = get_condition(row, RESOLVED_FILES_STALE) or EMPTY
     if get_str(stale, "status") == "True":
         step = build_checkout_step(f"Run the command that the message names, {SIGN}. To check your clone:", "check")
-        yield build_finding(row, step, cause=stale, is_failure=True)
-        if get_str(row, "reason") == get_str(stale, "reason") and not row.get("suspend"):
+        is_cause = get_str(row, "reason") == get_str(stale, "reason")
+        yield build_finding(row, step, cause=EMPTY if is_cause else stale, is_failure=True)
+        if is_cause and not row.get("suspend"):
             return
     if row.get("suspend"):
         yield build_suspended_finding(row, "gsrc")

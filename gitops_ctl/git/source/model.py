@@ -104,6 +104,7 @@ class GitSourceSnapshot:
         requested_at: the reconcile annotation that this reconcile handles.
         signer: the person responsible for the newest commit accepted here; not stored.
         resolved_files: whether the accepted revision's generated Network as Code files are stale; None if it has none.
+        stale_configs: the device configurations among those files, if this manager has checked them.
         expiring_keys: names the keys of its trust policy that expire soon; None if none does.
     """
 
@@ -123,5 +124,6 @@ class GitSourceSnapshot:
     requested_at: str = ""
     signer: str = ""
     resolved_files: Condition | None = None
+    stale_configs: tuple[str, ...] = ()
     expiring_keys: Condition | None = None
     restored: RestoreRecord | None = None

@@ -303,7 +303,7 @@ class GitSourceReconciler:
 
         if snapshot.requested_at != context.state.snapshot.requested_at:
             checker.retry(context.key, check)
-        return replace(result, snapshot=replace(snapshot, resolved_files=check.condition))
+        return replace(result, snapshot=replace(snapshot, resolved_files=check.condition, stale_configs=check.configs))
 
     def _publish_or_withdraw_revision(self, context: GitSourceContext, result: PollResult) -> None:
         """Publish or withdraw the revision. Call this only after the status is stored."""

@@ -50,11 +50,12 @@ class StaleRequest:
 class StaleReport:
     """The result of a check for stale generated files: one message for each directory that has any.
 
-    `cache` is opaque to the manager, which passes it to the next check.
+    `cache` is opaque to the manager, which passes it to the next check. `configs` names the stale configurations.
     """
 
     messages: tuple[str, ...]
     cache: str = ""
+    configs: tuple[str, ...] = ()
 
 
 FindStaleFiles: TypeAlias = Callable[[StaleRequest], Awaitable[StaleReport | None]]
@@ -91,12 +92,14 @@ class StaleSandbox:
 class ResolvedFilesState:
     """The state of the check for stale generated files of one GitSource.
 
-    `condition` is about `commit`, and is None if that has no such files.
+    `condition` is about `commit`, and is None if that has no such files. `configs` names the stale
+    configurations, and is empty if the condition is from before a restart.
     """
 
     commit: str = ""
     repository: Path = Path()
     condition: Condition | None = None
+    configs: tuple[str, ...] = ()
     cache: str = ""
 
 
@@ -156,6 +159,7 @@ class ResolvedFilesChecker:
                 state.cache = report.cache if report else ""
                 if state.commit == commit:
                     state.condition = _build_condition(commit, report)
+                    state.configs = report.configs if report else ()
                     self._notify(key)
 
     async def _check(self, state: ResolvedFilesState) -> StaleReport | None:

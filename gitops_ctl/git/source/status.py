@@ -13,7 +13,7 @@ from gitops_ctl.api.names import POLICY_PATH, RESOLVED_FILES_STALE
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.errors import GitopsError, TransientError
-from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.git.source.model import Acceptance, CommitRejection, GitSourceReason, GitSourceSnapshot
@@ -65,7 +65,20 @@ def build_status(
         status["restored"] = snapshot.restored.to_dict()
     if snapshot.rejection is not None and not snapshot.pending:
         status["rejected"] = _rejection_to_json(snapshot.rejection)
+    if stale := _build_stale_files(snapshot, get_object(previous, "staleFiles")):
+        status["staleFiles"] = stale
     return status
+
+
+def _build_stale_files(snapshot: GitSourceSnapshot, previous: JsonObject) -> JsonObject:
+    """Return `status.staleFiles`. It lasts through the checks of later commits, until one finds no stale file."""
+    condition = snapshot.resolved_files
+    if condition is None or condition.status == "False" or snapshot.accepted is None:
+        return EMPTY
+    if condition.status == "Unknown" or not snapshot.stale_configs:
+        return previous
+    since = get_str(previous, "since") or to_rfc3339(snapshot.accepted.at)
+    return {"since": since, "configs": list(snapshot.stale_configs)}
 
 
 def _acceptance_to_json(accepted: Acceptance) -> dict[str, JsonValue]:

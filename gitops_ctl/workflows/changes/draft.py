@@ -190,7 +190,9 @@ def amend_draft(
 def _write_commit(index: DraftIndex, parent: str) -> tuple[str, str]:
     """Return the tree of an index, and an unsigned commit of it."""
     (tree,) = index.run("write-tree")
-    (commit,) = index.run("commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
+    # Nobody keeps a draft, so it needs no name or address of the user.
+    identity = ("-c", "user.name=draft", "-c", "user.email=draft@localhost")
+    (commit,) = index.run(*identity, "commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
     return tree, commit
 
 

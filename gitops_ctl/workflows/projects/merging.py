@@ -1,4 +1,4 @@
-"""Resolved files in a checkout where a merge, rebase, cherry-pick or revert has stopped."""
+"""Resolved files in a checkout where Git is at work: in a hook, or in a merge, rebase or revert that has stopped."""
 
 import os
 from pathlib import Path
@@ -13,6 +13,11 @@ _CONTINUE_BY_STATE_FILE: Final = {
     "rebase-apply/rebasing": "git rebase --continue",
     "MERGE_HEAD": "git commit -S --no-edit",
 }
+
+
+def is_run_as_hook() -> bool:
+    """Return True while Git makes a commit. It tells its hooks which index that commit is made from."""
+    return bool(os.environ.get("GIT_INDEX_FILE"))
 
 
 def find_continue_command(git_directory: Path) -> str:

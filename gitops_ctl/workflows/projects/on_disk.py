@@ -8,7 +8,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
-from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.workflows.projects.hand_edits import record_written
 
@@ -29,17 +29,20 @@ class OutputFiles(DirectoryFiles):
         return b"" if file.is_symlink() else file.read_bytes()
 
 
-def plan_resolved_files(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
+def plan_resolved_files(
+    project: ResolvedProject, path: Path, directory: Path, options: ExportOptions, files: ProjectFiles | None = None
+) -> ExportPlan:
     """Return the changes that would update the resolved files in `directory` from the project at `path`.
 
-    `project` is the result of resolving it, and must have no errors. Nothing is written.
+    `project` is the result of resolving it, and must have no errors. Nothing is written. `files` stand in for
+    those on disk.
     """
     checkout = find_checkout(path)
     directory = directory.resolve()
     # Paths in the plan are relative to the checkout, like those of the data, even if DIR is outside of it.
     return plan_export(
         project,
-        OutputFiles(checkout, directory),
+        files or OutputFiles(checkout, directory),
         os.path.relpath(directory, checkout),
         source=Path(os.path.relpath(path.resolve(), directory)).as_posix(),
         options=options,

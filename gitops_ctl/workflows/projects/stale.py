@@ -33,6 +33,7 @@ class StaleDirectory:
         root: the project that has the data.
         files: those that `command` would write or remove; all of them if there is an `error`.
         error: why the data cannot be resolved, if it cannot.
+        configs: the names of the device configurations in `files`, if the data can be resolved.
     """
 
     root: str
@@ -40,6 +41,7 @@ class StaleDirectory:
     files: tuple[str, ...]
     command: str
     error: str = ""
+    configs: tuple[str, ...] = ()
 
     @property
     def message(self) -> str:
@@ -103,7 +105,13 @@ def _check_devices(
     if error := _describe_first_error((*update.project.problems, *plan.problems)):
         return StaleDirectory(target.root, target.directory, tuple(paths), command, error)
     changed = tuple(sorted((*plan.created, *plan.changed, *plan.removed)))
-    return StaleDirectory(target.root, target.directory, changed, command) if changed else None
+    if not changed:
+        return None
+
+    # A file that the data no longer has is named after its object, as the resolver writes it.
+    names = {file.path: file.name for file in update.files}
+    configs = tuple(names.get(path, Path(path).stem) for path in (*plan.changed, *plan.removed))
+    return StaleDirectory(target.root, target.directory, changed, command, configs=configs)
 
 
 def _check_controllers(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[StaleDirectory]:

@@ -84,10 +84,15 @@ def apply_edits(tree: RepositoryTree, edits: Mapping[str, bytes | None]) -> Repo
 
 
 def open_commit_tree(store: "ObjectStore", commit: str) -> RepositoryTree:
-    """Open the files of a commit. As on disk, a symlink to a file of the repository is followed."""
+    """Open the files of a commit."""
+    return open_tree(store, store.links(commit).tree)
+
+
+def open_tree(store: "ObjectStore", tree: str) -> RepositoryTree:
+    """Open the files of a Git tree. As on disk, a symlink to a file of the repository is followed."""
     from gitops_ctl.core.repository.tree import walk_tree  # noqa: PLC0415 - libgit2 is slow to import
 
-    entries = list(walk_tree(store, store.links(commit).tree))
+    entries = list(walk_tree(store, tree))
     blobs = {entry.path: entry.id for entry in entries if stat.S_ISREG(entry.mode)}
     for link in (entry for entry in entries if stat.S_ISLNK(entry.mode)):
         target = posixpath.normpath(posixpath.join(posixpath.dirname(link.path), os.fsdecode(store.blob(link.id))))

@@ -359,3 +359,22 @@ def test_a_change_of_another_kind_is_shown_and_is_not_called_no_difference(repo,
     repo.checkout.write({"site/banner.json": json.dumps({**settings, "data": {"text": "hunter2"}})})
     shown = repo.checkout.run(*command).out
     assert ("~ banner: data.text" in shown, "hunter2" in shown, "differ" in shown) == (True, False, False)
+
+
+@pytest.mark.parametrize(("has_edit", "enforced"), [(True, ["site/sw1.yaml"]), (False, [])])
+def test_the_revert_of_an_edit_keeps_the_enforcing_that_came_with_it(repo, has_edit, enforced):
+    if not has_edit:
+        repo.commit()
+    repo.commit("--enforce", "sw1")
+    repo.git("revert", "-m", "1", "--no-commit", "HEAD")
+    repo.commit()
+    assert (repo.list_enforced(), "users" in repo.git("show", "HEAD:site/sw1.yaml")) == (enforced, has_edit)
+    assert repo.git("status", "-s") == ""
+
+
+def test_plan_needs_no_git_identity(repo):
+    for name in ("user.name", "user.email", "user.signingKey"):
+        repo.git("config", "--unset", name)
+    repo.git("config", "user.useConfigOnly", "true")
+    done = repo.checkout.run("plan")
+    assert (done.code, "users -> staff" in done.out) == (2, True)

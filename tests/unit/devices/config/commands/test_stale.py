@@ -118,6 +118,7 @@ async def test_the_managers_child_process_finds_stale_files_and_is_stopped_at_it
     request = StaleRequest(str(forge.scenario.repo.git_dir), forge.accept(RENAMED))
     report = await StaleSandbox(STALE_CHECK_MODULE).find_stale_files(request)
     assert report.messages == tuple(item.message for item in find_stale_in_commit(forge.directory / "repo", "HEAD"))
+    assert report.configs == ("sw1", "sw2")
     assert (len(report.messages), "staff" in report.cache, "sw2" in report.cache) == (1, False, True)
     assert await StaleSandbox(STALE_CHECK_MODULE, deadline_s=0).find_stale_files(request) is None
 

@@ -1,0 +1,39 @@
+"""The part of `gitops-ctl nac resolve` that reads and writes Git's index, for a pre-commit hook."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+from gitops_ctl.cli.commit.checks import report_data_problems
+from gitops_ctl.cli.output import echo
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.documents.nac.export import ExportPlan
+from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.changes.draft import plan_resolved_files
+from gitops_ctl.workflows.projects.staged import StagedFiles
+from gitops_ctl.workflows.projects.trees import find_resolved_files
+
+
+@contextmanager
+def open_staged(directory: Path) -> Iterator[StagedFiles]:
+    """Open the index of the repository that contains `directory`."""
+    with open_checkout(directory) as checkout:
+        yield StagedFiles(checkout)
+
+
+def plan_all(staged: StagedFiles) -> list[ExportPlan]:
+    """Plan the update of every directory of resolved files in the index. An error in the data ends the command."""
+    resolved = find_resolved_files(staged.tree)
+    updates = plan_resolved_files(staged.checkout, staged.tree, resolved, enforced=None)
+    if resolved.controllers:
+        from gitops_ctl.workflows.projects.controllers import plan_controller_updates  # noqa: PLC0415 - loads the adapters
+
+        updates += plan_controller_updates(staged.tree.files, resolved.controllers, enforced=None)
+    report_data_problems(staged.checkout, updates, device="")
+    return [update.plan for update in updates]
+
+
+def write_plans(staged: StagedFiles, plans: Sequence[ExportPlan], *, stages: bool) -> None:
+    """Write the planned files, and name those that stay as they are in the working tree."""
+    if kept := staged.write(plans, stages=stages):
+        echo(f"note: {format_list(kept)} has edits that are not staged, so its working copy is left as it is", err=True)

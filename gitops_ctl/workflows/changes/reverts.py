@@ -1,0 +1,50 @@
+"""Keep enforcing on while `git revert` takes back a commit that both edited the data and began to enforce it.
+
+Git would also take back `driftPolicy: revert`. The devices that have the edit would then keep it, and be only compared.
+"""
+
+from pathlib import Path
+
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolvedFiles, open_commit_tree
+
+
+def list_kept_enforced(checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles) -> list[str]:
+    """Return the configurations that HEAD enforces, and that the uncommitted revert in `tree` would only compare.
+
+    It is empty if the revert changes no configuration itself: to stop enforcing is then all that it is for.
+    """
+    if not Path(checkout.repository.path, "REVERT_HEAD").exists():
+        return []
+
+    changed = run_git("diff", "--name-only", "-z", "HEAD", directory=checkout.path).split("\0")
+    paths = {path for paths in resolved.devices.values() for path in paths} | {
+        item.file for item in resolved.controllers
+    }
+    head = open_commit_tree(checkout.store, checkout.commit("HEAD")).files
+    pairs = [(_read(head, path), _read(tree.files, path)) for path in sorted(paths.intersection(changed))]
+    if all(_get_content(old) == _get_content(new) for old, new in pairs):
+        return []
+    return [
+        get_str(new, "metadata", "name")
+        for old, new in pairs
+        if _get_policy(old) in ("revert", "apply") and _get_policy(new) == "report"
+    ]
+
+
+def _read(files: ProjectFiles, path: str) -> JsonObject:
+    documents = load(files.read_file(path), file=path).documents if files.is_file(path) else ()
+    return documents[0].tree if documents else {}
+
+
+def _get_content(config: JsonObject) -> list[object]:
+    return [get_object(config, "spec").get(field) for field in ("source", "cli", "secretRefs")]
+
+
+def _get_policy(config: JsonObject) -> str:
+    """Return the drift policy of a device, or the mode of a network controller."""
+    return get_str(config, "spec", "driftPolicy") or get_str(config, "spec", "mode") or "report"

@@ -1,0 +1,92 @@
+"""Resolve what Git's index holds, so that a commit's resolved files come from the data of that same commit.
+
+The working tree may have an edit for tonight, or a draft that Git does not track. Resolved from there, either would
+reach a device without being in any data file of Git.
+"""
+
+import os
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
+from gitops_ctl.documents.nac.export import HOOK_COMMAND, ExportPlan
+from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.committing import write_files
+from gitops_ctl.workflows.projects.hand_edits import record_written
+from gitops_ctl.workflows.projects.trees import open_tree
+
+
+class StagedFiles:
+    """The files of the next commit as `tree`, and the resolved files that are written into it."""
+
+    def __init__(self, checkout: Checkout) -> None:
+        self.checkout = checkout
+        self._index = checkout.path / os.environ.get("GIT_INDEX_FILE", Path(checkout.repository.path, "index"))
+        hint = "settle the conflicts first; `gitops-ctl nac resolve PATH --write DIR` repairs those in resolved files"
+        self.tree = open_tree(checkout.store, run_git("write-tree", directory=checkout.path, hint=hint))
+
+    def require_safe_to_add(self, plan: ExportPlan, directory: str) -> None:
+        """Raise Refused if `git add` of the directory would commit an edit that is not staged.
+
+        The hook that was taught up to 0.5.0 runs that after it has resolved.
+        """
+        if unstaged := self._list_unstaged(_list_contents([plan]), directory):
+            raise Refused(
+                "these files have edits that are not staged, which this hook would commit",
+                code=ErrorCode.NAC_RESOLVED_STALE,
+                subject=format_list(sorted(unstaged)),
+                hint=f"make `{HOOK_COMMAND}` the only command of the hook; it leaves such edits out of the commit",
+            )
+
+    def write(self, plans: Sequence[ExportPlan], *, stages: bool) -> list[str]:
+        """Write planned files into the working tree and, if it `stages`, the index.
+
+        Returns the files that keep their content in the working tree, because it has an edit that is not staged.
+        """
+        contents = _list_contents(plans)
+        if not contents:
+            return []
+
+        kept = self._list_unstaged(contents, ".") & contents.keys()
+        written = {path: data for path, data in contents.items() if path not in kept}
+        write_files(self.checkout.path, written)
+        for plan in plans:
+            record_written(self.checkout.path, plan)
+
+        if stages:
+            self._stage(contents, self._index)
+            # `git commit FILE` commits a temporary index. The locked one becomes the user's index afterwards.
+            locked = Path(self.checkout.repository.path, "index.lock")
+            if self._index.name.startswith("next-index-") and locked.exists():
+                self._stage(written, locked)
+        return sorted(kept)
+
+    def _list_unstaged(self, planned: dict[str, bytes | None], directory: str) -> set[str]:
+        """Return the files below a directory that are, in the working tree, neither as staged nor as planned."""
+        arguments = ("ls-files", "-z", "--modified", "--others", "--exclude-standard", "--", f":(literal){directory}")
+        listed = run_git_on_index(*arguments, directory=self.checkout.path, index=self._index)
+        paths = (os.fsdecode(name) for name in listed.split(b"\0") if name)
+        return {path for path in paths if path not in planned or self._read(path) != planned[path]}
+
+    def _read(self, path: str) -> bytes | None:
+        file = self.checkout.path / path
+        return file.read_bytes() if file.is_file() else None
+
+    def _stage(self, contents: dict[str, bytes | None], index: Path) -> None:
+        entries = []
+        for path, data in contents.items():
+            entry = f"0 {'0' * 40}" if data is None else f"100644 {self.checkout.repository.create_blob(data)}"
+            entries.append(os.fsencode(f"{entry}\t{path}\0"))
+        arguments = ("update-index", "-z", "--index-info")
+        run_git_on_index(*arguments, directory=self.checkout.path, index=index, data=b"".join(entries))
+
+
+def _list_contents(plans: Iterable[ExportPlan]) -> dict[str, bytes | None]:
+    """Return the new content of each file that the plans change, and None for one that they remove."""
+    contents: dict[str, bytes | None] = {}
+    for plan in plans:
+        contents |= {**plan.created, **plan.changed, **dict.fromkeys(plan.removed)}
+    return {os.path.normpath(path): data for path, data in contents.items()}

@@ -1,0 +1,121 @@
+"""A pre-commit hook resolves what is staged, with real Git. Only the commit's own data reaches a resolved file."""
+
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+from gitops_ctl.workflows.projects.stale import find_stale_in_commit
+from tests.support.cli.installed import ROOT
+from tests.support.devices.config.nac_checkout import DEVICES, GROUP
+
+TAUGHT = re.search(r"printf '#!/bin/sh\\n(.*)\\n' >", (ROOT / "docs/tutorial-kubectl.md").read_text())[1]
+TAUGHT_UP_TO_0_5_0 = "gitops-ctl nac resolve nac --write site && git add site"
+DRAFT = {"nac/data/draft.yaml": "iosxe: {devices: [{name: sw2, configuration: {system: {hostname: tonight}}}]}"}
+
+
+def git(*arguments, check=True):
+    settings = ("-c", "user.name=author", "-c", "user.email=author@example.net", "-c", "commit.gpgsign=false")
+    return subprocess.run(["git", *settings, *arguments], check=check, capture_output=True, text=True)
+
+
+def install_hook(command):
+    hook = Path(".git/hooks/pre-commit")
+    hook.write_text(f"#!/bin/sh\nPATH={shlex.quote(str(Path(sys.executable).parent))}:$PATH\n{command}\n")
+    hook.chmod(0o755)
+
+
+def read_commit(path):
+    return git("show", f"HEAD:{path}").stdout
+
+
+def prepare_tonight(checkout):
+    """Leave an edit of sw2 unstaged and a draft untracked, beside a staged edit of both switches."""
+    checkout.edit(DEVICES, "- name: sw2", "- {name: sw2, configuration: {system: {ip_domain_name: tonight}}}")
+    checkout.write(DRAFT)
+    checkout.edit(GROUP, "users", "staff")
+    git("add", GROUP)
+
+
+@pytest.mark.parametrize(
+    ("hook", "paths"),
+    [
+        (TAUGHT_UP_TO_0_5_0, ()),
+        pytest.param(TAUGHT, (), marks=pytest.mark.ci),
+        pytest.param(TAUGHT, (GROUP,), marks=pytest.mark.ci),
+    ],
+)
+def test_an_edit_that_is_not_staged_and_an_untracked_draft_reach_no_switch(resolved, hook, paths):
+    install_hook(hook)
+    prepare_tonight(resolved)
+    git("commit", "-m", "Rename", *paths)
+
+    assert ("staff" in read_commit("site/sw2.yaml"), "tonight" in read_commit("site/sw2.yaml")) == (True, False)
+    assert find_stale_in_commit(resolved.root, "HEAD") == []
+    assert git("status", "-s").stdout.splitlines() == [f" M {DEVICES}", "?? nac/data/draft.yaml"]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("hook", "code"), [(TAUGHT, 0), (TAUGHT_UP_TO_0_5_0, 1)])
+def test_an_unstaged_setting_of_a_resolved_file_is_neither_committed_nor_lost(resolved, hook, code):
+    install_hook(hook)
+    resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
+    resolved.edit(GROUP, "users", "staff")
+    git("add", GROUP)
+
+    assert git("commit", "-m", "Rename", check=False).returncode == code
+    assert ("revert" in read_commit("site/sw2.yaml"), "revert" in Path("site/sw2.yaml").read_text()) == (False, True)
+    assert find_stale_in_commit(resolved.root, "HEAD") == []
+
+
+@pytest.mark.ci
+def test_a_switch_that_is_added_or_removed_gets_or_loses_its_file_in_the_same_commit(resolved):
+    install_hook(TAUGHT)
+    resolved.edit(DEVICES, "sw2", "sw3")
+    resolved.edit(GROUP, "sw2", "sw3")
+    git("commit", "-am", "Replace")
+    assert git("ls-files", "site").stdout.split() == ["site/sw1.yaml", "site/sw3.yaml"]
+    assert git("status", "-s").stdout == ""
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("arguments", [(), ("nac", "--write", "site")])
+def test_the_hook_for_pre_commit_stops_until_its_files_are_added(resolved, arguments):
+    hooks = yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())
+    _, *words = next(hook["entry"] for hook in hooks if hook["id"] == "nac-resolve").split()
+    prepare_tonight(resolved)
+
+    assert [resolved.run(*words, *arguments).code for _ in range(2)] == [2, 2]
+    assert "tonight" not in Path("site/sw2.yaml").read_text()
+    git("add", "site")
+    assert resolved.run(*words, *arguments).code == 0
+
+
+@pytest.mark.ci
+def test_staged_data_with_an_error_stops_the_commit_and_an_unstaged_error_does_not(resolved):
+    resolved.edit(GROUP, "id: 10", "id: 99999")
+    assert resolved.run("nac", "resolve", "--staged").code == 0
+    git("add", GROUP)
+    assert resolved.run("nac", "resolve", "--staged").code == 1
+    assert git("status", "-s").stdout.splitlines() == [f"M  {GROUP}"]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("arguments", [(), ("catalyst-center", "--write", "clusters/controllers/configs")])
+def test_the_data_of_a_controller_is_resolved_from_the_index_too(checkout, arguments):
+    for directory in ("catalyst-center", "clusters/controllers/configs"):
+        shutil.copytree(ROOT / "examples-repo" / directory, checkout.root / directory)
+    checkout.commit()
+    for old, new in (("hq-voice", "hq-phones"), ("hq-phones", "hq-tonight")):
+        git("add", "catalyst-center")
+        for file in (checkout.root / "catalyst-center").rglob("*.yaml"):
+            file.write_text(file.read_text().replace(old, new))
+
+    assert checkout.run("nac", "resolve", "--staged", *arguments).code == 0
+    staged = git("diff", "--cached", "clusters").stdout
+    assert ("hq-phones" in staged, "hq-tonight" in staged) == (True, False)
