@@ -1,0 +1,215 @@
+"""Finds the settings by which a change takes routes away, so that a loss names the edit and not only its symptom."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from gitops_ctl.devices.consequences.change import NetworkChange
+from gitops_ctl.devices.consequences.model import Cause, Fault
+from gitops_ctl.devices.consequences.routing.delivery import Outcome
+from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
+from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Speaker, list_refusals
+from gitops_ctl.devices.consequences.routing.segments import Attachment
+from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix, Process, StaticRoute
+
+_MAX_CAUSES: Final = 8
+_Key = tuple[str, str]
+
+
+class RouteEdit(NamedTuple):
+    """An edit of the routes to one prefix; to any if that is None."""
+
+    prefix: Prefix | None
+    cause: Cause
+
+
+class Differences:
+    """What a change does to the interfaces, neighbors and routes of the routers."""
+
+    def __init__(self, change: NetworkChange, before: RoutedNetwork, after: RoutedNetwork) -> None:
+        self._change = change
+        self._before = before
+        self._after = after
+
+    def explain(self, before: Iterable[Outcome], after: Iterable[Outcome]) -> list[Cause]:
+        """Return the edits that concern the paths which some traffic had, or its destinations."""
+        old_trips = [trip for outcome in before for trip in outcome.trips]
+        trips = [*old_trips, *(trip for outcome in after for trip in outcome.trips)]
+        hops = {hop for trip in old_trips for hop in trip.list_hops()}
+        used = {item.key for hop in hops for item in (hop.out, hop.entry) if item}
+        devices = {router.device for trip in trips for router, _ in trip.held}
+        devices.update(device for device, _ in used)
+        targets = {trip.paths.target for trip in trips}
+
+        def is_relevant(edit: RouteEdit) -> bool:
+            return edit.cause.device in devices and any(_may_route(edit.prefix, target) for target in targets)
+
+        crossed = {(hop.out.key, hop.entry.key) for hop in hops if hop.out and hop.entry}
+        causes = [
+            *(cause for key, cause in self._lost_interfaces.items() if key in used),
+            *(cause for pair in sorted(crossed) for cause in self._explain_pair(*pair)),
+            *(edit.cause for edit in self.route_edits if is_relevant(edit)),
+        ]
+        return list(dict.fromkeys(causes))[:_MAX_CAUSES]
+
+    def edits_uncomputed(self, causes: Iterable[Cause]) -> bool:
+        """Return True if a cause is on a router at which routes begin that are not computed."""
+        devices = {cause.device for cause in causes}
+        for device in devices:
+            old = self._before.network.switches[device].forwarding
+            if old.other_routes or any(route.is_tracked or route.uncomputed for route in old.static_routes):
+                return True
+        return any(item.device in devices for item in self._before.borders.attachments)
+
+    @cached_property
+    def _lost_interfaces(self) -> Mapping[_Key, Cause]:
+        found = ((key, self._explain_interface(item)) for key, item in self._before.segments.attachments.items())
+        return {key: cause for key, cause in found if cause}
+
+    def _explain_interface(self, old: Attachment) -> Cause | None:
+        new = self._after.segments.attachments.get(old.key)
+        if new is None:
+            if not self._after.network.switches[old.device].routes:
+                return Cause(Fault.ROUTING_OFF, old.device)
+            deleted = Cause(Fault.INTERFACE_DELETED, *old.key, old.interface.pointer.rpartition("/")[0])
+            return self._after.segments.faults.get(old.key, deleted)
+        if new.router != old.router:
+            return new.blame(Fault.OTHER, "changes its VRF")
+        if new.addresses[0] != old.addresses[0] or new.subnets[0] != old.subnets[0]:
+            return new.blame(Fault.ADDRESS_REMOVED, old.interface.ipv4[0].text)
+        return None
+
+    def _explain_pair(self, first: _Key, second: _Key) -> Sequence[Cause]:
+        """Return why two interfaces that stay up no longer hear each other, or stop being neighbors."""
+        if first in self._lost_interfaces or second in self._lost_interfaces:
+            return ()
+        own = self._after.segments.attachments[first]
+        if self._after.segments.attachments[second] not in self._after.segments.find_peers(own):
+            return self._explain_segment(self._before.segments.attachments[first])
+        return self._lost_by_pair.get((first, second), ())
+
+    def _explain_segment(self, old: Attachment) -> list[Cause]:
+        """Return the edits of the links that an interface's VLAN took."""
+        change = self._change
+        nodes = set(self._before.segments.list_nodes(old.segment))
+        vlans = 1 << old.segment.vlan if old.segment else 0
+        causes: list[Cause] = []
+        for before, after in change.changed_links:
+            if before.near.node in nodes and before.vlans & ~after.vlans & vlans:
+                causes += (*after.faults, *(block.cause for block in after.blocks if block.vlans & vlans))
+        return causes or [old.blame(Fault.OTHER, "no longer reaches its neighbor")]
+
+    @cached_property
+    def lost_neighbors(self) -> Sequence[tuple[Adjacency, Sequence[Cause]]]:
+        """The adjacencies that end, once from each end, with the reasons."""
+        kept = set(map(_identify, self._after.neighbors.adjacencies))
+        lost = (item for item in self._before.neighbors.adjacencies if _identify(item) not in kept)
+        return [(item, self._explain_adjacency(item)) for item in lost]
+
+    @cached_property
+    def _lost_by_pair(self) -> Mapping[tuple[_Key, _Key], Sequence[Cause]]:
+        return {_identify(item)[:2]: causes for item, causes in self.lost_neighbors}
+
+    def _explain_adjacency(self, old: Adjacency) -> Sequence[Cause]:
+        keys = (old.own.attachment.key, old.peer.attachment.key)
+        if down := [self._lost_interfaces[key] for key in keys if key in self._lost_interfaces]:
+            return down
+
+        own, peer = (self._find_speaker(item) for item in (old.own, old.peer))
+        if own is None or peer is None:
+            return [self._explain_silence(item) for item, new in ((old.own, own), (old.peer, peer)) if new is None]
+        # Both ends object to a difference. The one that was edited caused it.
+        refusals = list(list_refusals(own, peer))
+        edited = {
+            new.attachment.device for new, earlier in ((own, old.own), (peer, old.peer)) if _is_edited(earlier, new)
+        }
+        return (
+            [item for item in refusals if item.device in edited][:1]
+            or refusals[:1]
+            or self._explain_segment(old.own.attachment)
+        )
+
+    def _find_speaker(self, old: Speaker) -> Speaker | None:
+        attachment = self._after.segments.attachments[old.attachment.key]
+        return next(
+            (item for item in self._after.neighbors.speakers.get(attachment, ()) if item.protocol == old.protocol), None
+        )
+
+    def _explain_silence(self, old: Speaker) -> Cause:
+        device = old.attachment.device
+        name = old.instance.process.name
+        if process := self._find_process(device, old.instance.process):
+            return old.blame(f"is no longer in {name}", process.pointer)
+        return Cause(Fault.NEIGHBOR_REFUSED, device, pointer="/routing", detail=f"no longer runs {name}")
+
+    def _find_process(self, device: str, like: Process) -> Process | None:
+        processes = self._after.network.switches[device].forwarding.processes
+        return next((item for item in processes if (item.name, item.vrf) == (like.name, like.vrf)), None)
+
+    @cached_property
+    def route_edits(self) -> Sequence[RouteEdit]:
+        """The static routes that come or go, and what the processes stop announcing."""
+        edits: list[RouteEdit] = []
+        for device in self._change.edited:
+            old = self._before.network.switches[device].forwarding
+            new = self._after.network.switches[device].forwarding
+            edits += _list_static_edits(device, old.static_routes, new.static_routes)
+            for process in old.processes:
+                if renewed := self._find_process(device, process):
+                    edits += _list_process_edits(device, process, renewed)
+            if old.other_routes and not new.other_routes:
+                edits.append(RouteEdit(None, _blame(device, "/routing", f"no longer has {old.other_routes}")))
+        return edits
+
+
+def _may_route(prefix: Prefix | None, target: Target) -> bool:
+    if prefix is None or prefix == DEFAULT_ROUTE:
+        return True
+    return prefix.length == 1 if target.subnet == DEFAULT_ROUTE else prefix.has(target.address)
+
+
+def _identify(item: Adjacency) -> tuple[_Key, _Key, str]:
+    return item.own.attachment.key, item.peer.attachment.key, item.own.protocol
+
+
+def _is_edited(old: Speaker, new: Speaker) -> bool:
+    return old.member != new.member or old.attachment.inbound != new.attachment.inbound
+
+
+def _blame(device: str, pointer: str, detail: str) -> Cause:
+    return Cause(Fault.ROUTE_CHANGED, device, pointer=pointer, detail=detail)
+
+
+def _list_static_edits(device: str, old: Sequence[StaticRoute], new: Sequence[StaticRoute]) -> Iterator[RouteEdit]:
+    before = {replace(route, pointer=""): route for route in old}
+    after = {replace(route, pointer=""): route for route in new}
+    for key, route in before.items():
+        if key not in after:
+            yield RouteEdit(route.prefix, _blame(device, "/routing/static_routes", f"no longer has its {route}"))
+    for key, route in after.items():
+        if key not in before:
+            yield RouteEdit(route.prefix, _blame(device, route.pointer, f"gets a {route}"))
+
+
+def _list_process_edits(device: str, old: Process, new: Process) -> Iterator[RouteEdit]:
+    announced = {prefix: member.area for member in new.members for prefix in member.prefixes}
+    for member in old.members:
+        for prefix in member.prefixes:
+            if prefix not in announced:
+                yield RouteEdit(prefix, _blame(device, new.pointer, f"no longer announces {prefix} in {new.name}"))
+            elif announced[prefix] != member.area:
+                yield RouteEdit(prefix, _blame(device, new.pointer, f"moves {prefix} to area {announced[prefix]}"))
+
+    if old.originates_default and old.originates_default != new.originates_default:
+        detail = f"changes or loses `default-information originate` in {new.name}"
+        yield RouteEdit(DEFAULT_ROUTE, _blame(device, new.pointer, detail))
+    for source in old.redistributed.keys() - new.redistributed.keys():
+        yield RouteEdit(
+            None, _blame(device, new.pointer, f"no longer has `redistribute {source.lower()}` in {new.name}")
+        )
+    if (old.distance, old.external_distance) != (new.distance, new.external_distance):
+        yield RouteEdit(None, _blame(device, new.pointer, f"changes the distance of {new.name}"))
+    if new.restriction and new.restriction != old.restriction:
+        yield RouteEdit(None, _blame(device, new.pointer, f"gets {new.restriction} in {new.name}"))

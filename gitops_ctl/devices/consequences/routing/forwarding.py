@@ -1,0 +1,255 @@
+"""Chooses the hops of a router towards a destination, by the longest prefix and then by distance."""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from dataclasses import replace
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from gitops_ctl.devices.consequences.model import Cause, Fault
+from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.consequences.routing.borders import Borders
+from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
+from gitops_ctl.devices.consequences.routing.neighbors import Neighbors
+from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
+from gitops_ctl.devices.consequences.routing.summary import CONNECTED, DEFAULT_ROUTE, Prefix, format_address
+from gitops_ctl.devices.consequences.routing.tables import BGP_DISTANCE, RouteTables
+from gitops_ctl.devices.model.interfaces import shorten_interface
+
+HOST_LENGTH: Final = 32
+
+
+class Target(NamedTuple):
+    """A destination.
+
+    Attributes:
+        subnet: the managed subnet that it is in. It is the default route for the way out, and None for another address.
+        homes: the interfaces on whose segments it is, if that is known.
+        is_range: `address` stands for hosts that share their routes, and not for itself.
+    """
+
+    address: int
+    subnet: Prefix | None = None
+    homes: tuple[Attachment, ...] = ()
+    is_range: bool = False
+
+    @property
+    def is_inside(self) -> bool:
+        return self.subnet not in (None, DEFAULT_ROUTE)
+
+    def __str__(self) -> str:
+        return str(self.subnet) if self.is_range else format_address(self.address)
+
+
+class Choice(NamedTuple):
+    """The candidate hops of a router. Routers whose `label` is equal follow the same routes, and so form no loop."""
+
+    hops: Sequence[Hop]
+    label: tuple[Prefix, str] | None = None
+
+
+class RoutedNetwork:
+    """One state of the network, with all that decides where it routes a packet."""
+
+    def __init__(self, network: Network, before: "RoutedNetwork | None" = None) -> None:
+        self.network = network
+        self._before = before
+        self.segments: Segments = Segments(network, before.segments if before else None)
+        self.borders: Borders = Borders(self.segments, before.borders if before else None)
+        self.neighbors = Neighbors(self.segments)
+        self._paths: dict[Target, Paths] = {}
+
+    @cached_property
+    def tables(self) -> RouteTables:
+        return RouteTables(self.segments, self.neighbors, self.borders)
+
+    def find_paths(self, target: Target) -> "Paths":
+        if target not in self._paths:
+            self._paths[target] = Paths(self, target)
+        return self._paths[target]
+
+    def locate(self, address: int) -> Target:
+        """Return a server as a destination. It stays in its subnet, even if a change gives that to other interfaces."""
+        if address in self.segments.by_address:
+            homes = self.segments.by_address[address]
+            return Target(address, next((item for item in homes[0].subnets if item.has(address)), None), tuple(homes))
+
+        if self._before is not None and (earlier := self._before.locate(address)).is_inside:
+            kept = (self.segments.attachments.get(item.key) for item in earlier.homes)
+            if homes := [item for item in kept if item and item.has_subnet_of(address)]:
+                return earlier._replace(homes=tuple(homes))
+            return self._find_subnet(address) or earlier._replace(homes=())
+        return self._find_subnet(address) or Target(address)
+
+    def _find_subnet(self, address: int) -> Target | None:
+        for prefix in self.tables.list_matching(address):
+            attachments = self.segments.by_subnet.get(prefix, ())
+            if homes := tuple(item for item in attachments if not item.interface.is_management_port):
+                return Target(address, prefix, homes)
+        return None
+
+
+class Paths:
+    """The hops of all routers towards one destination."""
+
+    def __init__(self, state: RoutedNetwork, target: Target) -> None:
+        self._state = state
+        self.target = target
+        matching = state.tables.list_matching(target.address)
+        if target.subnet == DEFAULT_ROUTE:
+            matching = [
+                prefix for prefix in matching if prefix.length <= 1
+            ]  # two halves can stand for the default route
+        self._prefixes = [prefix for prefix in matching if not target.is_range or prefix.length < HOST_LENGTH]
+        self._owners = () if target.is_range else state.segments.by_address.get(target.address, ())
+        self._inside: dict[Router, Choice] = {}
+        self._choices: dict[Router, Choice] = {}
+        self._reachable: dict[Router, Set[Router]] = {}
+
+    def choose(self, router: Router) -> Choice:
+        if router not in self._choices:
+            choice = self._choose_inside(router)
+            if self.target.is_inside and any(hop.end is PathEnd.OUTSIDE for hop in choice.hops):
+                choice = choice._replace(hops=[item for hop in choice.hops for item in self._come_back(hop, choice)])
+            self._choices[router] = choice
+        return self._choices[router]
+
+    def _choose_inside(self, router: Router) -> Choice:
+        """Return the hops up to the border of the managed network."""
+        if router not in self._inside:
+            self._inside[router] = self._look_up(router)
+        return self._inside[router]
+
+    def _look_up(self, router: Router) -> Choice:
+        if any(item.router == router for item in self._owners):
+            return Choice([Hop(end=PathEnd.ROUTER)])
+
+        routes: list[Route] = []
+        label = None
+        for prefix in self._prefixes:
+            routes += self._state.tables.find_routes(router, prefix)
+            if any(not route.doubt for route in routes):
+                label = (prefix, routes[-1].source)
+                break
+        routes = [*self._select_uncomputed(router, label[0] if label else None, routes), *routes]
+
+        # Behind a route that may be there, a drop is not certain.
+        doubt = next((route.doubt for route in routes if route.doubt), "")
+        hops = []
+        for hop in (hop for route in routes for hop in route.hops):
+            if hop.end is None and not (hop.out and hop.out.features.translates):
+                hops.append(hop)
+            else:
+                hops += self._finish(hop, doubt)
+        if label is None:
+            name = "default route" if self.target.subnet == DEFAULT_ROUTE else f"route to {self.target}"
+            hops.append(drop(Cause(Fault.NO_ROUTE, router.device, "", "/routing", f"has no {name}"), doubt))
+        return Choice(hops, label)
+
+    def _select_uncomputed(self, router: Router, prefix: Prefix | None, known: Sequence[Route]) -> Sequence[Route]:
+        """Return the uncomputed routes that may beat the best known one, which is for `prefix`.
+
+        Nobody is taken to announce a part of a managed subnet, and only BGP to bring more than a default route out.
+        """
+        uncomputed = self._state.tables.uncomputed_routes.get(router, ())
+        if prefix is None or not uncomputed:
+            return uncomputed
+        if known[-1].source == CONNECTED:
+            return ()
+
+        def may_win(route: Route) -> bool:
+            is_bgp = route.distance == BGP_DISTANCE and not self.target.is_inside
+            length = HOST_LENGTH if self.target.subnet is None or is_bgp else self.target.subnet.length
+            return (length, -route.distance) > (prefix.length, -known[-1].distance)
+
+        return list(filter(may_win, uncomputed))
+
+    def _finish(self, hop: Hop, doubt: str) -> Iterator[Hop]:
+        """Yield what a hop that leaves the routers' tables means for this destination."""
+        if hop.end is PathEnd.DROP:
+            yield replace(hop, doubt=hop.doubt or doubt)
+        elif hop.end is PathEnd.SUBNET and hop.out:
+            yield from self._deliver(hop.out)
+        elif hop.end is PathEnd.UNKNOWN:
+            yield from self.bypass(hop.doubt)
+        elif hop.end is None and hop.out:  # behind NAT, the addresses of the packet are not known
+            yield Hop(hop.out, end=PathEnd.OUTSIDE, doubt=f"{hop.out.device} has NAT, which is not computed")
+        else:
+            yield hop
+
+    def _deliver(self, out: Attachment) -> Iterator[Hop]:
+        peers = self._state.segments.find_peers(out)
+        homes = self.target.homes
+        if owners := [item for item in self._owners if item in peers]:
+            yield from (enter(item, out=out, doubt=peers[item]) for item in owners)
+        elif out.is_loopback:
+            yield drop(out.blame(Fault.ROUTE_DISCARDS, f"has a subnet with {self.target}, and discards its traffic"))
+        elif out.interface.is_management_port or not (homes or self._owners) or (out in homes and not self._owners):
+            yield Hop(out, end=PathEnd.SUBNET)
+        elif not self._owners and (doubts := [peers[item] for item in homes if item in peers]):
+            yield Hop(out, end=PathEnd.SUBNET, doubt=min(doubts))
+        else:
+            cause = out.blame(Fault.ROUTE_DISCARDS, f"has a subnet with {self.target}, which is not behind it")
+            doubt = "" if self.target.is_range or self._owners else f"{self.target} may have moved there"
+            yield drop(cause, doubt)
+            if doubt:
+                yield Hop(out, end=PathEnd.SUBNET, doubt=doubt)
+
+    def bypass(self, doubt: str) -> Iterator[Hop]:
+        """Yield the hops of a packet that takes a way which is not computed. The last list on its path still applies."""
+        if self._owners:
+            yield from (Hop(router=item.router, doubt=doubt) for item in self._owners)
+        elif self.target.homes:
+            yield from (Hop(item, end=PathEnd.SUBNET, doubt=doubt) for item in self.target.homes)
+        else:
+            yield Hop(end=PathEnd.UNKNOWN, doubt=doubt)
+
+    def _come_back(self, hop: Hop, choice: Choice) -> Iterator[Hop]:
+        """Yield what becomes of a packet for a managed subnet that leaves to an unmanaged router.
+
+        It may come back in at any border. If none leads to the subnet, a default route has only sent it astray.
+        """
+        if hop.end is not PathEnd.OUTSIDE or hop.out is None:
+            yield hop
+            return
+
+        is_default = choice.label is not None and choice.label[0] == DEFAULT_ROUTE
+        has_home_here = any(item.router.vrf == hop.out.router.vrf for item in self.target.homes)
+        doubt = hop.doubt
+        if not is_default or not has_home_here or self._is_reached_from_outside or doubt:
+            name = f"{hop.out.device} {shorten_interface(hop.out.interface.name)}"
+            doubt = doubt or f"the router behind {name} is not managed"
+            yield from self.bypass(doubt)
+        detail = f"has no route to {self.target} but that to a router which is not managed"
+        yield drop(Cause(Fault.NO_ROUTE, hop.out.device, "", "/routing", detail), doubt)
+
+    @cached_property
+    def _is_reached_from_outside(self) -> bool:
+        borders = [item.router for item in self._state.borders.attachments]
+        reached = _follow(borders, self._choose_inside)
+        ends = (hop.end for router in reached for hop in self._choose_inside(router).hops)
+        return any(end in (PathEnd.SUBNET, PathEnd.ROUTER, PathEnd.UNKNOWN) for end in ends)
+
+    def select_reached(self, starts: Iterable[Router], *, avoiding: Router | None = None) -> Set[Router]:
+        """Return the routers to which a packet may get from some others, if no list stops it."""
+        return _follow(starts, self.choose, avoiding)
+
+    def may_loop(self, router: Router, hop: Hop) -> bool:
+        """Return True if the next router follows other routes, and may send the packet back."""
+        if hop.router is None:
+            return False
+        if hop.router not in self._reachable:
+            self._reachable[hop.router] = self.select_reached([hop.router])
+        return router in self._reachable[hop.router]
+
+
+def _follow(
+    starts: Iterable[Router], choose: Callable[[Router], Choice], avoiding: Router | None = None
+) -> Set[Router]:
+    pending = [router for router in starts if router != avoiding]
+    reached = set(pending)
+    while pending:
+        for hop in choose(pending.pop()).hops:
+            if hop.router and hop.router not in reached and hop.router != avoiding:
+                reached.add(hop.router)
+                pending.append(hop.router)
+    return reached

@@ -1,0 +1,59 @@
+"""One step of a packet: to the next router, or to the end of its path."""
+
+from dataclasses import dataclass
+from enum import Enum
+from typing import NamedTuple
+
+from gitops_ctl.devices.consequences.model import Cause
+from gitops_ctl.devices.consequences.routing.segments import Attachment, Router
+
+
+class PathEnd(Enum):
+    """Where a path ends."""
+
+    SUBNET = "in the subnet of an interface"
+    ROUTER = "at an address of the router itself"
+    OUTSIDE = "at a router or firewall that is not managed"
+    UNKNOWN = "on a route that is not computed"
+    DROP = "nowhere"
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Hop:
+    """Has either the next `router`, or an `end`.
+
+    Attributes:
+        out, entry: the interfaces by which the packet leaves and arrives, where it passes any.
+        cause: of a drop.
+        doubt: why the packet may not take this hop.
+    """
+
+    out: Attachment | None = None
+    entry: Attachment | None = None
+    router: Router | None = None
+    end: PathEnd | None = None
+    cause: Cause | None = None
+    doubt: str = ""
+
+
+def enter(entry: Attachment, *, out: Attachment | None = None, doubt: str = "") -> Hop:
+    """Return the hop into a router's interface."""
+    return Hop(out, entry, entry.router, doubt=doubt)
+
+
+def drop(cause: Cause, doubt: str = "") -> Hop:
+    """Return the hop that ends a path with a drop."""
+    return Hop(end=PathEnd.DROP, cause=cause, doubt=doubt)
+
+
+class Route(NamedTuple):
+    """A route of one router. With a `doubt`, it may be missing, so that the next best one counts too.
+
+    Attributes:
+        source: `CONNECTED`, `STATIC`, or the name of a process.
+    """
+
+    distance: int
+    source: str
+    hops: tuple[Hop, ...]
+    doubt: str = ""

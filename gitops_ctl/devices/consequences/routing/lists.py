@@ -1,0 +1,62 @@
+"""Passes the packets of a need through the list on an interface, and says which entry stops them."""
+
+from functools import lru_cache
+from typing import NamedTuple
+
+from gitops_ctl.devices.consequences.filters.evaluate import FilterResult, filter_packets
+from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES, AccessList, Entry
+from gitops_ctl.devices.consequences.filters.packets import PacketSet
+from gitops_ctl.devices.consequences.model import Cause, Fault
+from gitops_ctl.devices.consequences.routing.segments import Filter
+
+
+class Verdict(NamedTuple):
+    """What a list does to some packets.
+
+    Attributes:
+        passing: those that pass or may. It is the very set that was given if that is all of them.
+        is_certain: some pass whatever the conditions of its entries, such as a time range.
+        forgets_some: the end of the list denies some, and not an entry that names them.
+    """
+
+    passing: PacketSet
+    is_certain: bool = True
+    forgets_some: bool = False
+
+
+@lru_cache(maxsize=4096)  # both gateways of a VLAN have the same list, and most lists are the same before a change
+def _evaluate(access_list: AccessList, packets: PacketSet) -> FilterResult:
+    return filter_packets(access_list, packets)
+
+
+def apply_filter(applied: Filter, packets: PacketSet) -> Verdict:
+    """Return what a list does to some packets."""
+    result = _evaluate(applied.access_list, packets)
+    if not result.denied:
+        return Verdict(packets, is_certain=bool(result.admitted))
+    forgets_some = any(not item.permits and not is_aimed(item.entry) for item in result.decisions)
+    return Verdict(result.admitted | result.undecided, bool(result.admitted), forgets_some)
+
+
+def is_aimed(entry: Entry | None) -> bool:
+    """Return True for an entry that names addresses. The implicit deny and `deny ip any any` name none."""
+    matches = entry.matches if entry else ()
+    return any(match.sources != ALL_ADDRESSES or match.destinations != ALL_ADDRESSES for match in matches)
+
+
+def find_last_denial(applied: Filter, packets: PacketSet) -> Entry | None:
+    """Return the entry that denies what the earlier ones leave of some packets; None for the implicit deny."""
+    denials = [item.entry for item in _evaluate(applied.access_list, packets).decisions if not item.permits]
+    return denials[-1] if denials else None
+
+
+def explain_denial(device: str, applied: Filter, packets: PacketSet, *, stopped: str = "that") -> Cause:
+    """Return the entry of a list that stops some packets. `stopped` is what the message calls them."""
+    access_list, use = applied
+    entry = find_last_denial(applied, packets)
+    if entry is None:
+        reason = f"has no permit for {stopped} up to its last entry, {access_list.entries[-1].sequence}"
+    else:
+        reason = f"denies {stopped} in entry {entry.sequence}"
+    detail = f"has the {use.direction}bound list {use.name}, which {reason}"
+    return Cause(Fault.LIST_DENIES, device, use.place, access_list.find_pointer(entry), detail)

@@ -1,0 +1,163 @@
+"""Says who loses what beyond the gateway, when a change edits routes or access lists, or the links between routers."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property, partial
+from typing import Final
+
+from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
+from gitops_ctl.devices.consequences.paths import VlanPaths
+from gitops_ctl.devices.consequences.routing.differences import Differences
+from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
+from gitops_ctl.devices.consequences.routing.host_needs import Servers
+from gitops_ctl.devices.consequences.routing.port_lists import list_port_losses
+from gitops_ctl.devices.consequences.routing.segments import is_router
+from gitops_ctl.devices.consequences.routing.subnets import NEED_NAMES, list_host_losses
+from gitops_ctl.devices.consequences.routing.summary import ServerGroup
+from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
+from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
+from gitops_ctl.devices.consequences.routing.weakenings import list_lost_hellos, list_lost_neighbors, list_lost_routes
+from gitops_ctl.devices.consequences.switch import Switch
+
+MAX_ROUTERS: Final = 200
+MAX_PREFIXES: Final = 3000
+MAX_LINKS: Final = 1000
+"""The pairs of routers' interfaces that hear each other and run a protocol. Each need is followed over all of them."""
+
+
+class RouteJudge:
+    """Judges one change. It computes no route unless the change can alter one, or the way through a list."""
+
+    def __init__(self, paths: VlanPaths) -> None:
+        self._paths = paths
+        self._change = paths.change
+        old = self._change.before.switches
+        new = self._change.after.switches
+        self._edited = [name for name in self._change.edited if _select_routed(old[name]) != _select_routed(new[name])]
+
+    def list_losses(self, known: Sequence[Consequence]) -> list[Consequence]:
+        """Return the consequences that can be outages, apart from the `known` outages of the VLANs."""
+        names = {item.name for item in known if item.level is Level.OUTAGE}
+        return [item for item in self._list_losses() if item.name not in names]
+
+    def _list_losses(self) -> Iterator[Consequence]:
+        yield from list_port_losses(self._change)
+        if not self._edited and not self._affects_routers:
+            return
+        if self._excess:
+            causes = tuple(Cause(Fault.OTHER, name) for name in self._edited or self._change.edited)
+            detail = f"routes and access lists are not followed in a network with more than {self._excess}"
+            yield Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, causes[0].device, causes=causes, detail=detail)
+            return
+
+        if self._affects_routers:
+            yield from list_host_losses(self._paths, self._before, self._after, self._differences)
+        before = SwitchNeeds(self._before)
+        after = SwitchNeeds(self._after)
+        for device in self._change.before.switches if self._affects_routers else self._edited:
+            yield from self._judge_switch(device, before, after)
+
+    def add_risks(self, known: Sequence[Consequence]) -> list[Consequence]:
+        """Return the `known` consequences, and what gets weaker without cutting off a need. No cause gets two lines."""
+        if not self._affects_routers or self._excess:
+            return list(known)
+
+        # Who loses one of two gateways also depends on the routes of the other.
+        halved = {(item.device, item.vlans) for item in known if item.effect is Effect.REDUNDANT_GATEWAY_LOST}
+        found = [item for item in known if not _is_lesser_loss(item) or (item.device, item.vlans) not in halved]
+
+        explained = {_locate(cause) for item in found for cause in item.causes}
+        weakened = (
+            *list_lost_neighbors(self._differences),
+            *list_lost_hellos(self._before, self._after),
+            *list_lost_routes(self._before, self._after, self._differences),
+        )
+        return [*found, *(item for item in weakened if not explained.issuperset(map(_locate, item.causes)))]
+
+    @cached_property
+    def _before(self) -> RoutedNetwork:
+        return RoutedNetwork(self._change.before)
+
+    @cached_property
+    def _after(self) -> RoutedNetwork:
+        return RoutedNetwork(self._change.after, self._before)
+
+    @cached_property
+    def _differences(self) -> Differences:
+        return Differences(self._change, self._before, self._after)
+
+    @cached_property
+    def _affects_routers(self) -> bool:
+        """True if a router or a DHCP server is edited, or the VLANs between routers change."""
+        for name in self._edited:
+            versions = (self._change.before.switches[name], self._change.after.switches[name])
+            if any(map(is_router, versions)) or versions[0].forwarding.pools != versions[1].forwarding.pools:
+                return True
+        return _describe_segments(self._before) != _describe_segments(self._after)
+
+    @cached_property
+    def _excess(self) -> str:
+        """The limit that the network is past; "" if there is none."""
+        segments = self._after.segments
+        if len(segments.devices) > MAX_ROUTERS:
+            return f"{MAX_ROUTERS} routing switches"
+        routes = (
+            route for name in segments.devices for route in segments.network.switches[name].forwarding.static_routes
+        )
+        if len({*segments.by_subnet, *(route.prefix for route in routes)}) > MAX_PREFIXES:
+            return f"{MAX_PREFIXES:,} subnets and static routes"
+        speaking = {item for item, own in self._after.neighbors.speakers.items() if not all(s.is_silent for s in own)}
+        if sum(len(speaking.intersection(segments.find_peers(item))) for item in speaking) > 2 * MAX_LINKS:
+            return f"{MAX_LINKS:,} pairs of routing neighbors"
+        return ""
+
+    def _judge_switch(self, device: str, before: SwitchNeeds, after: SwitchNeeds) -> Iterator[Consequence]:
+        need = Need(after.follow_controller(device), lambda: before.follow_controller(device))
+        if loss := judge_need(need, self._differences):
+            yield _build_consequence(device, Effect.MANAGEMENT_LOST, loss)
+
+        old_groups = self._change.before.switches[device].forwarding.server_groups
+        for group in self._change.after.switches[device].forwarding.server_groups:
+            # A group that is new takes the place of those with its protocol.
+            earlier = [item for item in old_groups if item.protocol == group.protocol]
+            earlier = [item for item in earlier if item.name == group.name] or earlier
+
+            need = Need(after.follow_group(device, group), partial(_follow_groups, before, device, earlier))
+            if loss := judge_need(need, self._differences):
+                yield _build_consequence(device, Effect.AAA_LOST, loss)._replace(detail=group.protocol)
+
+
+def _is_lesser_loss(item: Consequence) -> bool:
+    return item.level is not Level.OUTAGE and item.effect in NEED_NAMES
+
+
+def _locate(cause: Cause) -> tuple[str, str, str]:
+    return cause.device, cause.interface, cause.pointer
+
+
+def _follow_groups(needs: SwitchNeeds, device: str, groups: Sequence[ServerGroup]) -> Servers:
+    return {server: found for group in groups for server, found in needs.follow_group(device, group).items()}
+
+
+def _build_consequence(device: str, effect: Effect, loss: Loss) -> Consequence:
+    return Consequence(loss.level, effect, device, causes=loss.causes, doubt=loss.doubt)
+
+
+def _select_routed(switch: Switch) -> tuple[object, ...]:
+    """Return the settings of a switch that the paths of needs depend on, apart from its ports and VLANs."""
+    places = {item.name for item in switch.interfaces}
+    lists = [(use, switch.access_lists[use.name]) for use in switch.list_uses if use.place in places]
+    return switch.interfaces, switch.routing, switch.forwarding, switch.dhcp.is_enabled, lists
+
+
+def _describe_segments(state: RoutedNetwork) -> Mapping[tuple[str, str], object]:
+    """Return which of the routers' interfaces are up, and whom each hears, in a form that two states share."""
+    segments = state.segments
+    if len(segments.devices) > MAX_ROUTERS:
+        return {key: item.segment for key, item in segments.attachments.items()}
+    return {
+        key: (
+            {peer.key: doubt for peer, doubt in segments.find_peers(item).items()},
+            segments.has_unmanaged_device(item.segment),
+        )
+        for key, item in segments.attachments.items()
+    }

@@ -1,0 +1,207 @@
+"""The part of a switch's summary that decides where it routes, and which servers it and its hosts need.
+
+An address is its 32 bits. A `pointer` is the JSON pointer of a value in the switch's configuration.
+"""
+
+from functools import lru_cache
+from ipaddress import IPv4Address
+from typing import Final, Literal, NamedTuple
+
+from msgspec import Struct, field
+
+OSPF: Final = "OSPF"
+EIGRP: Final = "EIGRP"
+CONNECTED: Final = "connected"
+STATIC: Final = "static"
+NULL_INTERFACE: Final = "Null0"
+BACKBONE: Final = "0"
+
+
+@lru_cache(maxsize=16_384)
+def parse_address(text: str) -> int:
+    """Return the bits of an IPv4 address; 0 for other text, such as a name or the placeholder of a secret."""
+    try:
+        return int(IPv4Address(text))
+    except ValueError:
+        return 0
+
+
+def format_address(address: int) -> str:
+    """Return an address in its dotted form."""
+    return str(IPv4Address(address))
+
+
+class Prefix(NamedTuple):
+    """A subnet, or the destination of a route."""
+
+    first: int
+    length: int
+
+    @property
+    def last(self) -> int:
+        return self.first + (1 << 32 - self.length) - 1
+
+    def has(self, address: int) -> bool:
+        return (address ^ self.first) >> 32 - self.length == 0
+
+    def overlaps(self, other: "Prefix") -> bool:
+        return self.has(other.first) or other.has(self.first)
+
+    def __str__(self) -> str:
+        return f"{format_address(self.first)}/{self.length}"
+
+
+DEFAULT_ROUTE: Final = Prefix(0, 0)
+
+
+def build_prefix(address: int, length: int) -> Prefix:
+    """Return the prefix of this length that an address is in."""
+    return Prefix(address >> 32 - length << 32 - length, length)
+
+
+@lru_cache(maxsize=16_384)
+def parse_subnet(text: str) -> Prefix:
+    """Return the subnet of an address such as `192.0.2.1/24`."""
+    address, _, length = text.partition("/")
+    return build_prefix(parse_address(address), int(length))
+
+
+class _Summary(Struct, frozen=True, omit_defaults=True, gc=False):
+    """Leaves defaults out of its JSON, as the other parts of a switch's summary do."""
+
+
+class StaticRoute(_Summary, frozen=True):
+    """One `ip route` line.
+
+    Attributes:
+        next_hop: 0 if it names only an interface.
+        is_tracked: it is in the table only while a tracked object is up.
+        uncomputed: why the model cannot tell where it leads, such as `a next hop from DHCP`.
+    """
+
+    prefix: Prefix
+    pointer: str
+    vrf: str = ""
+    next_hop: int = 0
+    interface: str = ""
+    distance: int = 1
+    is_permanent: bool = False
+    is_tracked: bool = False
+    uncomputed: str = ""
+
+    def __str__(self) -> str:
+        name = "default route" if self.prefix == DEFAULT_ROUTE else f"route to {self.prefix}"
+        way = format_address(self.next_hop) if self.next_hop else self.interface
+        return f"{name} via {way}" if way else name
+
+
+class Agreed(_Summary, frozen=True):
+    """A value that two neighbors must share."""
+
+    value: str
+    pointer: str
+
+
+class Member(_Summary, frozen=True):
+    """An interface on which a routing process runs.
+
+    Attributes:
+        area: empty in EIGRP.
+        prefixes: what the process announces of it.
+        passive_pointer: of the setting that makes it passive; empty if it sends hellos.
+        is_tuned: it has a setting that only makes sense with a neighbor, such as a key.
+        agreed: by their names in messages.
+        key_ids: of its MD5 keys, of which two neighbors need one in common. None if it uses no such keys.
+    """
+
+    interface: str
+    area: str = ""
+    prefixes: tuple[Prefix, ...] = ()
+    passive_pointer: str = ""
+    is_tuned: bool = False
+    agreed: dict[str, Agreed] = field(default_factory=dict)
+    key_ids: tuple[int, ...] | None = None
+    elects_router: bool = False
+    can_be_elected: bool = True
+    ignores_mtu: bool = False
+
+
+class Process(_Summary, frozen=True):
+    """An OSPF process or an EIGRP autonomous system in one VRF. One that is shut down is left out.
+
+    Attributes:
+        name: such as `OSPF 1`.
+        hides_exceptions: it has `passive-interface default`, and the data shows no exception. One may be set by a CLI
+            template, since classic EIGRP has no key for it, and OSPF has one only from IOS XE 17.16.
+        originates_default: as in `default-information originate`.
+        redistributed: for `CONNECTED`, `STATIC` or the name of a process, whether a route map filters its routes.
+        networks: the static routes to an interface that EIGRP announces, because a `network` line covers them.
+        restriction: a setting that may hold routes back, such as `a distribute list`.
+        addition: a setting that may announce further routes, such as `a summary`.
+    """
+
+    protocol: str
+    name: str
+    pointer: str
+    distance: int
+    external_distance: int
+    vrf: str = ""
+    router_id: str = ""
+    members: tuple[Member, ...] = ()
+    hides_exceptions: bool = False
+    originates_default: Literal["", "if-routed", "always"] = ""
+    redistributed: dict[str, bool] = field(default_factory=dict)
+    networks: tuple[Prefix, ...] = ()
+    restriction: str = ""
+    addition: str = ""
+
+
+class Features(_Summary, frozen=True):
+    """What an interface does to traffic apart from its access lists.
+
+    Attributes:
+        translates: `ip nat outside`.
+        relays_elsewhere: a helper address is in another VRF.
+        hellos: the protocol of its virtual address.
+    """
+
+    translates: bool = False
+    has_policy: bool = False
+    has_zone: bool = False
+    relays_elsewhere: bool = False
+    hellos: Literal["", "HSRP", "HSRPv2", "VRRP"] = ""
+
+
+class Pool(_Summary, frozen=True):
+    """A DHCP pool with a subnet."""
+
+    subnet: Prefix
+    pointer: str
+    name_servers: tuple[int, ...] = ()
+
+
+class ServerGroup(_Summary, frozen=True):
+    """The AAA servers that a method list asks in turn, each as its address and port."""
+
+    protocol: Literal["RADIUS", "TACACS+"]
+    name: str
+    pointer: str
+    servers: tuple[tuple[int, int], ...]
+    vrf: str = ""
+    source_interface: str = ""
+
+
+class Forwarding(_Summary, frozen=True):
+    """The routes and servers of one switch.
+
+    Attributes:
+        other_routes: a source of routes that is not computed, such as `BGP`.
+        features: of the interfaces that have any.
+    """
+
+    static_routes: tuple[StaticRoute, ...] = ()
+    processes: tuple[Process, ...] = ()
+    other_routes: str = ""
+    features: dict[str, Features] = field(default_factory=dict)
+    pools: tuple[Pool, ...] = ()
+    server_groups: tuple[ServerGroup, ...] = ()

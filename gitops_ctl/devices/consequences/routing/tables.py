@@ -1,0 +1,288 @@
+"""The routing tables of one state: connected and static routes, and those of OSPF and EIGRP.
+
+A prefix gets its routes when it is first looked up, so a change costs only the prefixes that somebody needs.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from gitops_ctl.devices.consequences.model import Cause, Fault
+from gitops_ctl.devices.consequences.routing.announcements import Announcements, Origin, Preference, Way
+from gitops_ctl.devices.consequences.routing.borders import Borders
+from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
+from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Instance, Neighbors
+from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
+from gitops_ctl.devices.consequences.routing.summary import (
+    CONNECTED,
+    DEFAULT_ROUTE,
+    NULL_INTERFACE,
+    OSPF,
+    STATIC,
+    Prefix,
+    StaticRoute,
+    build_prefix,
+    format_address,
+)
+from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
+
+_UNUSABLE_DISTANCE: Final = 255
+BGP_DISTANCE: Final = 20
+"""The best that a route from an uncomputed source may have."""
+
+
+class _PrefixRoutes(NamedTuple):
+    """The routes to one prefix. All prefixes with the same origins share `learned`."""
+
+    own: Mapping[Router, Sequence[Route]]
+    learned: Mapping[Router, Sequence[Route]]
+
+    def select(self, router: Router) -> Sequence[Route]:
+        """Return the best routes of a router. The next distance counts too while all better routes may be missing."""
+        routes = [*self.own.get(router, ()), *self.learned.get(router, ())]
+        if len(routes) < 2:
+            return routes
+        best = min((item.distance for item in routes if not item.doubt), default=_UNUSABLE_DISTANCE)
+        return sorted((item for item in routes if item.distance <= best), key=lambda item: item.distance)
+
+
+class RouteTables:
+    """Says which routes each router has to a prefix."""
+
+    def __init__(self, segments: Segments, neighbors: Neighbors, borders: Borders) -> None:
+        self._segments = segments
+        self._neighbors = neighbors
+        self._borders = borders
+        self._announcements = Announcements(neighbors)
+        self._routes: dict[Prefix, _PrefixRoutes] = {}
+        self._learned: dict[tuple[Origin, ...], Mapping[Router, Sequence[Route]]] = {}
+        self._hops: dict[tuple[Adjacency, str], Hop] = {}
+        self._pending: set[Prefix] = set()
+        self._redistributors = [
+            item for item in neighbors.instances if item.process.redistributed or item.process.originates_default
+        ]
+
+        self.static_routes: dict[Prefix, list[tuple[Router, StaticRoute]]] = defaultdict(list)
+        for device in segments.devices:
+            for route in segments.network.switches[device].forwarding.static_routes:
+                if route.distance < _UNUSABLE_DISTANCE:
+                    self.static_routes[route.prefix].append((Router(device, route.vrf), route))
+
+        self.origins: dict[Prefix, list[Origin]] = defaultdict(list)
+        for speaker in (item for speakers in neighbors.speakers.values() for item in speakers):
+            for prefix in speaker.member.prefixes:
+                self.origins[prefix].append(Origin(speaker.instance, speaker.member.area))
+        for instance in neighbors.instances:
+            for prefix in instance.process.networks:
+                self.origins[prefix].append(Origin(instance, ""))
+
+        self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, DEFAULT_ROUTE}
+        self._lengths = sorted({prefix.length for prefix in self.prefixes}, reverse=True)
+
+    def list_matching(self, address: int) -> list[Prefix]:
+        """Return the prefixes of all tables that an address is in, the longest first."""
+        return [prefix for length in self._lengths if (prefix := build_prefix(address, length)) in self.prefixes]
+
+    def find_routes(self, router: Router, prefix: Prefix) -> Sequence[Route]:
+        """Return the routes that a router may have in its table for exactly this prefix."""
+        if prefix not in self._routes:
+            self._pending.add(prefix)
+            self._routes[prefix] = self._compute(prefix)
+            self._pending.remove(prefix)
+        return self._routes[prefix].select(router)
+
+    def _compute(self, prefix: Prefix) -> _PrefixRoutes:
+        own: dict[Router, list[Route]] = defaultdict(list)
+        for attachment in self._segments.by_subnet.get(prefix, ()):
+            own[attachment.router].append(Route(0, CONNECTED, (Hop(attachment, end=PathEnd.SUBNET),)))
+        for router, static in self.static_routes.get(prefix, ()):
+            if route := self._install(router, static):
+                own[router].append(route)
+
+        # What one process learns, another may redistribute.
+        origins = tuple(self.origins.get(prefix, ()))
+        routes = _PrefixRoutes(own, self._learn(origins))
+        while further := self._find_external_origins(prefix, routes, origins):
+            origins += further
+            routes = _PrefixRoutes(own, self._learn(origins))
+        return routes
+
+    def _find_external_origins(
+        self, prefix: Prefix, routes: _PrefixRoutes, known: Sequence[Origin]
+    ) -> tuple[Origin, ...]:
+        """Return further origins. One with a floating route comes last, since it may learn a better one first."""
+        direct: list[Origin] = []
+        floating: list[Origin] = []
+        for instance in self._redistributors:
+            if any(item.instance is instance and not item.doubt for item in known):
+                continue
+            if prefix == DEFAULT_ROUTE and instance.process.originates_default == "always":
+                direct.append(Origin(instance, None))
+            for route in routes.select(instance.router):
+                doubt = self._check_redistribution(instance, prefix, route)
+                if doubt is not None and (origin := Origin(instance, None, doubt)) not in known:
+                    is_floating = route.source == STATIC and route.distance > instance.process.external_distance
+                    (floating if is_floating else direct).append(origin)
+        return tuple(dict.fromkeys(direct or floating))
+
+    def _check_redistribution(self, instance: Instance, prefix: Prefix, route: Route) -> str | None:
+        """Return None if a process does not announce a route of its router, or else the doubt about that."""
+        process = instance.process
+        if route.source == process.name:
+            return None
+        if prefix == DEFAULT_ROUTE and process.protocol == OSPF:  # `redistribute` leaves it out
+            return route.doubt if process.originates_default else None
+
+        # `redistribute eigrp 1` also takes the connected subnets that EIGRP 1 runs on.
+        announcing = (item.instance for item in self.origins.get(prefix, ()) if item.instance.router == instance.router)
+        sources = (route.source, *(item.process.name for item in announcing))
+        filters = [process.redistributed[source] for source in sources if source in process.redistributed]
+        if not filters:
+            return None
+        return f"{instance.router.device} has a route map, which is not computed" if all(filters) else route.doubt
+
+    def _learn(self, origins: tuple[Origin, ...]) -> Mapping[Router, Sequence[Route]]:
+        if origins not in self._learned:
+            # A router that announces a route of its own does not take that of another, or both would withdraw theirs.
+            announcing = {
+                item.instance
+                for item in origins
+                if not item.doubt and item.instance.process.originates_default != "always"
+            }
+            learned = defaultdict(list)
+            for instance, way in self._announcements.find_ways(origins).items():
+                if way.preference is not Preference.EXTERNAL or instance not in announcing:
+                    learned[instance.router].append(self._build_route(instance, way))
+            self._learned[origins] = learned
+        return self._learned[origins]
+
+    def _build_route(self, instance: Instance, way: Way) -> Route:
+        process = instance.process
+        hops = []
+        for adjacency in way.adjacencies:
+            key = (adjacency, way.doubt or adjacency.doubt)
+            if key not in self._hops:
+                self._hops[key] = enter(adjacency.peer.attachment, out=adjacency.own.attachment, doubt=key[1])
+            hops.append(self._hops[key])
+        distance = process.external_distance if way.preference is Preference.EXTERNAL else process.distance
+        return Route(distance, process.name, tuple(hops), way.doubt)
+
+    def _install(self, router: Router, static: StaticRoute) -> Route | None:
+        """Return a static route as it is in the table; None if its interface is down, or its next hop has no route."""
+        hops = tuple(self._list_static_hops(router, static))
+        if not hops and static.is_permanent:
+            hops = (drop(_blame(router, static, Fault.NEXT_HOP_LOST, "whose interface is down")),)
+        if not hops:
+            return None
+
+        if static.is_tracked:
+            doubt = f"{router.device} has a tracked route, which is not computed"
+            return Route(static.distance, STATIC, tuple(replace(hop, doubt=doubt) for hop in hops), doubt)
+        return Route(static.distance, STATIC, hops, hops[0].doubt if all(hop.doubt for hop in hops) else "")
+
+    def _list_static_hops(self, router: Router, static: StaticRoute) -> Iterator[Hop]:
+        if static.interface == NULL_INTERFACE:
+            yield drop(_blame(router, static, Fault.ROUTE_DISCARDS, "which discards that traffic"))
+            return
+        if uncomputed := static.uncomputed or self._name_unknown_interface(router, static.interface):
+            yield Hop(end=PathEnd.UNKNOWN, doubt=f"{router.device} has {uncomputed}, which is not computed")
+            return
+
+        own = self._segments.by_router.get(router, ())
+        if static.interface:
+            facing = [item for item in own if is_same_interface(item.interface.name, static.interface)]
+        else:
+            facing = [item for item in own if item.has_subnet_of(static.next_hop)]
+        if facing:
+            yield from self._list_next_hops(facing[0], static)
+        elif not static.interface:
+            yield from self._list_recursive_hops(router, static.next_hop)
+
+    def _name_unknown_interface(self, router: Router, name: str) -> str:
+        """Name the interface of a static route if the summary does not say whether it is up, as of a tunnel."""
+        switch = self._segments.network.switches[router.device]
+        if not name or any(item.ipv4 and is_same_interface(item.name, name) for item in switch.interfaces):
+            return ""
+        is_plain = is_physical_port(name.partition(".")[0]) or name.startswith(("Vlan", "Port-channel", "Loopback"))
+        may_be_up = switch.forwarding.other_routes or any(item.is_leased for item in switch.interfaces)
+        return "" if is_plain and not may_be_up else f"a route through {name}"
+
+    def _list_next_hops(self, out: Attachment, static: StaticRoute) -> Iterator[Hop]:
+        """Yield where a next hop on an interface is. Without an address, any router there may answer by proxy ARP."""
+        address = static.next_hop
+        peers = self._segments.find_peers(out)
+        owners = [item for item in peers if address in item.addresses or not address]
+        yield from (enter(item, out=out, doubt=peers[item]) for item in owners)
+        if owners:
+            return
+
+        silent = _blame(out.router, static, Fault.NEXT_HOP_LOST, "where no router answers")
+        text = format_address(address)
+        if out.is_on_cable:
+            yield drop(silent)
+        elif self._borders.is_managed(address) and not self._has_unknown_side(text):
+            # If the cable goes straight to that interface, this one is down too, and the route leaves the table.
+            yield drop(silent, "" if out.segment else f"the cable of {out.device} {out.interface.name} is not known")
+        elif address and (self._borders.is_new(address) or self._borders.was_managed(address)):
+            doubt = f"no managed device has the address {text}"
+            yield drop(silent, doubt)
+            yield Hop(out, end=PathEnd.OUTSIDE, doubt=doubt)
+        else:
+            yield Hop(out, end=PathEnd.OUTSIDE)
+
+    def _has_unknown_side(self, address: str) -> bool:
+        """Return True if an address is that of a router whose data has only this one interface."""
+        network = self._segments.network
+        owners = network.find_owners(address)
+        return any(network.switches[name].routes and name not in self._segments.devices for name in owners)
+
+    def _list_recursive_hops(self, router: Router, next_hop: int) -> Iterator[Hop]:
+        """Yield the hops of the route to a next hop that is in no subnet of the router. The default route does not count."""
+        for prefix in self.list_matching(next_hop):
+            if prefix == DEFAULT_ROUTE or prefix in self._pending:
+                continue
+            routes = self.find_routes(router, prefix)
+            yield from (hop for route in routes for hop in route.hops)
+            if any(not route.doubt for route in routes):
+                return
+        for route in self.uncomputed_routes.get(router, ()):
+            yield from route.hops
+
+    @cached_property
+    def uncomputed_routes(self) -> Mapping[Router, Sequence[Route]]:
+        """The routes to any prefix that a router may have from what is not computed, such as an unmanaged neighbor."""
+        routes: dict[Router, list[Route]] = defaultdict(list)
+        for router in self._segments.by_router:
+            if name := self._segments.network.switches[router.device].forwarding.other_routes:
+                doubt = f"{router.device} has {name}, which is not computed"
+                routes[router].append(Route(BGP_DISTANCE, name, (Hop(end=PathEnd.UNKNOWN, doubt=doubt),), doubt))
+
+        origins = []
+        for speaker in (item for speakers in self._neighbors.speakers.values() for item in speakers):
+            attachment = speaker.attachment
+            expects_neighbor = speaker.member.is_tuned and not speaker.may_be_exempt
+            if not speaker.is_silent and self._borders.may_face_router(attachment, expects_neighbor=expects_neighbor):
+                process = speaker.instance.process
+                doubt = f"{speaker} may get routes from a neighbor that is not managed"
+                hop = Hop(attachment, end=PathEnd.OUTSIDE, doubt=doubt)
+                routes[attachment.router].append(Route(process.distance, process.name, (hop,), doubt))
+                origins.append(Origin(speaker.instance, None, doubt))
+
+        for instance in self._neighbors.instances:
+            if name := instance.process.addition:
+                origins.append(Origin(instance, None, f"{instance.router.device} has {name}, which is not computed"))
+
+        # Such a route may also be redistributed, or make a router originate the default route.
+        own = _PrefixRoutes(routes, self._learn(tuple(origins)))
+        for instance in self._redistributors:
+            others = [route for route in own.select(instance.router) if route.source != instance.process.name]
+            origins += (Origin(instance, None, route.doubt) for route in others[:1])
+
+        learned = self._learn(tuple(origins))
+        return {router: (*routes.get(router, ()), *learned.get(router, ())) for router in (*routes, *learned)}
+
+
+def _blame(router: Router, static: StaticRoute, fault: Fault, result: str) -> Cause:
+    return Cause(fault, router.device, pointer=static.pointer, detail=f"has a {static}, {result}")

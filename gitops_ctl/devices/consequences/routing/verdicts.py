@@ -1,0 +1,93 @@
+"""Compares what becomes of a need before and after a change, and says how bad and how certain a loss is."""
+
+from collections.abc import Callable, Collection, Sequence
+from typing import Final, NamedTuple
+
+from gitops_ctl.devices.consequences.model import Cause, Fault, Level
+from gitops_ctl.devices.consequences.routing.delivery import Drop, Outcome
+from gitops_ctl.devices.consequences.routing.differences import Differences
+from gitops_ctl.devices.consequences.routing.host_needs import Servers
+from gitops_ctl.devices.consequences.routing.summary import format_address
+
+_NAMED_DROPS: Final = 4
+
+
+class Loss(NamedTuple):
+    """A need that gets worse. `is_aimed`: entries that name its addresses cause all of it."""
+
+    level: Level
+    causes: tuple[Cause, ...]
+    doubt: str = ""
+    is_aimed: bool = False
+
+
+class Need(NamedTuple):
+    """What becomes of a need after a change, and how to find out the same before it.
+
+    Attributes:
+        is_named: the data names its servers, which shows that they were reached.
+        gateways: the devices of which one is the active gateway.
+    """
+
+    after: Servers
+    follow_before: Callable[[], Servers]
+    is_named: bool = True
+    gateways: Collection[str] = ()
+
+
+def judge_need(need: Need, differences: Differences) -> Loss | None:
+    """Return how a need gets worse; None if it does not. All paths fail in an outage, and some in a risk."""
+    after = need.after
+    if all(item.is_possible and not item.drops for item in after.values()):
+        return None
+    before = need.follow_before()
+    working = [item for item in before.values() if item.is_possible]
+    drops = {server: found for server, item in after.items() if (found := _list_new_drops(before.get(server), item))}
+    is_lost = not any(item.is_possible for item in after.values())
+    if not working or not (drops or is_lost):
+        return None
+
+    found = [item for own in drops.values() for item in own] or [
+        d for item in after.values() for d in item.drops.values()
+    ]
+    found.sort(key=lambda item: bool(item.doubt))
+    is_by_lists = bool(found) and all(item.cause.fault == Fault.LIST_DENIES for item in found)
+    edits = [] if is_by_lists else differences.explain(working, after.values())
+    loss = Loss(Level.OUTAGE, _select_causes(edits, found), is_aimed=all(item.is_aimed for item in found))
+
+    if is_lost:
+        # Without a certain path before, the change may remove what is not computed, or the need was never met.
+        is_evident = is_by_lists or (need.is_named and not differences.edits_uncomputed(loss.causes))
+        was_met = is_evident or any(item.is_certain for item in working)
+        return loss if was_met else loss._replace(level=Level.UNKNOWN, doubt=working[0].doubt)
+    if found[0].doubt or not any(item.is_certain for item in after.values()):
+        doubt = found[0].doubt or next(item.doubt for item in after.values() if item.doubt)
+        return loss._replace(level=Level.UNKNOWN, doubt=doubt)
+    return loss._replace(
+        level=Level.RISK, doubt=_describe_rest(need, [s for s in drops if not after[s].is_possible], found[0])
+    )
+
+
+def _list_new_drops(before: Outcome | None, after: Outcome) -> list[Drop]:
+    """Return where the traffic to one server newly fails. One that was not reached before cannot get worse."""
+    if before is None:
+        return list(after.drops.values())
+    return [item for key, item in after.drops.items() if key not in before.drops] if before.is_possible else []
+
+
+def _select_causes(edits: Sequence[Cause], drops: Sequence[Drop]) -> tuple[Cause, ...]:
+    """Return the edits, or else the drops. A drop at an edited route or list says more than that edit."""
+    telling = [item.cause for item in drops if item.cause.fault not in (Fault.NO_ROUTE, Fault.ROUTING_LOOP)]
+    places = {(cause.device, cause.pointer) for cause in telling}
+    causes = [*(cause for cause in edits if (cause.device, cause.pointer) not in places), *telling[:_NAMED_DROPS]]
+    loops = [item.cause for item in drops if item.cause.fault == Fault.ROUTING_LOOP]
+    return tuple(dict.fromkeys([*causes, *loops[:1]] or (item.cause for item in drops[:_NAMED_DROPS])))
+
+
+def _describe_rest(need: Need, lost_servers: Sequence[int], first: Drop) -> str:
+    """Say why a loss is only a risk."""
+    if lost_servers and lost_servers[0]:
+        return f"{format_address(lost_servers[0])} is lost, and another remains"
+    if first.cause.device in need.gateways and len(need.gateways) > 1 and first.cause.fault != Fault.LIST_DENIES:
+        return f"{first.cause.device} has no working route, and may be the active gateway"
+    return "only some of the paths or addresses fail"
