@@ -28,6 +28,7 @@ from gitops_ctl.devices.consequences.redundancy import (
     list_narrowed_gateways,
     list_unannounced_gateways,
 )
+from gitops_ctl.devices.consequences.routing.losses import RouteJudge
 from gitops_ctl.devices.consequences.switch import Switch, may_worsen
 from gitops_ctl.devices.consequences.unknown_ends import list_lost_next_hops, list_retagged_exits, list_unknown_ends
 
@@ -52,8 +53,9 @@ def find_consequences(
         return []
 
     paths = VlanPaths(change)
+    routes = RouteJudge(paths)
     found = [
-        *_list_losses(paths),
+        *_list_losses(paths, routes),
         *list_lost_paths(paths),
         *list_lost_gateways(paths),
         *list_moved_roots(change),
@@ -64,6 +66,8 @@ def find_consequences(
         *list_protocol_risks(change),
         *list_retagged_exits(paths),
     ]
+
+    found = routes.add_risks(found)
 
     locked = {item.device for item in found if item.effect is Effect.LOGIN_LOST and item.level is Level.OUTAGE}
     found += (item for item in list_narrowed_logins(before, change.edited) if item.device not in locked)
@@ -108,16 +112,20 @@ def _build_change(
     return NetworkChange(Network(switches, select_in_band(cabling, switches)), edited, declared)
 
 
-def _list_losses(paths: VlanPaths) -> Iterator[Consequence]:
-    """Yield the consequences that can be outages."""
-    yield from HostJudge(paths).list_consequences()
-    yield from list_dhcp_losses(paths)
-    yield from list_management_losses(paths)
-    yield from list_lost_routed_links(paths.change)
+def _list_losses(paths: VlanPaths, routes: RouteJudge) -> list[Consequence]:
+    """Return the consequences that can be outages."""
+    found = [
+        *HostJudge(paths).list_consequences(),
+        *list_dhcp_losses(paths),
+        *list_management_losses(paths),
+        *list_lost_routed_links(paths.change),
+    ]
+    return [*found, *routes.list_losses(known=found)]
 
 
 def _list_outages(change: NetworkChange) -> list[Consequence]:
-    return [item for item in _list_losses(VlanPaths(change)) if item.level is Level.OUTAGE]
+    paths = VlanPaths(change)
+    return [item for item in _list_losses(paths, RouteJudge(paths)) if item.level is Level.OUTAGE]
 
 
 def _list_short_outages(

@@ -43,6 +43,8 @@ class DeviceSample(NamedTuple):
         down: the ports that have no link.
         is_read: `neighbors` is complete and current. Otherwise it is empty, or from before the device went silent.
         learned: the VLANs that had hosts on each port or port channel in the last day. A name may be short.
+        session_source: where the switch sees the worker's NETCONF session come from; empty if it does not say.
+        port: that of NETCONF.
     """
 
     address: str = ""
@@ -51,6 +53,8 @@ class DeviceSample(NamedTuple):
     down: frozenset[str] = frozenset()
     is_read: bool = False
     learned: Mapping[str, VlanSet] = {}
+    session_source: str = ""
+    port: int = 830
 
 
 class Cable(NamedTuple):

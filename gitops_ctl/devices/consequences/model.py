@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 from enum import StrEnum
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.consequences.vlans import VlanSet
@@ -25,6 +25,10 @@ class Effect(StrEnum):
     CONNECTION_LOST = "ConnectionLost"
     VLAN_LEADS_NOWHERE = "VlanLeadsNowhere"
     DHCP_LOST = "DhcpLost"
+    DNS_LOST = "DnsLost"
+    TRAFFIC_LOST = "TrafficLost"
+    ROUTE_OUT_LOST = "RouteOutLost"
+    AAA_LOST = "AaaLost"
     MANAGEMENT_LOST = "ManagementLost"
     LOGIN_LOST = "LoginLost"
     LOGINS_NARROWED = "LoginsNarrowed"
@@ -33,6 +37,10 @@ class Effect(StrEnum):
     MST_PATH_LOST = "MstPathLost"
     REDUNDANT_GATEWAY_LOST = "RedundantGatewayLost"
     ROUTED_LINK_LOST = "RoutedLinkLost"
+    SUBNET_CUT = "SubnetCut"
+    NEIGHBOR_LOST = "NeighborLost"
+    ROUTE_LOST = "RouteLost"
+    HELLOS_LOST = "HellosLost"
     ROOT_GAINED = "RootGained"
     ROOT_LOST = "RootLost"
     LINK_MAY_BLOCK = "LinkMayBlock"
@@ -42,6 +50,10 @@ class Effect(StrEnum):
     DEVICES_DISAGREE = "DevicesDisagree"
     FAR_END_UNKNOWN = "FarEndUnknown"
     NOT_MODELLED = "NotModelled"
+
+
+_NEED_NAMES: Final = {Effect.DHCP_LOST: "dhcp", Effect.DNS_LOST: "dns", Effect.ROUTE_OUT_LOST: "way-out"}
+"""The needs of a VLAN that have a consent of their own."""
 
 
 class Fault(StrEnum):
@@ -66,6 +78,13 @@ class Fault(StrEnum):
     ROUTING_OFF = "RoutingOff"
     DEFAULT_GATEWAY_IGNORED = "DefaultGatewayIgnored"
     NO_DEFAULT_GATEWAY = "NoDefaultGateway"
+    LIST_DENIES = "ListDenies"
+    NO_ROUTE = "NoRoute"
+    ROUTE_CHANGED = "RouteChanged"
+    ROUTE_DISCARDS = "RouteDiscards"
+    NEXT_HOP_LOST = "NextHopLost"
+    ROUTING_LOOP = "RoutingLoop"
+    NEIGHBOR_REFUSED = "NeighborRefused"
     PORT_MOVED = "PortMoved"
     PRIORITY = "Priority"
     OTHER = "Other"
@@ -120,15 +139,18 @@ class Consequence(NamedTuple):
     @property
     def name(self) -> str:
         """What a consent calls this outage, such as `access-2:vlan-10`. It stays the same during a rollout."""
+        return f"{self.device}:{self._name_loss()}"
+
+    def _name_loss(self) -> str:
         match self.effect:
             case Effect.MANAGEMENT_LOST:
-                return f"{self.device}:management"
+                return "management"
             case Effect.LOGIN_LOST:
-                return f"{self.device}:login"
-            case Effect.DHCP_LOST:
-                return f"{self.device}:dhcp-{self.vlan}"
+                return "login"
+            case Effect.AAA_LOST:
+                return self.detail.lower().removesuffix("+")
             case _:
-                return f"{self.device}:vlan-{self.vlan}"
+                return f"{_NEED_NAMES.get(self.effect, 'vlan')}-{self.vlan}"
 
 
 def sort_consequences(found: Iterable[Consequence]) -> list[Consequence]:

@@ -120,7 +120,7 @@ def _doubt_gateway(paths: VlanPaths, gateway: Gateway, causes: tuple[Cause, ...]
 def _describe_narrowing(old: Interface, new: Interface) -> tuple[str, str] | None:
     """Return what an edit does to a gateway's interface, and why its hosts may not suffer; None if it does neither."""
     if new.vrf != old.vrf:
-        return "changes its VRF", "routes are not computed"
+        return "changes its VRF", "their traffic then follows other routes"
     lengths = {address.ip: address.value.network.prefixlen for address in old.ipv4}
     for address in new.ipv4:
         subnet = address.value.network
@@ -130,7 +130,7 @@ def _describe_narrowing(old: Interface, new: Interface) -> tuple[str, str] | Non
 
 
 def list_lost_routed_links(change: NetworkChange) -> Iterator[Consequence]:
-    """Yield the ends of each routed link that stops working. Routes are not computed, so that is a risk."""
+    """Yield the ends of each routed link that stops working. That is a risk while they keep another link."""
     for old, new in change.changed_links:
         causes = _explain_routed_link(old, new) if not old.faults else ()
         for end, far in old.directions if causes else ():

@@ -12,6 +12,7 @@ from typing import Final, Literal, TypeAlias
 from msgspec import Struct, field, structs
 
 from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
+from gitops_ctl.devices.consequences.routing.summary import Forwarding
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, unite
 from gitops_ctl.devices.model.interfaces import is_management_port, is_same_interface
 
@@ -259,6 +260,7 @@ class Switch(_Summary, frozen=True):
     runs_mst: bool = False
     priorities: dict[int, VlanSet] = field(default_factory=dict)
     routing: Routing = Routing()
+    forwarding: Forwarding = Forwarding()
     dhcp: Dhcp = Dhcp()
     login_faults: tuple[LoginFault, ...] = ()
     access_lists: dict[str, AccessList] = field(default_factory=dict)

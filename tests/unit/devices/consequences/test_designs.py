@@ -355,12 +355,6 @@ DOUBTS = {
         "dist-1: int vlan10; ip address 198.51.100.1 255.255.255.252",
         "risk GatewayLost access-2",
     ),
-    "gateway moves to a VRF": (
-        build_star,
-        "dist-1: vrf definition red; address-family ipv4; exit; exit; "
-        "int vlan10; vrf forwarding red; ip address 198.51.100.1 255.255.255.0",
-        "risk GatewayLost access-2",
-    ),
     "native VLANs differ, but both are tagged": (
         build_tagged_native,
         f"{UPLINK}switchport trunk native vlan 10",

@@ -9,6 +9,7 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_obj
 from gitops_ctl.devices.consequences.switch import Dhcp, Switch, VlanDatabase
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, unite
 from gitops_ctl.devices.drivers.iosxe.config.summary.access_lists import read_access_lists
+from gitops_ctl.devices.drivers.iosxe.config.summary.forwarding import read_forwarding
 from gitops_ctl.devices.drivers.iosxe.config.summary.interfaces import list_interfaces
 from gitops_ctl.devices.drivers.iosxe.config.summary.list_uses import list_uses
 from gitops_ctl.devices.drivers.iosxe.config.summary.logins import list_login_faults
@@ -32,14 +33,16 @@ def read_switch(configuration: JsonObject) -> Switch:
     ports = PortReader(configuration, closed_lists)
     spanning_tree = get_object(configuration, "spanning_tree")
     uses = tuple(list_uses(configuration))
+    interfaces = tuple(list_interfaces(configuration, closed_lists))
     return Switch(
         groups=ports.read_groups(),
         channels={name: channel.pointer for name, channel in ports.channels.items()},
-        interfaces=tuple(list_interfaces(configuration, closed_lists)),
+        interfaces=interfaces,
         vlans=_read_database(configuration),
         runs_mst=spanning_tree.get("mode") == "mst",
         priorities=_read_priorities(spanning_tree),
         routing=read_routing(configuration),
+        forwarding=read_forwarding(configuration, interfaces),
         dhcp=_read_dhcp(configuration),
         login_faults=list_login_faults(configuration, closed_lists),
         access_lists=read_access_lists(configuration, (use.name for use in uses)),
