@@ -1180,6 +1180,9 @@ spec:
                     type: array
                     description: 'Set if the write waits for a consent to an outage: the commits that would cause it, newest
                       first.'
+                  waitsBehind:
+                    type: boolean
+                    description: This spec came after those commits, and only waits because its write would carry them along.
                   dueConsents:
                     items:
                       description: A consent that something waits for. It counts once it is in Git, in a commit by someone
@@ -1472,6 +1475,12 @@ spec:
                 - generation
                 type: object
                 x-kubernetes-map-type: atomic
+              heldRepair:
+                maximum: 9007199254740992
+                minimum: 0
+                type: integer
+                description: Set while this generation is held, and the worker asks for a slot to repair drift from the spec
+                  before it.
               undo:
                 description: Result of undoing this device's change, after the same commit broke the network at another device.
                 properties:

@@ -203,6 +203,8 @@ class Grant(Model):
     """Top-level keys that Git gives to other objects of the device. This one leaves them instead of removing them."""
     outage_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
     """Set if the write waits for a consent to an outage: the commits that would cause it, newest first."""
+    waits_behind: bool | None = None
+    """This spec came after those commits, and only waits because its write would carry them along."""
     due_consents: DueConsents | None = None
     """The consents that the write waits for. `status.verdict.consents` repeats them."""
     wait_reason: Reason | None = None
@@ -414,6 +416,8 @@ class IOSXEConfigStatus(Model):
     outcome: Annotated[Outcome, ATOMIC] | None = None
     network_check: Annotated[NetworkCheckResult, ATOMIC] | None = None
     check_gaps: Annotated[CheckGaps, ATOMIC] | None = None
+    held_repair: Generation | None = None
+    """Set while this generation is held, and the worker asks for a slot to repair drift from the spec before it."""
     undo: Annotated[UndoStatus, ATOMIC] | None = None
     ownership: Annotated[str, Field(max_length=MAX_OWNERSHIP_LENGTH)] | None = None
     """The leaves and list entries that this object owns on the device, encoded by the worker."""

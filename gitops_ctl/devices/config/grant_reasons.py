@@ -24,6 +24,9 @@ class GrantReason(enum.StrEnum):
     WRITES_PAUSED = "WritesPaused"
     SUSPENDED = "Suspended"
     GROUP_PENDING = "GroupPending"
+    OTHER_WRITE_FIRST = "OtherWriteFirst"
+    OTHER_WRITE_BLOCKED = "OtherWriteBlocked"
+    HELD_REPAIR = "HeldRepair"
     CONFLICT = "Conflict"
     DEVICE_NOT_FOUND = "DeviceNotFound"
     DEVICE_NOT_MANAGED = "DeviceNotManaged"
@@ -64,6 +67,7 @@ WARNING_REASONS: Final = frozenset(
         GrantReason.DEVICE_NOT_MANAGED,
         GrantReason.NOT_DECLARED,
         GrantReason.NOT_STARTED,
+        GrantReason.OTHER_WRITE_BLOCKED,
         GrantReason.RESTORED,
         GrantReason.SUSPENDED,
         GrantReason.UNDO,
