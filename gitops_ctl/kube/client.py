@@ -18,7 +18,7 @@ import msgspec
 from gitops_ctl.api.names import MANAGER_ACCOUNT, PACKED_KEY, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import Conflict, Forbidden, NotFound, Unavailable
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, classify_response
@@ -43,6 +43,7 @@ if TYPE_CHECKING:
     import aiohttp
 
 PAGE_SIZE: Final = 500
+TABLE: Final = "application/json;as=Table;g=meta.k8s.io;v=v1"
 METADATA_ONLY: Final = "application/json;as=PartialObjectMetadata{};g=meta.k8s.io;v=v1,application/json"
 LIST_PAGE_S: Final = 60.0
 LIST_LIMIT_BYTES: Final = 64 * 1024 * 1024
@@ -237,7 +238,10 @@ class KubeClient:
                 if token:  # a malformed continue token returns 400, not 410
                     raise Gone(error.message, subject=error.subject) from error
                 raise
-            yield ObjectListPage(_get_typed_items(obj), get_str(obj, "metadata", "resourceVersion"))
+            yield ObjectListPage(
+                _get_rows(obj) if accept == TABLE else _get_typed_items(obj),
+                get_str(obj, "metadata", "resourceVersion"),
+            )
             token = get_str(obj, "metadata", "continue")
             if not token:
                 return
@@ -251,14 +255,18 @@ class KubeClient:
         field_selector: str | None = None,
         account: str | None = None,
         metadata_only: bool = False,
+        as_table: bool = False,
         page_size: int = PAGE_SIZE,
     ) -> ListResult[T]:
         """List all objects at `path`, each mapped through `keep`. Restart if the server's list snapshot expires.
 
         The third attempt disables paging, because a busy store can compact every snapshot before its last page is read.
-        With `metadata_only`, the server returns only metadata.
+        With `metadata_only`, the server returns only metadata. With `as_table`, it adds the columns of `kubectl get`,
+        which are in `cells` by their name.
         """
         accept = METADATA_ONLY.format("List") if metadata_only else JSON
+        if as_table:
+            accept = TABLE
         selectors = {"label_selector": label_selector, "field_selector": field_selector}
         for limit in (page_size, page_size, 0):
             items: list[T] = []
@@ -512,6 +520,14 @@ def _unpack(response: JsonObject, data: bytes) -> JsonObject:
 
 def _encode_body(body: bytes | JsonObject) -> bytes:
     return body if isinstance(body, bytes) else _encode(body)
+
+
+def _get_rows(table: JsonObject) -> list[JsonObject]:
+    names = [get_str(column, "name") for column in get_objects(table, "columnDefinitions")]
+    return [
+        {**get_object(row, "object"), "cells": dict(zip(names, get_list(row, "cells"), strict=False))}
+        for row in get_objects(table, "rows")
+    ]
 
 
 def _get_typed_items(obj: JsonObject) -> Sequence[JsonObject]:

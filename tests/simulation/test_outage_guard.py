@@ -1,81 +1,21 @@
 """The hold of an outage and its consent, with the real commands, manager and worker. The switches tell what was written."""
 
-import json
 import re
-import subprocess
 
 import pytest
 import yaml
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_TAKES_OVER
-from tests.support.devices.campus.network import ADDRESSES, SWITCHES
+from tests.support.devices.campus.guarded_site import ADD, CAMERAS, CONSENT, CUT, GuardedSite
 from tests.support.devices.campus.system import open_campus_system
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
-
-CAMERAS = 70
-ADD = f"switchport trunk allowed vlan add {CAMERAS}"
-SETUP = {
-    "core": f"ip routing; ip route 0.0.0.0 0.0.0.0 192.0.2.1; int vlan{CAMERAS}; ip address 198.18.70.1 255.255.255.0; int gi1/0/1; {ADD}",
-    "dist-1": f"int gi1/0/1; {ADD}; int gi1/0/3; {ADD}",
-    "access-2": f"int gi1/0/1; {ADD}; int gi1/0/8; switchport mode access; switchport access vlan {CAMERAS}",
-}
-CUT = f"int gi1/0/3; switchport trunk allowed vlan remove {CAMERAS}"
-CONSENT = ("consent", "waiting", "--only", "outage")
-
-
-class Site:
-    """A campus whose access-2 has a camera, with its gateway on the core and one path through dist-1."""
-
-    def __init__(self, system):
-        self.system = system
-        self.run(
-            "onboard",
-            *(f"{name}={address}" for name, address in ADDRESSES.items()),
-            "--username",
-            "automation",
-            "--yes",
-        )
-        system.wait(30)  # the first read of the cabling
-        for name, text in SETUP.items():
-            self.edit(name, f"vlan {CAMERAS}; name cameras; exit; {text}")
-        self.run("commit", "--enforce", "--yes")
-        self.run("follow")
-
-    def run(self, *arguments, code=0, typed=""):
-        result = self.system.run(*arguments, typed=typed)
-        assert result.code == code, "\n".join(self.system.transcript[-30:])
-        return result.text
-
-    def edit(self, device, text):
-        ticket = self.system.checkout.parent / "ticket"
-        ticket.write_text(text.replace("; ", "\n"))
-        self.run("ticket", device, "-f", str(ticket))
-
-    def git(self, *arguments):
-        subprocess.run(["git", *arguments], cwd=self.system.checkout, check=True, capture_output=True)
-
-    def read_plan(self):
-        text = self.run("plan", "-o", "json", code=2)
-        return json.loads(text[text.index("{") :])
-
-    def list_held(self):
-        self.system.wait(600)
-        configs = self.system.api.store.all(("config.cisco.vk", "iosxeconfigs"))
-        return {obj["metadata"]["name"] for _, obj in configs if obj["status"]["grant"].get("outageCommits")}
-
-    @property
-    def is_cut(self):
-        return CAMERAS not in self.system.network.read("dist-1").ports["1/0/3"].allowed
-
-    def list_with_server(self, address):
-        return {name for name in SWITCHES if address in self.system.network.read(name).ntp_servers}
 
 
 @pytest.fixture
 def site(tmp_path):
     with open_campus_system(tmp_path, 1) as system:
-        yield Site(system)
+        yield GuardedSite(system)
         assert system.errors == []
 
 
@@ -211,3 +151,91 @@ def test_one_command_consents_to_a_new_login_on_every_switch(site):
     assert "access-1, access-3:" in site.run("consent", "waiting", code=2)
     site.run("commit", "--yes")
     site.run("follow")
+
+
+GATEWAY = "vlan 71; int vlan71; ip address 198.18.71.1 255.255.255.0; int gi1/0/1; switchport trunk allowed vlan add 71"
+TRANSIT = (
+    "vlan 71; int gi1/0/1; switchport trunk allowed vlan add 71; int gi1/0/3; switchport trunk allowed vlan add 71"
+)
+MOVE = "vlan 71; int gi1/0/1; switchport trunk allowed vlan add 71; int gi1/0/8; switchport access vlan 71"
+
+
+def move_camera(site):
+    for name, text in {"core": GATEWAY, "dist-1": TRANSIT, "access-2": MOVE}.items():
+        site.edit(name, text)
+
+
+def is_moved(site):
+    return site.system.network.read("access-2").ports["1/0/8"].access_vlan == 71
+
+
+def test_a_port_moves_after_the_switches_that_it_relies_on(site):
+    move_camera(site)
+    plan = site.read_plan()
+    assert [(wait["device"], wait["after"]) for wait in plan["waits"]] == [("access-2", ["core", "dist-1"])]
+    assert (plan["held"], plan["consequences"]) == (False, [])
+
+    site.run("commit", "--yes")
+    site.run("follow")
+    written = {name: status["history"][0]["at"] for name, status in site.read_statuses().items() if "history" in status}
+    assert written["access-2"] > max(written["core"], written["dist-1"])
+    assert is_moved(site)
+
+
+def test_a_write_that_relies_on_a_paused_one_waits_and_goes_on_by_itself(site):
+    site.run("pause", "core", "--reason", "incident")
+    site.edit("core", GATEWAY)
+    site.run("commit", "--yes")
+    site.edit("dist-1", TRANSIT)
+    site.edit("access-2", MOVE)
+    assert [wait["obstructed"] for wait in site.read_plan()["waits"]] == [["core"]]
+
+    site.run("commit", "--yes")
+    assert "resume core" in " ".join(site.run("follow", code=1).split())
+    assert site.list_held() == set()
+    assert site.read_statuses()["access-2"]["grant"]["reason"] == "OtherWriteBlocked"
+    assert not is_moved(site)
+
+    site.run("resume", "core", "--yes")
+    assert site.list_held() == set()
+    assert is_moved(site)
+
+
+def test_a_write_that_relies_on_a_switch_that_only_reports_is_held_as_the_plan_says(site):
+    site.set_drift_policy("core", "report")
+    site.run("commit", "--yes")
+    move_camera(site)
+    assert site.read_plan()["held"]
+    site.run("commit", "--yes")
+    assert site.list_held() == {"dist-1", "access-2"}
+    assert not is_moved(site)
+
+
+def test_two_ends_that_rely_on_each_other_get_a_group_command_that_works(site):
+    site.edit("dist-1", f"int gi1/0/3; switchport trunk native vlan {CAMERAS}")
+    site.edit("access-2", f"int gi1/0/1; switchport trunk native vlan {CAMERAS}")
+    command = re.search("`gitops-ctl (nac resolve [^`]* --group access-2,dist-1)`", site.run("plan", code=2))
+    site.run(*command[1].split())
+    assert "--group" not in site.run("commit", "--yes")
+    site.run("follow")
+
+
+def test_an_urgent_change_to_a_held_switch_gets_the_revert_and_not_the_consent(site):
+    site.edit("dist-1", CUT)
+    site.run("commit", "--yes", "-m", "Prune a VLAN")
+    assert site.list_held() == {"dist-1"}
+    (held,) = site.read_statuses()["dist-1"]["grant"]["outageCommits"]
+
+    site.edit("dist-1", "ntp server 192.0.2.202")
+    text = site.run("commit", "--allow-outage", typed="y\n")
+    assert f"{held[:12]} Prune a VLAN" in text
+    assert ANNOTATION_ALLOW_OUTAGE not in text
+    assert "consent waiting" not in text
+    assert site.list_held() == {"dist-1"}
+    assert "consent waiting" not in site.read_statuses()["dist-1"]["grant"]["message"]
+
+    site.git(*re.search("`git (revert [^`&]*)", text)[1].split())
+    site.run("commit", "--yes")
+    site.run("follow")
+    assert site.list_with_server("192.0.2.202") == {"dist-1"}
+    assert not site.is_cut

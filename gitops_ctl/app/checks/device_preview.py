@@ -58,8 +58,8 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
     previewer = NetworkPreviewer(
         files=NetworkFiles(change.store, change.cache),
         changed=changed,
-        commit=change.after,
-        history=change.history.tip,
+        commit=change.history.tip,
+        history=change.history.accepted or "",
         namespace=change.namespace,
     )
     preview = build_preview(previewer, view)
@@ -82,14 +82,18 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
     )
 
 
-def _summarize_network(report: NetworkReport) -> NetworkImpact:
+def _summarize_network(report: NetworkReport) -> NetworkImpact | None:
+    lines = report.describe()
+    if not lines:  # only the order of the writes, which is among the notes
+        return None
     links = report.list_links()
     shown = tuple(links[:MAX_PICTURE_LINKS])
     drawn = {name for link in shown for name in (link.device, link.peer)}
     return NetworkImpact(
-        lines=tuple(limit_lines(report.describe())),
+        lines=tuple(limit_lines(lines)),
         consent=tuple(limit_lines(list(report.describe_consent()))),
         is_held=bool(report.held),
+        adds_hold=bool(report.added),
         links=shown,
         link_count=len(links),
         levels={item.device: str(item.level) for item in reversed(report.consequences) if item.device in drawn},
@@ -125,7 +129,11 @@ def _build_view(state: LiveState, wanted: Mapping[NamespacedName, str], now: dat
     devices = _decode(state.devices)
     fleet = PacedFleet(*state.pace, dict(map(read_device_place, devices.values()))) if state.pace else None
     view = ClusterView(
-        configs=_decode(state.configs), syncs=_decode(state.syncs), fleet=fleet, samples={**state.samples}
+        configs=_decode(state.configs),
+        syncs=_decode(state.syncs),
+        fleet=fleet,
+        samples={**state.samples},
+        statuses={**state.statuses},
     )
     holds = {key: SyncHolds.from_sync(sync) for key, sync in view.syncs.items()}
 

@@ -20,10 +20,12 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import fetch_paced_fleet
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
+from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.jobs.registry import KINDS
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
+from gitops_ctl.workflows.changes.statuses import fetch_statuses
 
 if TYPE_CHECKING:  # the check decodes `LiveState`, and the HTTP client is slow to import
     from gitops_ctl.kube.client import KubeClient
@@ -45,6 +47,7 @@ class LiveState:
         pace: the `sync`, `setting`, `size` and `policy_limit` of a `PacedFleet`, if there are waves to forecast.
         is_partial: something that the waves depend on could not be read.
         samples: by namespace and name, the neighbors of each CiscoDevice.
+        statuses: by namespace and name, how far the controller got with each configuration.
         objects: those that the plan of another job reads.
     """
 
@@ -55,6 +58,7 @@ class LiveState:
     is_partial: bool = False
     objects: list[msgspec.Raw] = field(default_factory=list)
     samples: dict[str, dict[str, DeviceSample]] = field(default_factory=dict)
+    statuses: dict[str, dict[str, SwitchStatus]] = field(default_factory=dict)
 
 
 class LiveStateReader:
@@ -114,6 +118,7 @@ class LiveStateReader:
             with suppress(NotFound):  # the kind is not installed
                 page = await self._client.collect(DEVICE.path(namespace), keep=keep)
                 self._state.samples[namespace] = dict(filter(None, page.items))
+                self._state.statuses[namespace] = await fetch_statuses(self._client, namespace, [self._source])
 
     async def _list(self, resource: Resource, namespace: str, names: Collection[str]) -> list[msgspec.Raw]:
         """Return the visible objects with these names, or all without names. The manager may list them, but not get."""

@@ -81,7 +81,7 @@ def consent_waiting(*, only: tuple[str, ...], no_check: bool, directory: Path, t
 def _show_waiting(work: "WaitingWork", kinds: Collection[str]) -> Iterator[ConfigAnnotation]:
     """Print what waits for these kinds of consent, and yield the annotations that give them."""
     if "outage" in kinds and (report := work.judge_outages()).held:
-        echo(*report.describe(report.held))
+        echo(*report.describe())
         for version, text in report.consents.items():
             yield ConfigAnnotation(version.path, version.name, ANNOTATION_ALLOW_OUTAGE, text)
 

@@ -20,13 +20,14 @@ allow_outage_option = click.option(
 
 def ask_for_consents(checkout: Checkout, report: "NetworkReport | None") -> dict[str, bytes]:
     """Return the files of a draft with the consent to its outages, if the user gives it; otherwise none."""
-    if report is None or not report.held or not sys.stdin.isatty():
+    if report is None or not report.added or not sys.stdin.isatty():
         return {}
-    names = format_list(list(dict.fromkeys(outage.name for outage in report.held)))
+    names = format_list(list(dict.fromkeys(outage.name for outage in report.added)))
     if not click.confirm(f"Consent to the outage of {names}? Otherwise the commit is held", default=False):
         return {}
     contents = write_consents(checkout, report)
-    echo(f"The commit consents to the outage of {names}, so it is not held.")
+    result = "" if report.inherited else ", so it is not held"
+    echo(f"The commit consents to the outage of {names}{result}.")
     return contents
 
 

@@ -31,6 +31,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.explain.verdict import REFUSALS
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, read_hostname
 from gitops_ctl.devices.config.objects import SILENCE_LIMIT_S, get_driver_name, get_inline, view_config
@@ -95,6 +96,12 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     )
 
 
+def read_state(obj: JsonObject) -> ConfigState:
+    """Return the state of a live object, without the digest of its spec."""
+    config = view_config(obj)
+    return _add_status(_read_spec(config), config)
+
+
 def _read_spec(config: IOSXEConfig) -> ConfigState:
     """Return the state of a configuration with only the fields that stay the same for a whole generation."""
     key = NamespacedName.from_object(get_json(config))
@@ -155,6 +162,7 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         is_writing=bool(status.attempt),
         is_lost=_is_lost(status),
         silent_until=_find_end_of_silence(status),
+        is_unreachable=any(item.type == "Ready" and item.reason in REFUSALS for item in status.conditions),
         wants_slot=_wants_slot(status, generation),
         # Only a worker that obeys `singleUse` and `harmlessOnly` sets `spentGeneration`.
         obeys_slot_terms=outcome is not None and 0 < (outcome.spent_generation or 0) == outcome.generation,

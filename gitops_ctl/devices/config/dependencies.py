@@ -1,12 +1,13 @@
 """The dependencies that the manager injects into the IOSXEConfig controller."""
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, OutageHold
+from gitops_ctl.devices.config.model import DeviceState, OutageHold
+from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit
@@ -18,10 +19,7 @@ ListFileCommits: TypeAlias = Callable[[AcceptedRevision, str, str, str], tuple[s
 AddVerdict: TypeAlias = Callable[[str, NamespacedName, str, JsonObject], JsonObject]
 """Given an object's kind, key and resource version, returns a patch of its status with the verdict after that patch."""
 
-ReadOutageHolds: TypeAlias = Callable[
-    [Sequence[ConfigState], Mapping[NamespacedName, DeclaredConfig], Mapping[NamespacedName, DeviceState], str],
-    Awaitable[Mapping[NamespacedName, OutageHold]],
-]
+ReadOutageHolds: TypeAlias = Callable[[FleetState, str], Awaitable[Mapping[NamespacedName, OutageHold]]]
 """`OutageGuard.read_holds`. It reads data with the drivers, which a controller does not import."""
 
 

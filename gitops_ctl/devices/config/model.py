@@ -23,7 +23,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core import canonical
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS
+from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, GrantReason
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER, Driver, find_driver
 from gitops_ctl.devices.model.interfaces import is_management_port
@@ -79,6 +79,7 @@ class ConfigState:
         is_writing: the worker has recorded an attempt, of whichever generation.
         is_lost: the device stopped answering in that attempt, and no request or timer of it can still change the device.
         silent_until: set if the device does not answer in that attempt: when the worker gives the attempt up.
+        is_unreachable: the worker got no usable session at its last try.
         wants_slot: the worker is waiting for a slot, or is about to use one.
         obeys_slot_terms: the last outcome, of whichever generation, is from a worker that obeys `harmlessOnly`.
         is_checked_since_grant: the grant's reason is `NotStarted`, and the worker has read the device since.
@@ -109,6 +110,7 @@ class ConfigState:
     is_writing: bool = False
     is_lost: bool = False
     silent_until: str = ""
+    is_unreachable: bool = False
     wants_slot: bool = False
     obeys_slot_terms: bool = False
     is_checked_since_grant: bool = False
@@ -127,12 +129,6 @@ class ConfigState:
     def is_in_sync(self) -> bool:
         """True if the worker has found that the device has the current generation, written or not."""
         return self.plan is not None and self.plan.counts.total == 0
-
-    @property
-    def is_stalled(self) -> bool:
-        """True if the current generation is not written until someone acts: it has failed, is halted, lost or blocked."""
-        is_halted = self.is_halted and self.current_grant is not None
-        return self.has_failed or is_halted or self.is_lost or bool(self.plan and self.plan.blockers)
 
     @property
     def is_changing(self) -> bool:
@@ -325,14 +321,19 @@ def read_hostname(configuration: JsonObject) -> str:
 
 
 class OutageHold(NamedTuple):
-    """Why a write waits for a consent to an outage, and the commits that would cause it, newest first.
+    """Why a write would cause an outage now: it waits for a consent, or for the write of another device.
 
-    `consent` is the value of the annotation that this configuration lacks; empty if it only waits with its commit.
+    Attributes:
+        commits: those that would cause the outage that needs a consent, newest first.
+        consent: the value of the annotation that gives it; empty if this configuration has none to give.
+        is_behind: its spec is from a later commit than those.
     """
 
     message: str
-    commits: tuple[str, ...]
+    commits: tuple[str, ...] = ()
     consent: str = ""
+    reason: str = GrantReason.CONSENT_REQUIRED
+    is_behind: bool = False
 
 
 class Pace(NamedTuple):

@@ -32,7 +32,7 @@ async def fetch_config(client: "KubeClient", key: NamespacedName, *, kind: str =
     if kind:
         return await client.find(DEVICE_CONFIGS[kind].path(*key))
     for resource in DEVICE_CONFIGS.values():
-        with _allow_missing(resource):
+        with allow_missing(resource):
             if (obj := await client.find(resource.path(*key))) is not None:
                 return obj
     return None
@@ -42,7 +42,7 @@ async def list_configs(client: "KubeClient", namespace: str, *, keep: Callable[[
     """Return what `keep` makes of each configuration in a namespace."""
     found: list[T] = []
     for resource in DEVICE_CONFIGS.values():
-        with _allow_missing(resource):
+        with allow_missing(resource):
             found += (await client.collect(resource.path(namespace), keep=keep, page_size=CONFIG_PAGE_SIZE)).items
     return found
 
@@ -97,7 +97,8 @@ def get_driver_name(config: JsonObject) -> str:
     return DRIVER_BY_CONFIG_KIND[get_str(config, "kind")] or get_str(config, "spec", "driver").upper()
 
 
-def _allow_missing(resource: Resource) -> AbstractContextManager[None]:
+def allow_missing(resource: Resource) -> AbstractContextManager[None]:
+    """Skip a kind that is not installed or not permitted, unless every installation has it."""
     return nullcontext() if resource == IOSXE_CONFIG else suppress(Forbidden, NotFound)
 
 

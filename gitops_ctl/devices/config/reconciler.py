@@ -215,14 +215,12 @@ class GrantReconciler:
         outdated = {key for key, declaration in declarations.items() if declaration.is_outdated}
         windows, paces = await self._windows.read(configs.values(), self._deps.inventory, outdated)
         states = [config.state for config in configs.values()]
-        outages = await self._deps.read_outage_holds(states, declarations, devices, self._deps.inventory.get_graph())
         self._seen_plans.update(states)
 
-        return FleetState(
+        fleet = FleetState(
             disruptive_commits=self._seen_plans.disruptive_commits,
             deleted=deleted,
             configs=states,
-            outages=outages,
             declarations=declarations,
             devices=devices,
             windows=windows,
@@ -232,6 +230,7 @@ class GrantReconciler:
             now=self._deps.client.clock.wall(),
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
         )
+        return replace(fleet, outages=await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph()))
 
     async def _read_devices(self) -> dict[NamespacedName, DeviceState]:
         """Return the state of each device, with `allows_unconfirmed_writes` cleared unless Git sets it too."""

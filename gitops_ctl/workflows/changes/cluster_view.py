@@ -15,11 +15,13 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet
 from gitops_ctl.devices.config.objects import fetch_config
+from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.kube.resources import DEVICE, SECRET, SYNC
 from gitops_ctl.kube.write_holds import fetch_holds
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ReviewBranches
+from gitops_ctl.workflows.changes.statuses import fetch_statuses
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources, reads_checkout
 
 if TYPE_CHECKING:
@@ -42,6 +44,7 @@ class ClusterView:
         syncs: those Syncs, as far as the user may read them.
         rendering: the Syncs of `sources` that render, as far as the user may list them.
         samples: by namespace and name, the neighbors of each CiscoDevice. Only namespaces whose cabling matters have any.
+        statuses: for the same namespaces, how far the controller got with each configuration.
     """
 
     sources: tuple[JsonObject, ...] = ()
@@ -55,6 +58,7 @@ class ClusterView:
     syncs: dict[NamespacedName, JsonObject] = field(default_factory=dict)
     rendering: list[JsonObject] = field(default_factory=list)
     samples: dict[str, Mapping[str, DeviceSample]] = field(default_factory=dict)
+    statuses: dict[str, Mapping[str, SwitchStatus]] = field(default_factory=dict)
 
 
 async def fetch_cluster_view(
@@ -98,7 +102,7 @@ async def fetch_cluster_view(
 async def add_samples(
     client: "KubeClient", view: ClusterView, namespaces: Iterable[str], warn: Callable[[str], None]
 ) -> None:
-    """Add the samples of all devices in some namespaces to a view. Those that were listed for waves are not read again."""
+    """Add the samples and statuses of all devices in some namespaces. Samples that the waves have are not read again."""
     listed = view.fleet.devices if view.fleet else {}
     for namespace in filter(None, namespaces):
         known = {key.name: state.sample for key, state in listed.items() if key.namespace == namespace}
@@ -106,6 +110,11 @@ async def add_samples(
             view.samples[namespace] = known or await fetch_samples(client, validate_namespace(namespace))
         except Forbidden as error:
             warn(f"Not known: how the devices are cabled ({error.message}).")
+        try:
+            sources = map(NamespacedName.from_object, view.sources)
+            view.statuses[namespace] = await fetch_statuses(client, namespace, sources)
+        except Forbidden as error:
+            warn(f"Not known: which devices lack earlier commits ({error.message}).")
 
 
 async def fetch_samples(client: "KubeClient", namespace: str) -> dict[str, DeviceSample]:

@@ -1,28 +1,25 @@
-"""Preview who loses the network by a commit, and whether its writes will wait for a consent."""
+"""Preview who loses the network by a commit, and what its writes will wait for."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject
-from gitops_ctl.core.repository.history import is_ancestor
-from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.objects import get_base_commit, view_config
+from gitops_ctl.devices.config.objects import get_base_commit
 from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, NetworkFiles
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Level
-from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.devices.consequences.unjudged import build_unjudged
+from gitops_ctl.workflows.changes.cluster_view import ClusterView, get_accepted_commit
 from gitops_ctl.workflows.changes.forecast import list_replaced
+from gitops_ctl.workflows.changes.network import DraftJudgement, NetworkAnswer, NetworkJudge, is_in_history
+from gitops_ctl.workflows.changes.network_report import NetworkReport
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
-
-if TYPE_CHECKING:
-    from gitops_ctl.workflows.changes.network_report import NetworkReport
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -45,91 +42,82 @@ class NetworkPreviewer:
     checkout: Path | None = None
 
     def list_namespaces(self, configs: Mapping[NamespacedName, JsonObject]) -> list[str]:
-        """Return the namespaces whose cabling matters. `configs` has the live objects of the enforced configurations."""
-        return list(self._select_harmful(configs))
+        """Return the namespaces that must be judged. `configs` has the live objects of the enforced configurations."""
 
-    def build(
-        self, view: ClusterView, diffs: Sequence[DeviceDiff], waves: Sequence[Sequence[NamespacedName]]
-    ) -> "NetworkReport | None":
-        """Return the consequences of the commit, or None if it has none."""
-        harmful = self._select_harmful(view.configs)
-        unmodelled = list(self._list_unmodelled(diffs))
-        if not harmful and not unmodelled:
-            return None
-        # Most commits need no analysis, and importing it takes as long as running it.
-        from gitops_ctl.workflows.changes.network import NetworkAnswer, NetworkQuestion, judge_writes  # noqa: PLC0415
-        from gitops_ctl.workflows.changes.network_report import NetworkReport  # noqa: PLC0415
+        def matters(namespace: str, edit: ConfigWrite) -> bool:
+            # A device that still lacks an earlier commit gets that too, and may be held for it.
+            base = get_base_commit(configs.get(NamespacedName(namespace, edit.new.name), EMPTY))
+            had = self.files.find_version(base, edit.old, tree=self.changed.tree) if base else None
+            is_behind = had is not None and self.files.compare(ConfigWrite(had, edit.old)).changes_spec
+            return is_behind or self.files.may_worsen(edit)
 
-        answers = [NetworkAnswer(namespace, [found]) for namespace, found in unmodelled]
-        for namespace, writes in harmful.items():
-            question = NetworkQuestion(
-                commit=self.commit,
+        return [name for name, edits in self._edits.items() if any(matters(name, edit) for edit in edits)]
+
+    def judge(self, view: ClusterView) -> list[DraftJudgement]:
+        """Return what the controller will do with the commit, in each namespace in which it can do harm or be held."""
+        accepted = (get_accepted_commit(source) for source in view.sources)
+        base = next((item for item in accepted if is_in_history(self.files.store, item, self.history)), self.history)
+
+        judged = []
+        for namespace in self.list_namespaces(view.configs):
+            edits = self._edits[namespace]
+            judge = NetworkJudge(
+                self.files,
+                self.commit,
                 namespace=namespace,
                 default_namespace=self.namespace,
-                parent=self.history,
-                writes=writes,
+                near=[edit.new for edit in edits],
                 samples=view.samples.get(namespace, {}),
-                waves=[[key.name for key in wave if key.namespace == namespace] for wave in waves],
+                checkout=self.checkout,
             )
-            answers.append(judge_writes(self.files, question, checkout=self.checkout))
-        report = NetworkReport(self.files, self.commit, answers, self.updates)
-        return report if report.consequences else None
+            # The live configuration of a replaced device is that of the old chassis.
+            replaced = {key.name for key in self._replaced if key.namespace == namespace}
+            statuses = {name: item for name, item in view.statuses.get(namespace, {}).items() if name not in replaced}
+            judged.append(judge.judge_draft(edits, statuses, history=self.history, accepted=base))
+        return judged
 
-    def _select_harmful(self, configs: Mapping[NamespacedName, JsonObject]) -> dict[str, list[ConfigWrite]]:
-        """Return the writes of each namespace in which one of them may make something worse."""
-        by_namespace = defaultdict(list)
-        for key, write in (self._find_held_writes(configs) | dict(self._list_writes(configs))).items():
-            by_namespace[key.namespace].append(write)
-        return {name: writes for name, writes in by_namespace.items() if any(map(self.files.may_worsen, writes))}
+    def build_report(
+        self, judged: Sequence[DraftJudgement], diffs: Sequence[DeviceDiff], waves: Sequence[Sequence[NamespacedName]]
+    ) -> NetworkReport | None:
+        """Return the consequences of the commit and what its writes wait for, or None if there is nothing to say."""
+        answers = [NetworkAnswer(namespace, [found]) for namespace, found in self._list_unmodelled(diffs)]
+        for draft in judged:
+            own = [[key.name for key in wave if key.namespace == draft.namespace] for wave in waves]
+            answers.append(draft.build_answer(own))
+        answers += self._list_unjudged([item for answer in answers for item in answer.consequences])
+        if not any(answer.consequences or answer.waits or answer.list_edits for answer in answers):
+            return None
+        return NetworkReport(self.files, self.commit, answers, self.updates)
 
-    def _list_writes(
-        self, configs: Mapping[NamespacedName, JsonObject]
-    ) -> Iterator[tuple[NamespacedName, ConfigWrite]]:
-        """Yield each changed configuration, from the version that its device has.
+    @cached_property
+    def _replaced(self) -> set[NamespacedName]:
+        return list_replaced(self.changed, self.namespace)
 
-        That is older than the parent's if a write is held, or if the device was only compared until now.
-        """
-        blobs = {file.path: file for file in self.changed.files}
-        before = {spec.id: spec for spec in self.changed.before}
-        replaced = list_replaced(self.changed, self.namespace)
-        is_in_history = cache(self._is_in_history)
+    @cached_property
+    def _edits(self) -> Mapping[str, list[ConfigWrite]]:
+        """By namespace, each configuration that the commit changes, from its version in the parent."""
+        files = {file.path: file for file in self.changed.files}
+        edits = defaultdict(list)
         for spec in self.changed.after:
             key = NamespacedName(spec.namespace or self.namespace, spec.name)
-            entry = blobs[spec.file].new
-            if entry is None or key in replaced:
+            entry = files[spec.file].new
+            if entry is None or key in self._replaced or not self.history:
                 continue
             new = ConfigVersion(spec.file, entry.id, spec.name, spec.device)
+            if old := self.files.find_version(self.history, new, tree=self.changed.tree):
+                edits[key.namespace].append(ConfigWrite(old, new))
+        return edits
 
-            base = get_base_commit(configs.get(key, EMPTY))
-            old = self.files.find_version(base, new, tree=self.changed.tree) if is_in_history(base) else None
-            if old is None and spec.id in before and (old_entry := blobs[before[spec.id].file].old):
-                old = new._replace(path=before[spec.id].file, blob=old_entry.id)
-            if old is not None:
-                yield key, ConfigWrite(old, new)
-
-    def _find_held_writes(self, configs: Mapping[NamespacedName, JsonObject]) -> dict[NamespacedName, ConfigWrite]:
-        """Return the writes of the commits for whose outage a changed device waits. This commit will wait with them."""
-        store = self.files.store
-        grants = (view_config(config).status.grant for config in configs.values())
-        commits = dict.fromkeys(commit for grant in grants if grant for commit in grant.outage_commits or ())
-
-        # The oldest comes last, and its parent has what the devices have.
-        writes = {}
-        for commit in filter(self._is_in_history, commits):
-            links = store.links(commit)
-            for file in diff_trees(store, store.links(links.parents[0]).tree, links.tree) if links.parents else ():
-                for config in self.files.summarize(file.path, file.new.id).configs if file.new else ():
-                    like = ConfigVersion(file.path, "", config.name, config.device)
-                    old = self.files.find_version(links.parents[0], like, tree=links.tree)
-                    new = self.files.find_version(self.commit, like, tree=links.tree)
-                    if old and new:
-                        writes[NamespacedName(config.namespace or self.namespace, config.name)] = ConfigWrite(old, new)
-        return writes
-
-    def _is_in_history(self, commit: str) -> bool:
-        """Return False for a commit that the checkout lacks, because it is behind."""
-        store = self.files.store
-        return bool(commit) and store.contains(commit) and is_ancestor(store, commit, self.history)
+    def _list_unjudged(self, found: Sequence[Consequence]) -> Iterator[NetworkAnswer]:
+        """Yield an unknown for each switch on which the commit removes or replaces what the model leaves out."""
+        before = {spec.id: spec for spec in self.changed.before}
+        versions = {(namespace, edit.new.name): edit.new for namespace, own in self._edits.items() for edit in own}
+        for spec in (spec for spec in self.changed.after if spec.id in before):
+            namespace = spec.namespace or self.namespace
+            version = versions.get((namespace, spec.name))
+            edits = spec.profile.dialect.list_unjudged(before[spec.id].configuration, spec.configuration)
+            if version and (unknown := build_unjudged(spec.device, edits, found)):
+                yield NetworkAnswer(namespace, [unknown], [version])
 
     def _list_unmodelled(self, diffs: Sequence[DeviceDiff]) -> Iterator[tuple[str, Consequence]]:
         """Yield an unknown for each change that can disturb traffic, and that the model cannot follow."""

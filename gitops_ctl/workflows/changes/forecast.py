@@ -6,7 +6,7 @@ only what Git shows.
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, fields, replace
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.device import CiscoDevice
@@ -80,6 +80,13 @@ class WaveForecast:
     fleet: PacedFleet | None = None
     waves: Sequence[Sequence[NamespacedName]] = ()
     total_s: int = 0
+
+
+class NetworkWait(NamedTuple):
+    """What the judge of outages says of one device: the reason why it is not written, or the devices that go first."""
+
+    reason: str = ""
+    first: frozenset[NamespacedName] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -283,6 +290,7 @@ def forecast_waves(
     enforced: Mapping[NamespacedName, DeclaredSpec],
     diffs: Sequence[DeviceDiff],
     view: ClusterView,
+    network_waits: Mapping[NamespacedName, NetworkWait] | None = None,
 ) -> WaveForecast | None:
     """Forecast which of a commit's enforced devices will be written, in which waves, and the total time.
 
@@ -301,9 +309,11 @@ def forecast_waves(
     for key, write in _list_writes(changed, enforced, diffs, view, devices):
         if (change := _build_change(key.namespace, write)) is None:
             continue
-        changes.append(change)
+        wait = (network_waits or {}).get(change.device, NetworkWait())
+        changes.append(replace(change, after=wait.first))
         seconds[change.device] = _estimate_write_s(change, write.new, write.config)
-        if reason := _find_wait(key, write, view, keeps_spec=key not in enforced or write.new.id in changed.kept):
+        keeps_spec = key not in enforced or write.new.id in changed.kept
+        if reason := _find_wait(key, write, view, keeps_spec=keeps_spec) or wait.reason:
             blocked[change.device] = reason
         if key in windows and not ignores_window(store, changed, write.new, write.config):
             closed[change.device] = windows[key]
@@ -363,9 +373,12 @@ def _select_written(
     held_groups = {change.group for change in changes if change.group and change.device in blocked}
     held = {change.device: GrantReason.GROUP_PENDING for change in changes if change.group in held_groups}
     blocked = {**held, **blocked}
+    for change in changes:
+        if change.device not in blocked and not change.after.isdisjoint(blocked):
+            blocked[change.device] = GrantReason.OTHER_WRITE_BLOCKED
 
     free = sorted((change for change in changes if change.device not in blocked), key=lambda change: change.device)
-    due = [change for change in free if change.device not in closed]
+    due = [change for change in free if closed.keys().isdisjoint({change.device, *change.after})]
     return WaveForecast(due or free, blocked, closed)
 
 

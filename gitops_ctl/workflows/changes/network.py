@@ -1,62 +1,40 @@
-"""Judge what some writes do to the network, from the files of a commit and the samples of the devices."""
+"""Put a commit of a checkout or a pull request before the judge of outages, and select what a preview says of it."""
 
 import posixpath
 import stat
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
-from gitops_ctl.devices.config.outages.consent import (
-    format_consent,
-    group_by_culprit,
-    join_terms,
-    read_terms,
-    select_guarded,
-    select_unconsented,
-)
 from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, FileSummary, NetworkFiles
+from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
+from gitops_ctl.devices.config.outages.status import SwitchStatus
+from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
 from gitops_ctl.devices.consequences.analysis import find_consequences
-from gitops_ctl.devices.consequences.cabling import DeviceSample, build_network_cabling
-from gitops_ctl.devices.consequences.model import Consequence, Level
+from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling
+from gitops_ctl.devices.consequences.filters.edits import ListEdit, find_list_edits
+from gitops_ctl.devices.consequences.model import Consequence
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
 from gitops_ctl.documents.files.selection import is_document_name
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class NetworkQuestion:
-    """Some writes to the devices of one namespace.
-
-    Attributes:
-        commit: has all configurations as they are after the writes.
-        default_namespace: that of the documents which name none.
-        parent: the commit on which a consent would be given.
-        kept: the earlier versions of configurations whose devices do not get those of `commit`.
-        waves: the order of the devices, if it is known.
-        void: the configurations whose consent the controller does not count.
-    """
-
-    commit: str
-    namespace: str
-    default_namespace: str
-    parent: str
-    writes: Sequence[ConfigWrite]
-    samples: Mapping[str, DeviceSample]
-    kept: Mapping[ConfigVersion, ConfigVersion] = field(default_factory=dict)
-    waves: Sequence[Collection[str]] = ()
-    void: Collection[str] = ()
-
-
 @dataclass(frozen=True, slots=True)
 class NetworkAnswer:
-    """What those writes make worse.
+    """What a preview says of one namespace.
 
     Attributes:
-        versions: the configurations of the devices that the causes name.
+        versions: the configurations of the devices that it names.
         guarded: the outages that need a consent.
-        held: those of them that have none.
-        consents: for each configuration that has to consent, the annotation with which nothing is held.
+        held: those of them that have none, and that the change adds or waits for.
+        inherited: the names of those that the controller holds already, and `inherited_commits` their commits.
+        consents: for each configuration that has to consent, the annotation that releases the other ones.
+        list_edits: what the change does to the access lists that are applied.
+        waits: by device, the other writes that it waits for. `obstacles` says why some of those cannot go now.
     """
 
     namespace: str
@@ -65,52 +43,207 @@ class NetworkAnswer:
     guarded: Sequence[Consequence] = ()
     held: Sequence[Consequence] = ()
     consents: Mapping[ConfigVersion, str] = field(default_factory=dict)
+    inherited: Collection[str] = ()
+    inherited_commits: Sequence[str] = ()
+    held_devices: Collection[str] = ()
+    waits: Mapping[str, WriteWait] = field(default_factory=dict)
+    obstacles: Mapping[str, str] = field(default_factory=dict)
+    mutual: Sequence[MutualWrites] = ()
+    list_edits: Sequence[ListEdit] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class DraftJudgement:
+    """The judgement of a commit that the controller does not have yet, beside that of the commit which it has.
+
+    Attributes:
+        devices: those that the commit changes.
+        unenforced: what the commit would do if it were also written to those that are only compared.
+        history: the commit on which a consent would be given.
+    """
+
+    namespace: str
+    versions: Sequence[ConfigVersion]
+    devices: frozenset[str]
+    draft: NetworkJudgement
+    accepted: NetworkJudgement
+    unenforced: Sequence[Consequence]
+    list_edits: Sequence[ListEdit]
+    history: str
+
+    @property
+    def held_devices(self) -> frozenset[str]:
+        return self.devices.intersection(device for hold in self.draft.holds for device in hold.devices)
+
+    @property
+    def waits(self) -> dict[str, WriteWait]:
+        return {device: wait for device, wait in self.draft.order.waits.items() if device in self.devices}
+
+    def build_answer(self, waves: Sequence[Collection[str]]) -> NetworkAnswer:
+        """Return what the commit is to blame for or waits for. `waves` is the order of its devices, if that is known."""
+        draft = self.draft
+        inherited = {outage.name for outage in self.accepted.held}
+        awaited = {item for hold in draft.holds if not self.devices.isdisjoint(hold.devices) for item in hold.outages}
+        held = [item for item in draft.held if item in awaited or item.name not in inherited]
+
+        # What earlier commits do to other devices is not this commit's to tell.
+        known = set(map(_identify, self.accepted.consequences))
+        found = [item for item in self._list_consequences(waves) if _identify(item) not in known or self._causes(item)]
+        shown = {_identify(item): item for item in (*self.unenforced, *held, *found)}
+
+        mutual = [item for item in draft.order.mutual if not self.devices.isdisjoint(item.devices)]
+        named = {cause.device for item in shown.values() for cause in item.causes}
+        named.update(device for item in mutual for device in item.devices)
+        return NetworkAnswer(
+            self.namespace,
+            consequences=list(shown.values()),
+            versions=[version for version in self.versions if version.device in named],
+            guarded=[item for item in draft.guarded if _identify(item) in shown],
+            held=held,
+            consents=draft.format_consents(lambda _version: self.history, without=inherited),
+            inherited=inherited,
+            inherited_commits=self._list_inherited_commits({item.name for item in held}),
+            held_devices=self.held_devices,
+            waits=self.waits,
+            obstacles=draft.obstacles,
+            mutual=mutual,
+            list_edits=self.list_edits,
+        )
+
+    def _list_consequences(self, waves: Sequence[Collection[str]]) -> Sequence[Consequence]:
+        due = self.draft.due
+        if due is None or len(waves) <= 1:
+            return self.draft.consequences
+        # The writes of earlier commits are taken to come first.
+        first = {*waves[0], *(due.after.keys() - self.devices)}
+        return find_consequences(due.before, due.after, due.cabling, [first, *waves[1:]], due.declared)
+
+    def _causes(self, item: Consequence) -> bool:
+        return any(cause.device in self.devices for cause in item.causes)
+
+    def _list_inherited_commits(self, names: Collection[str]) -> list[str]:
+        return self.accepted.list_commits([item for item in self.accepted.held if item.name in names])
+
+
+def _identify(item: Consequence) -> Consequence:
+    """Return a consequence without the positions of its causes, which other edits of the data can move."""
+    return item._replace(causes=tuple(cause._replace(pointer="") for cause in item.causes))
+
+
+def is_in_history(store: ObjectStore, commit: str, history: str) -> bool:
+    """Return False for a commit that a checkout lacks, because it is behind."""
+    return bool(commit and history) and store.contains(commit) and is_ancestor(store, commit, history)
+
+
+class NetworkJudge:
+    """Asks the judge about one namespace of a commit. The cache of a `checkout` spares parsing all devices' files.
+
+    A repository may have one name for several clusters. The file nearest to the versions in `near` then counts.
+    """
+
+    def __init__(  # noqa: PLR0913 - each is an input of the judge
+        self,
+        files: NetworkFiles,
+        commit: str,
+        *,
+        namespace: str,
+        default_namespace: str,
+        near: Sequence[ConfigVersion],
+        samples: Mapping[str, DeviceSample],
+        checkout: Path | None,
+    ) -> None:
+        self._files = files
+        self._commit = commit
+        self._namespace = namespace
+        self._samples = samples
+        self._summaries = summarize_commit(files, commit, checkout=checkout)
+        self._versions = _select_versions(self._summaries, namespace, default_namespace, near)
+
+    @cached_property
+    def _cabling(self) -> NetworkCabling:
+        summaries = self._summaries.values()
+        identities = {serial: name for summary in summaries for serial, name in summary.identities.items()}
+        graphs = (summary.graph for summary in summaries if summary.graph)
+        declared = (cable for graph in graphs for cable in list_declared_cables(graph, identities))
+        return build_network_cabling(self._samples, declared)
+
+    def judge_commit(self, statuses: Mapping[str, SwitchStatus], *, root: str) -> NetworkAnswer:
+        """Return all that is held of a real commit. `root` stands in for the commits that its history lacks."""
+        judgement = self._ask(self._commit, self._versions, statuses, history=self._commit, fallback=root)
+        named = {cause.device for item in judgement.held for cause in item.causes}
+        return NetworkAnswer(
+            self._namespace,
+            consequences=judgement.held,
+            versions=[version for version in self._versions if version.device in named],
+            guarded=judgement.guarded,
+            held=judgement.held,
+            consents=judgement.format_consents(lambda _version: self._commit),
+        )
+
+    def judge_draft(
+        self, edits: Sequence[ConfigWrite], statuses: Mapping[str, SwitchStatus], *, history: str, accepted: str
+    ) -> DraftJudgement:
+        """Judge a commit that makes `edits` on top of `history`, of which the controller has `accepted`."""
+        # A device of which nothing is known is taken to have the parent's data.
+        statuses = {edit.new.name: SwitchStatus(history) for edit in edits} | {
+            name: status for name, status in statuses.items() if status.base
+        }
+        draft = self._ask(self._commit, self._versions, statuses, history=history, fallback=history)
+
+        tree = self._files.store.links(self._commit).tree
+        behind = {write.new for write in (*draft.writes, *draft.kept, *edits)}
+        earlier = {new: self._files.find_version(accepted, new, tree=tree) for new in behind}
+        versions = [earlier.get(version) or version for version in self._versions]
+        known = {version.name: statuses[version.name] for version in behind if earlier[version]}
+        return DraftJudgement(
+            namespace=self._namespace,
+            versions=self._versions,
+            devices=frozenset(edit.new.device for edit in edits),
+            draft=draft,
+            accepted=self._ask(accepted, versions, known, history=accepted, fallback=accepted),
+            unenforced=self._list_unenforced(edits),
+            list_edits=self._find_list_edits(edits),
+            history=history,
+        )
+
+    def _ask(
+        self,
+        commit: str,
+        versions: Sequence[ConfigVersion],
+        statuses: Mapping[str, SwitchStatus],
+        *,
+        history: str,
+        fallback: str,
+    ) -> NetworkJudgement:
+        store = self._files.store
+        question = NetworkQuestion(
+            commit=commit,
+            versions=versions,
+            statuses=statuses,
+            choose_base=lambda base: base if is_in_history(store, base, history) else fallback or base,
+            is_signed=lambda version, consent: consent != statuses[version.name].void_consent,
+            read_cabling=lambda: self._cabling,
+            with_risks=True,
+        )
+        return judge_network(self._files, question)
+
+    def _find_list_edits(self, edits: Sequence[ConfigWrite]) -> list[ListEdit]:
+        devices = {edit.new.device for edit in edits if self._files.may_worsen(edit)}
+        versions = (version for version in self._versions if version.device in devices)
+        return find_list_edits(*self._files.read_states(versions, edits))
+
+    def _list_unenforced(self, edits: Sequence[ConfigWrite]) -> list[Consequence]:
+        """Return the consequences of all edits, if one of them is harmful and is not written."""
+        if not any(edit.may_worsen and not edit.is_enforced for edit in map(self._files.compare, edits)):
+            return []
+        before, after = self._files.read_states(self._versions, edits)
+        return find_consequences(before, after, self._cabling)
 
 
 @dataclass(slots=True)
 class _StoredSummaries:
     program: str = ""
     summaries: dict[str, FileSummary] = field(default_factory=dict)
-
-
-def judge_writes(files: NetworkFiles, question: NetworkQuestion, *, checkout: Path | None = None) -> NetworkAnswer:
-    """Return the consequences of some writes. With a `checkout`, its cache spares parsing the other devices' files."""
-    summaries = summarize_commit(files, question.commit, checkout=checkout)
-    versions = select_versions(summaries, question.namespace, question.default_namespace, question.writes)
-    before, after = files.read_states((question.kept.get(item, item) for item in versions), question.writes)
-
-    identities = {serial: name for summary in summaries.values() for serial, name in summary.identities.items()}
-    declared = (
-        cable for item in summaries.values() if item.graph for cable in list_declared_cables(item.graph, identities)
-    )
-    found = find_consequences(before, after, build_network_cabling(question.samples, declared), question.waves)
-
-    named = {cause.device for item in found for cause in item.causes}
-    answer = NetworkAnswer(question.namespace, found, [version for version in versions if version.device in named])
-    return _add_consents(files, question, answer)
-
-
-def _add_consents(files: NetworkFiles, question: NetworkQuestion, answer: NetworkAnswer) -> NetworkAnswer:
-    outages = [item for item in answer.consequences if item.level is Level.OUTAGE]
-    harmful = [write for write in question.writes if files.may_worsen(write)] if outages else []
-    terms = join_terms(
-        (
-            new.device,
-            read_terms(files.read_object(old), files.read_object(new), is_signed=new.name not in question.void),
-        )
-        for old, new in harmful
-    )
-    guarded = select_guarded(outages, terms)
-    held = select_unconsented(outages, terms)
-
-    caused = group_by_culprit(guarded, terms)
-    waiting = group_by_culprit(held, terms)
-    consents = {
-        new: format_consent(caused[new.device], files.read_object(new), parent=question.parent)
-        for _, new in harmful
-        if new.device in waiting
-    }
-    return NetworkAnswer(answer.namespace, answer.consequences, answer.versions, guarded, held, consents)
 
 
 def summarize_commit(files: NetworkFiles, commit: str, *, checkout: Path | None) -> dict[tuple[str, str], FileSummary]:
@@ -144,23 +277,20 @@ def list_versions(
             yield config.namespace or default_namespace, ConfigVersion(path, blob, config.name, config.device)
 
 
-def select_versions(
+def _select_versions(
     summaries: Mapping[tuple[str, str], FileSummary],
     namespace: str,
     default_namespace: str,
-    writes: Sequence[ConfigWrite],
+    known: Sequence[ConfigVersion],
 ) -> list[ConfigVersion]:
-    """Return the configurations of one namespace.
-
-    A repository may have one name for several clusters. The file nearest to those that are written then counts.
-    """
-    near = writes[0].new.path
+    """Return the configurations of one namespace: the `known` ones, and for each other name the file nearest to them."""
+    near = known[0].path
     chosen: dict[str, ConfigVersion] = {}
     for own, version in list_versions(summaries, default_namespace):
         other = chosen.get(version.name)
         if own == namespace and (other is None or _count_shared(version.path, near) > _count_shared(other.path, near)):
             chosen[version.name] = version
-    return list((chosen | {write.new.name: write.new for write in writes}).values())
+    return list((chosen | {version.name: version for version in known}).values())
 
 
 def _count_shared(path: str, other: str) -> int:

@@ -1,16 +1,23 @@
 """Present the consequences of a change: as lines of text, as JSON, and as the links of a picture."""
 
+import posixpath
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from gitops_ctl.devices.config.outages.files import ConfigVersion, NetworkFiles
+from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages, format_revert
+from gitops_ctl.devices.config.plan.order import MutualWrites
+from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Level, sort_consequences
 from gitops_ctl.devices.consequences.text import describe_cause, describe_consequences, describe_effect
 from gitops_ctl.devices.consequences.vlans import format_vlan_set
 from gitops_ctl.devices.model.interfaces import shorten_interface
+from gitops_ctl.documents.nac.export import find_source, format_resolve_command
 from gitops_ctl.git.source.checks.previews import PictureLink
 from gitops_ctl.workflows.changes.network import NetworkAnswer
 from gitops_ctl.workflows.changes.places import PlaceFinder
@@ -23,7 +30,8 @@ class NetworkReport:
     Attributes:
         consequences: the worst first.
         held: the outages for which the controller holds the commit.
-        consents: for each configuration that has to consent, the annotation with which nothing is held.
+        added, inherited: those of them that the commit brings, and those of earlier commits that it waits behind.
+        consents: for each configuration that has to consent, the annotation that releases the added ones.
     """
 
     def __init__(
@@ -33,22 +41,39 @@ class NetworkReport:
         answers: Sequence[NetworkAnswer],
         updates: Sequence[DirectoryUpdate] = (),
     ) -> None:
+        self._files = files
         self._answers = answers
+        self._list_edits = [edit for answer in answers for edit in answer.list_edits]
         self._places = PlaceFinder(files, commit, (item for answer in answers for item in answer.versions), updates)
         self.consequences = sort_consequences(item for answer in answers for item in answer.consequences)
         self.held = [item for answer in answers for item in answer.held]
+        self.added = [item for answer in answers for item in answer.held if item.name not in answer.inherited]
+        self.inherited = [item for answer in answers for item in answer.held if item.name in answer.inherited]
         self.consents: Mapping[ConfigVersion, str] = {
             version: text for answer in answers for version, text in answer.consents.items()
         }
 
-    def describe(self, found: Sequence[Consequence] | None = None) -> list[str]:
-        """Return the lines for the consequences, or for some of them, with equal ones folded."""
-        return describe_consequences(self.consequences if found is None else found, self._places.find)
+    def describe(self) -> list[str]:
+        """Return the lines for the consequences, with equal ones folded, and then those for the access lists."""
+        return [*describe_consequences(self.consequences, self._places.find), *describe_list_edits(self._list_edits)]
+
+    def encode_waits(self) -> list[JsonObject]:
+        """Return the devices that wait for the writes of others."""
+        return [
+            {"namespace": answer.namespace, "device": device, "after": [*wait.first], "obstructed": [*wait.obstructed]}
+            for answer in self._answers
+            for device, wait in sorted(answer.waits.items())
+        ]
+
+    def encode_list_edits(self) -> list[JsonObject]:
+        return list(map(encode_list_edit, self._list_edits))
 
     def describe_consent(self) -> Iterator[str]:
         """Say whether the outages hold the commit. Nothing is said if there is none."""
         guarded = {item.name for answer in self._answers for item in answer.guarded}
-        if self.held:
+        if self.inherited:
+            yield from self._describe_inherited()
+        if self.added:
             yield (
                 "Held: nothing of this change is written until a signed consent names the outage. "
                 f"Once it is committed, `{CONSENT_COMMAND}` writes one."
@@ -60,6 +85,50 @@ class NetworkReport:
                 "Not held: an outage waits for a consent only on an enforced switch with `checks.mode: undo`. "
                 "After `onboard`, `commit --enforce` makes it one."
             )
+
+    def _describe_inherited(self) -> Iterator[str]:
+        """Name the commits that the change waits behind. Their outage is not its author's to accept."""
+        devices = format_list(sort_names(name for answer in self._answers for name in answer.held_devices))
+        commits = [commit for answer in self._answers for commit in answer.inherited_commits]
+        yield f"Held: the write of {devices} waits behind the outage of an earlier change:"
+        for commit in map(self._files.store.commit, commits):
+            subject = commit.message.partition("\n")[0]
+            yield f"  {commit.id[:12]} {subject} ({commit.author.name})"
+        if commits:
+            yield f"To let this change go first, commit it, and then run `{format_revert(commits)} && gitops-ctl commit`."
+
+    def describe_order(self) -> Iterator[str]:
+        """Say which writes wait for others, and for which no order is without an outage."""
+        for answer in self._answers:
+            alike: dict[tuple[tuple[str, ...], tuple[str, ...]], list[str]] = defaultdict(list)
+            for device in sort_names(answer.waits):
+                wait = answer.waits[device]
+                alike[tuple(wait.first), tuple(wait.obstructed)].append(device)
+
+            for devices in alike.values():
+                wait = answer.waits[devices[0]]
+                yield f"Order: {format_list(wait.first)} first, and then {format_list(devices)}, without a consent."
+                yield f"  The other order would cause an {describe_outages([wait.outage])}"
+                if wait.obstructed:
+                    yield f"  But {describe_obstacle(wait, answer.obstacles)}"
+            for mutual in answer.mutual:
+                yield self._describe_mutual(mutual, answer.versions)
+
+    def _describe_mutual(self, mutual: MutualWrites, versions: Sequence[ConfigVersion]) -> str:
+        text = f"{format_list(mutual.devices)} rely on each other, so each order has a short outage."
+        if mutual.cut_off:
+            return (
+                f"Warning: {text} It cuts the controller off from {format_list(mutual.cut_off)}, so a group cannot "
+                "help either. Make the change in steps that keep each switch reachable."
+            )
+
+        members = [version for version in versions if version.device in mutual.devices]
+        root = find_source(members[0].path, self._files.read_object(members[0]))
+        if root is None:
+            return f"{text} To write them together, give them one `checks.group`."
+        command = format_resolve_command(root, posixpath.dirname(members[0].path))
+        names = ",".join(sort_names(version.name for version in members))
+        return f"{text} To write them together, run this before you commit: `{command} --group {names}`"
 
     def to_json(self) -> list[JsonObject]:
         namespaces = {id(item): answer.namespace for answer in self._answers for item in answer.consequences}

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
@@ -14,7 +14,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
 from gitops_ctl.workflows.changes.forecast import (
-    WaveForecast,
+    NetworkWait,
     add_released_writes,
     build_diffs,
     forecast_waves,
@@ -23,10 +23,9 @@ from gitops_ctl.workflows.changes.forecast import (
     list_opt_ins,
     list_replaced,
 )
+from gitops_ctl.workflows.changes.network import DraftJudgement
+from gitops_ctl.workflows.changes.network_report import NetworkReport
 from gitops_ctl.workflows.changes.wave_text import describe_waves
-
-if TYPE_CHECKING:
-    from gitops_ctl.workflows.changes.network_report import NetworkReport
 
 _SHOWN_CONSENTS: Final = 20
 
@@ -44,7 +43,7 @@ class ChangePreview:
     diffs: list[DeviceDiff]
     caveats: list[str]
     schedule: list[str]
-    network: "NetworkReport | None" = None
+    network: NetworkReport | None = None
 
 
 def list_wanted(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, str]:
@@ -65,14 +64,26 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     diffs = build_diffs(store, changed, view, namespace, change.updates)
     diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view)
 
-    waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view)
-    network = change.build(view, diffs, waves.waves if waves else ())
-    if waves and network and network.held:
-        held = {item.device: str(GrantReason.CONSENT_REQUIRED) for item in waves.changes}
-        waves = WaveForecast((), {**held, **waves.blocked}, waves.closed)
+    judged = change.judge(view)
+    waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view, _list_network_waits(judged))
+    network = change.build_report(judged, diffs, waves.waves if waves else ())
 
-    schedule = [*(describe_waves(waves) if waves else ()), *_describe_consents(diffs)]
+    schedule = list(describe_waves(waves)) if waves else []
+    schedule += network.describe_order() if network else ()
+    schedule += _describe_consents(diffs)
     return ChangePreview(diffs, list(_list_caveats(changed, diffs, view)), schedule, network)
+
+
+def _list_network_waits(judged: Sequence[DraftJudgement]) -> dict[NamespacedName, NetworkWait]:
+    waits = {}
+    for draft in judged:
+        for device in draft.held_devices:
+            waits[NamespacedName(draft.namespace, device)] = NetworkWait(GrantReason.CONSENT_REQUIRED)
+        for device, wait in draft.waits.items():
+            first = frozenset(NamespacedName(draft.namespace, name) for name in wait.first)
+            reason = GrantReason.OTHER_WRITE_BLOCKED if wait.is_blocked else ""
+            waits[NamespacedName(draft.namespace, device)] = NetworkWait(reason, first)
+    return waits
 
 
 def list_unsafe_edits(changed: ChangedSpecs) -> Iterator[Diagnostic]:

@@ -4,7 +4,6 @@ import math
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import ConsentType
@@ -13,27 +12,20 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, sort_names, split_numbers
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.core.repository.history import is_ancestor
-from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.verdict import REFUSALS
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.objects import get_base_commit, list_configs
-from gitops_ctl.devices.config.outages.consent import get_consent
-from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, NetworkFiles
+from gitops_ctl.devices.config.objects import list_configs
+from gitops_ctl.devices.config.outages.files import ConfigVersion, NetworkFiles
+from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.changes.cluster_view import fetch_samples
-from gitops_ctl.workflows.changes.network import (
-    NetworkAnswer,
-    NetworkQuestion,
-    judge_writes,
-    list_versions,
-    summarize_commit,
-)
+from gitops_ctl.workflows.changes.network import NetworkJudge, is_in_history, list_versions, summarize_commit
 from gitops_ctl.workflows.changes.network_report import NetworkReport
+from gitops_ctl.workflows.changes.statuses import fetch_statuses
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 
 if TYPE_CHECKING:
@@ -45,7 +37,7 @@ _PLAN_PATIENCE_S: Final = 45.0
 
 @dataclass(frozen=True, slots=True)
 class LiveFleet:
-    """The device configurations that the controller has from one repository, and the samples of their namespaces.
+    """The device configurations that the controller has from one repository, and what the judge needs of their namespaces.
 
     Attributes:
         root: the commit of the trust root.
@@ -53,6 +45,7 @@ class LiveFleet:
 
     configs: Mapping[NamespacedName, JsonObject]
     samples: Mapping[str, Mapping[str, DeviceSample]]
+    statuses: Mapping[str, Mapping[str, SwitchStatus]]
     root: str
 
 
@@ -89,7 +82,8 @@ async def fetch_live_fleet(
     found = await _read_once_planned(client.clock, read) if awaits_plans else await read()
     configs = {NamespacedName.from_object(item): item for item in found}
     samples = {name: await fetch_samples(client, name) for name in sorted({key.namespace for key in configs})}
-    return LiveFleet(configs, samples, root=get_str(followed[0], "spec", "trust", "root", "commit"))
+    statuses = {name: await fetch_statuses(client, name, sources) for name in samples}
+    return LiveFleet(configs, samples, statuses, root=get_str(followed[0], "spec", "trust", "root", "commit"))
 
 
 async def _read_once_planned(clock: Clock, read: Callable[[], Awaitable[list[JsonObject]]]) -> list[JsonObject]:
@@ -130,77 +124,39 @@ class WaitingWork:
     def _require_current(self) -> None:
         for key, config in self._fleet.configs.items():
             grant = LiveConfig(config).grant
-            if grant.reason == GrantReason.CONSENT_REQUIRED and grant.commit and not self._has_commit(grant.commit):
+            is_waiting = grant.reason == GrantReason.CONSENT_REQUIRED
+            if is_waiting and grant.commit and not is_in_history(self._checkout.store, grant.commit, self._head):
                 raise Refused(
                     f"{key.name} waits with the commit {grant.commit[:12]}, which this branch lacks",
                     code=ErrorCode.USAGE,
                     hint="update the branch, as with `git pull`, and run this again",
                 )
 
-    def _has_commit(self, commit: str) -> bool:
-        store = self._checkout.store
-        return store.contains(commit) and is_ancestor(store, commit, self._head)
-
     def judge_outages(self) -> NetworkReport:
-        """Return the consequences of the writes that HEAD asks for. It need not be pushed or merged yet."""
-        by_namespace: dict[str, list[ConfigWrite]] = defaultdict(list)
-        for key, change in self._list_changes():
-            by_namespace[key.namespace].append(change)
+        """Return the outages for which the controller holds HEAD. It need not be pushed or merged yet."""
+        by_namespace: dict[str, list[ConfigVersion]] = defaultdict(list)
+        for key, version in self._versions.items():
+            by_namespace[key.namespace].append(version)
 
         answers = []
-        for namespace, changes in by_namespace.items():
-            due = [change for change in changes if self._is_enforced(change.new)]
-            answer = self._judge(namespace, changes, due)
-
-            # As for the controller, a write must not rely on one that has failed.
-            moving = [change for change in due if not self._is_stalled(namespace, change.new)]
-            if moving != due and not answer.held and (without := self._judge(namespace, changes, moving)).held:
-                answer = without
-            answers.append(answer)
+        for namespace, versions in by_namespace.items():
+            judge = NetworkJudge(
+                self.files,
+                self._head,
+                namespace=namespace,
+                default_namespace=namespace,
+                near=versions,
+                samples=self._fleet.samples[namespace],
+                checkout=self._checkout.path,
+            )
+            answers.append(judge.judge_commit(self._fleet.statuses[namespace], root=self._fleet.root))
         return NetworkReport(self.files, self._head, answers)
-
-    def _judge(self, namespace: str, changes: Sequence[ConfigWrite], writes: Sequence[ConfigWrite]) -> NetworkAnswer:
-        """Return the consequences if only `writes` of the changes reach their devices."""
-        if not any(map(self.files.may_worsen, writes)):
-            return NetworkAnswer(namespace)
-        question = NetworkQuestion(
-            commit=self._head,
-            namespace=namespace,
-            default_namespace=namespace,
-            parent=self._head,
-            writes=writes,
-            samples=self._fleet.samples[namespace],
-            kept={new: old for old, new in set(changes).difference(writes)},
-            void=[new.name for _, new in writes if self._is_consent_void(namespace, new)],
-        )
-        return judge_writes(self.files, question, checkout=self._checkout.path)
-
-    def _list_changes(self) -> Iterator[tuple[NamespacedName, ConfigWrite]]:
-        """Yield each configuration whose device is taken to have another version than that in HEAD."""
-        tree = self._checkout.store.links(self._head).tree
-        has_commit = cache(self._has_commit)
-        for key, new in self._versions.items():
-            config = self._fleet.configs[key]
-            if base := get_base_commit(config):
-                old = self.files.find_version(base if has_commit(base) else self._fleet.root or base, new, tree=tree)
-                if old and old != new and not (self._is_live(config, new) and trim_config(config).state.is_in_sync):
-                    yield key, ConfigWrite(old, new)
 
     def _is_enforced(self, version: ConfigVersion) -> bool:
         return get_str(self.files.read_object(version), "spec", "driftPolicy") == "revert"
 
     def _is_live(self, config: JsonObject, version: ConfigVersion) -> bool:
         return _digest_content(config) == _digest_content(self.files.read_object(version))
-
-    def _is_stalled(self, namespace: str, version: ConfigVersion) -> bool:
-        config = self._fleet.configs[NamespacedName(namespace, version.name)]
-        return trim_config(config).state.is_stalled and self._is_live(config, version)
-
-    def _is_consent_void(self, namespace: str, version: ConfigVersion) -> bool:
-        """Return True if the controller has this consent and still waits, as when another person must give it."""
-        config = self._fleet.configs[NamespacedName(namespace, version.name)]
-        is_waiting = bool(LiveConfig(config).grant.outage_commits)
-        return is_waiting and get_consent(config) == get_consent(self.files.read_object(version))
 
     def list_unplanned(self) -> list[str]:
         """Return the enforced devices whose plan for HEAD is not known, so that it may still need a consent."""

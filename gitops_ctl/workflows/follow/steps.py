@@ -13,7 +13,7 @@ from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.progress import ConfigProgress
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -240,7 +240,8 @@ def build_step(kind: str, namespace: str, name: str, progress: Progress) -> Foll
 def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
     """Turn the progress of one commit on a device into a step."""
     step = build_step(progress.kind, progress.namespace, progress.name, add_next_steps(progress, config))
-    if step.reason == GrantReason.CONSENT_REQUIRED and not step.other_steps:
+    is_outage = bool(get_list(config, "status", "grant", "outageCommits"))
+    if step.reason == GrantReason.CONSENT_REQUIRED and not step.other_steps and not is_outage:
         step = replace(step, next_step="")  # the message has the command, which is the same for all devices
     return replace(step, is_reached=progress.is_reached)
 

@@ -22,7 +22,7 @@ from tests.doubles.apiserver.calls import Call, presented
 from tests.doubles.apiserver.cel import Rules
 from tests.doubles.apiserver.deletion import Deletion
 from tests.doubles.apiserver.listing import listed
-from tests.doubles.apiserver.partial import metadata_list, metadata_of, wants_metadata
+from tests.doubles.apiserver.partial import metadata_list, metadata_of, table_of, wants_metadata, wants_table
 from tests.doubles.apiserver.request import Answer, Request, Target, target_of
 from tests.doubles.apiserver.resources import Catalogue, Resource
 from tests.doubles.apiserver.selectors import selected
@@ -227,8 +227,8 @@ class ApiServer:
             ApiError: 403, 404 in one of its forms, 501.
         """
         target = target_of(request.path)
-        if "as=Table" in request.headers.get("accept", ""):
-            raise not_implemented("tables")
+        if wants_table(request.headers) and (target.name or "watch" in request.query):
+            raise not_implemented("tables of one object or of a watch")
         verb = target.verb(request)
         if request.user and not rbac.allowed(self.store, subject=rbac.subject_of(request), target=target, verb=verb):
             plural = f"{target.plural}/{target.subresource}" if target.subresource else target.plural
@@ -282,6 +282,8 @@ class ApiServer:
         method, namespace = call.request.method, call.target.namespace
         if method == "GET":
             obj = listed(self.store, call.resource, namespace, call.request.query)
+            if wants_table(call.request.headers):
+                return Answer(200, table_of(obj, call.resource.columns))
             return Answer(200, metadata_list(obj) if wants_metadata(call.request.headers) else obj)
         if method == "POST" and (namespace or not call.resource.namespaced):
             return self._answer(call, *self.writes.create(call))

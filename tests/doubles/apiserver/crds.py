@@ -70,6 +70,7 @@ def _resources_of(definition: Mapping[str, Any]) -> tuple[Resource, ...]:
                 list_kind=names.get("listKind", f"{names['kind']}List"),
                 short_names=tuple(names.get("shortNames", ())),
                 categories=tuple(names.get("categories", ())),
+                columns=tuple(version.get("additionalPrinterColumns", ())),
                 served=served,
             )
         )

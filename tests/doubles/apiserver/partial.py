@@ -1,6 +1,7 @@
-"""Metadata-only responses (PartialObjectMetadata)."""
+"""Metadata-only responses (PartialObjectMetadata), and tables."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from tests.doubles.apiserver.answers import Tree
 
@@ -22,3 +23,31 @@ def metadata_list(obj: Tree) -> Tree:
     """A whole list."""
     items = [metadata_of(item) for item in obj["items"]]
     return {"kind": f"{KIND}List", "apiVersion": VERSION, "metadata": obj["metadata"], "items": items}
+
+
+def wants_table(headers: Mapping[str, str]) -> bool:
+    """Whether the client asks for the columns of `kubectl get`."""
+    return "as=Table" in headers.get("accept", "")
+
+
+def table_of(obj: Tree, columns: Sequence[Mapping[str, Any]]) -> Tree:
+    """A whole list, with the printer columns of its CRD. A path with a filter gives an empty cell."""
+
+    def read_cell(item: Any, path: str) -> Any:
+        for key in path.split(".")[1:]:
+            item = item.get(key) if isinstance(item, dict) else None
+        return item
+
+    shown = [{"name": "Name", "jsonPath": ".metadata.name"}, *columns]
+    rows = [
+        {"cells": [read_cell(item, column["jsonPath"]) for column in shown], "object": metadata_of(item)}
+        for item in obj["items"]
+    ]
+    names = [{"name": column["name"]} for column in shown]
+    return {
+        "kind": "Table",
+        "apiVersion": VERSION,
+        "metadata": obj["metadata"],
+        "columnDefinitions": names,
+        "rows": rows,
+    }

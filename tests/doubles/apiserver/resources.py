@@ -29,6 +29,7 @@ class Resource:
     list_kind: str = ""
     short_names: tuple[str, ...] = ()
     categories: tuple[str, ...] = ()
+    columns: tuple[Mapping[str, Any], ...] = ()
     served: frozenset[str] = field(default_factory=frozenset)
 
     @property

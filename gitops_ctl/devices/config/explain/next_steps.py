@@ -77,8 +77,8 @@ class DeviceSteps:
         digest = plan.digest
         if reason == GrantReason.RESTORED:
             return (self._build_diff_step(), self._build_consent_step("write exactly this", "after-restore", digest))
-        if grant.outage_commits:
-            return self._list_for_outage(grant.outage_commits)
+        if grant.outage_commits or reason == GrantReason.OTHER_WRITE_BLOCKED:
+            return self._list_for_outage(grant.outage_commits or ())
         missing = set(plan.consents_needed) - {item.type for item in grant.consents if item.digest == digest}
         if not missing or grant.state not in ("Granted", "Waiting") or plan.blockers:
             return ()  # `consent` would refuse
@@ -124,8 +124,10 @@ class DeviceSteps:
         return build_cluster_step("To check that the network worker is running:", "doctor", namespace="")
 
     def _list_for_outage(self, commits: Sequence[str]) -> tuple[NextStep, ...]:
+        if not commits:  # it needs no consent, only the write of another device
+            return (self._build_step("To see what the other device waits for:", "status"),)
         revert = _build_revert("To take the change back:", commits)
-        if self.commit not in commits:  # whoever made this later commit is not asked to accept the outage
+        if self._live.grant.waits_behind:  # whoever made this later commit is not asked to accept the outage
             return (revert,)
         text = "To accept the outage, sign the consent that this writes:"
         return revert, build_checkout_step(text, "consent", "waiting", "--only", "outage")

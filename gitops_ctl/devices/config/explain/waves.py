@@ -27,12 +27,18 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class PendingChange:
-    """A change that is still to be written. `group` has the members of its `checks.group`."""
+    """A change that is still to be written.
+
+    Attributes:
+        group: the members of its `checks.group`.
+        after: the devices whose write it relies on.
+    """
 
     device: NamespacedName
     is_harmless: bool
     hostname: str = ""
     group: tuple[str, ...] = ()
+    after: frozenset[NamespacedName] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +96,12 @@ class PacedFleet:
             units.setdefault(change.group or change.device, {})[change.device] = change.is_harmless or not self.setting
         pace = Pace(self.sync, self.limit)
         return forecast_waves(
-            [*units.values()], self.build_cabling(changes), pace, successes=successes, doubles=bool(self.setting)
+            [*units.values()],
+            self.build_cabling(changes),
+            pace,
+            successes=successes,
+            doubles=bool(self.setting),
+            after={change.device: change.after for change in changes if change.after},
         )
 
 
@@ -168,10 +179,16 @@ async def fetch_policy_limit(client: "KubeClient", devices: Collection[DeviceSta
     Raises:
         Forbidden, Refused: the user may not read the fleet policy, or it is invalid.
     """
+    policy = await fetch_policy(client)
+    return compute_policy_limit(policy, devices) if policy else 0
+
+
+async def fetch_policy(client: "KubeClient") -> FleetPolicy | None:
+    """Return the fleet policy, or None if no administrator has written one. Raises as `fetch_policy_limit` does."""
     policy = await client.find(CONFIG_MAP.path(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME))
     if policy is None or is_default_policy(policy):
-        return 0
-    return compute_policy_limit(parse_policy(get_str(policy, "data", POLICY_KEY)), devices)
+        return None
+    return parse_policy(get_str(policy, "data", POLICY_KEY))
 
 
 def compute_policy_limit(policy: FleetPolicy, devices: Collection[DeviceState]) -> int:

@@ -45,14 +45,14 @@ def get_consent(config: JsonObject) -> str:
 
 def format_consent(outages: Iterable[Consequence], config: JsonObject, *, parent: str) -> str:
     """Return the annotation by which a configuration consents to outages. `parent` is the commit that it builds on."""
-    return f"{' '.join(_list_names(outages))}; spec {_digest_spec(config)}; after {parent[:12]}"
+    return f"{' '.join(_list_names(outages))}; spec {digest_config(config)}; after {parent[:12]}"
 
 
 def read_terms(old: JsonObject, new: JsonObject, *, is_signed: bool = True) -> WriteTerms:
     """Return the terms of the write that takes a device from the configuration `old` to `new`."""
     text = get_consent(new)
     names, _, rest = text.partition("; spec ")
-    is_valid = is_signed and text not in ("", get_consent(old)) and rest.partition(";")[0] == _digest_spec(new)
+    is_valid = is_signed and text not in ("", get_consent(old)) and rest.partition(";")[0] == digest_config(new)
     return WriteTerms(is_guarded(new), frozenset(names.split() if is_valid else ()))
 
 
@@ -101,5 +101,6 @@ def _list_names(outages: Iterable[Consequence]) -> list[str]:
     return names if len(" ".join(names)) <= _MAX_NAMES_LENGTH else [digest(names)]
 
 
-def _digest_spec(config: JsonObject) -> str:
+def digest_config(config: JsonObject) -> str:
+    """Return the digest of a configuration's spec, as a consent names it."""
     return digest_spec(CONFIG_SPECS[get_str(config, "kind")], config)

@@ -1,7 +1,7 @@
 """Reads the switches of a network from the blobs of a repository. Each blob is summarized once."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, MutableMapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import Final, NamedTuple
 
 from msgspec import Struct, field
@@ -11,7 +11,7 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
-from gitops_ctl.core.repository.tree_entries import FILE, TreeEntry
+from gitops_ctl.core.repository.tree_entries import DIRECTORY, FILE, TreeEntry
 from gitops_ctl.devices.config.declared_cables import read_graph_text, read_identities
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.consequences.switch import Switch, may_worsen
@@ -21,6 +21,9 @@ from gitops_ctl.documents.tree_documents import load_documents, read_if_named
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, DEVICE_CONFIGS
 
 _RESOURCES: Final = (*DEVICE_CONFIGS.values(), DEVICE, CONFIG_MAP)
+_PORTS_KEY: Final = "interfaces"
+_KEYS_WITHOUT_PORTS: Final = frozenset({"vlan", "ntp", "logging", "snmp_server", "banner", "clock"})
+"""Top-level keys of the data whose part in a summary does not depend on the interfaces."""
 
 
 class ConfigVersion(NamedTuple):
@@ -61,15 +64,45 @@ class FileSummary(Struct, frozen=True, omit_defaults=True, gc=False):
     graph: str = ""
 
 
+class SpecEdit(NamedTuple):
+    """How two versions of a configuration differ.
+
+    Attributes:
+        may_worsen: False if the write can make nothing worse, whatever the rest of the network is like.
+        is_enforced, group: of the newer version. `group` is the name of its `checks.group`.
+    """
+
+    changes_spec: bool = False
+    may_worsen: bool = False
+    is_enforced: bool = False
+    group: str = ""
+
+
+class FileCache:
+    """What was learnt from blobs, so that none has to be parsed again: summaries, names and comparisons."""
+
+    def __init__(self) -> None:
+        self.summaries: dict[str, FileSummary] = {}
+        self.names: dict[str, frozenset[tuple[str, str]]] = {}
+        self.edits: dict[ConfigWrite, SpecEdit] = {}
+
+    def keep(self, versions: Set[ConfigVersion]) -> None:
+        """Forget all but what concerns these versions."""
+        blobs = {version.blob for version in versions}
+        self.summaries = {blob: summary for blob, summary in self.summaries.items() if blob in blobs}
+        self.names = {blob: names for blob, names in self.names.items() if blob in blobs}
+        self.edits = {write: edit for write, edit in self.edits.items() if write.new in versions}
+
+
 class NetworkFiles:
     """Reads versions of device configurations from one repository. `summaries` keeps the results by blob."""
 
-    def __init__(
-        self, store: ObjectStore, documents: DocumentCache, summaries: MutableMapping[str, FileSummary] | None = None
-    ) -> None:
+    def __init__(self, store: ObjectStore, documents: DocumentCache, cache: FileCache | None = None) -> None:
         self.store = store
-        self.summaries = {} if summaries is None else summaries
+        self._cache = cache or FileCache()
+        self.summaries = self._cache.summaries
         self._documents = documents
+        self._listings: dict[tuple[str, str], dict[bytes, str]] = {}
 
     def preload(self, files: Iterable[tuple[str, str]]) -> None:
         """Parse, on several cores, those of the files that have no summary yet. Each is a path and a blob."""
@@ -108,6 +141,22 @@ class NetworkFiles:
         document = self.find_document(version)
         return document.tree if document else EMPTY
 
+    def has_version(self, commit: str, version: ConfigVersion) -> bool:
+        """Return True if a commit has the very file of a version. That is quick, even for all switches of a fleet."""
+        directory, _, name = version.path.rpartition("/")
+        if (commit, directory) not in self._listings:
+            self._listings[commit, directory] = self._list_blobs(commit, directory)
+        return self._listings[commit, directory].get(name.encode(errors="surrogatepass")) == version.blob
+
+    def _list_blobs(self, commit: str, directory: str) -> dict[bytes, str]:
+        try:
+            entry = find_entry(self.store, self.store.links(commit).tree, directory)
+        except NotFound:
+            return {}
+        if entry is None or entry.mode != DIRECTORY:
+            return {}
+        return {name: blob.hex() for _, name, blob in self.store.tree(entry.id)}
+
     def find_version(self, commit: str, like: ConfigVersion, *, tree: str) -> ConfigVersion | None:
         """Return the version in `commit` of a configuration that `tree` has as `like`, following a moved file.
 
@@ -137,19 +186,48 @@ class NetworkFiles:
         return None
 
     def _has_config(self, path: str, entry: TreeEntry, like: ConfigVersion) -> bool:
-        configs = self.summarize(path, entry.id).configs if entry.is_file else ()
-        return any((item.name, item.device) == (like.name, like.device) for item in configs)
+        if not entry.is_file:
+            return False
+        if entry.id not in self._cache.names:
+            configs = (item for item in self._load(path, entry.id) if item.id.kind in DEVICE_CONFIGS)
+            self._cache.names[entry.id] = frozenset((item.id.name, _get_device(item)) for item in configs)
+        return (like.name, like.device) in self._cache.names[entry.id]
 
     def _load(self, path: str, blob: str) -> list[Document]:
         return list(load_documents(self.store, path, _to_entry(blob), _RESOURCES, self._documents))
 
     def may_worsen(self, write: ConfigWrite) -> bool:
         """Return False if a write can make nothing worse, whatever the rest of the network is like."""
+        return self.compare(write).may_worsen
+
+    def compare(self, write: ConfigWrite) -> SpecEdit:
         if write.old.blob == write.new.blob:
-            return False
-        old = self.read_switch([write.old])
-        new = self.read_switch([write.new])
-        return old is not None and new is not None and may_worsen(old, new)
+            return SpecEdit()
+        if write not in self._cache.edits:
+            self._cache.edits[write] = self._compare_objects(write)
+        return self._cache.edits[write]
+
+    def _compare_objects(self, write: ConfigWrite) -> SpecEdit:
+        old, new = map(self.read_object, write)
+        if old.get("spec") == new.get("spec"):
+            return SpecEdit()
+
+        # Ports are most of a switch. They are read only if the edit can concern them.
+        old_data, new_data = (get_inline(view_config(obj)) for obj in (old, new))
+        changed = {key for key in {*old_data, *new_data} if old_data.get(key) != new_data.get(key)}
+        if changed <= _KEYS_WITHOUT_PORTS:
+            before = _read_switch(old, {key: value for key, value in old_data.items() if key != _PORTS_KEY})
+            after = _read_switch(new, {key: value for key, value in new_data.items() if key != _PORTS_KEY})
+        else:
+            before = self.read_switch([write.old])
+            after = self.read_switch([write.new])
+
+        return SpecEdit(
+            changes_spec=True,
+            may_worsen=before is not None and after is not None and may_worsen(before, after),
+            is_enforced=get_str(new, "spec", "driftPolicy") == "revert",
+            group=get_str(new, "spec", "checks", "group", "name"),
+        )
 
     def read_states(
         self, versions: Iterable[ConfigVersion], writes: Iterable[ConfigWrite]
@@ -177,9 +255,11 @@ def _to_entry(blob: str) -> TreeEntry:
 
 def _summarize_config(document: Document) -> ConfigSummary:
     switch = _read_switch(document.tree, get_inline(view_config(document.tree)))
-    return ConfigSummary(
-        document.id.namespace, document.id.name, get_str(document.tree, "spec", "deviceRef", "name"), switch
-    )
+    return ConfigSummary(document.id.namespace, document.id.name, _get_device(document), switch)
+
+
+def _get_device(config: Document) -> str:
+    return get_str(config.tree, "spec", "deviceRef", "name")
 
 
 def _read_switch(obj: JsonObject, configuration: JsonObject) -> Switch | None:

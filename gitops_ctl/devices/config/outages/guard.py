@@ -1,27 +1,30 @@
-"""Finds for the manager the configurations whose write would cause an outage that no signed consent names."""
+"""Asks the judge for the manager: which writes wait for a consent to an outage, and which for other writes."""
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, field, replace
-from functools import cache
+from dataclasses import dataclass, field
 from typing import NamedTuple, TypeAlias
 
 import structlog
+from msgspec import structs
 
-from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
-from gitops_ctl.devices.config.model import OUTAGE, ConfigState, DeclaredConfig, DeviceState, OutageHold
-from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, group_by_culprit, join_terms, read_terms
-from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, FileSummary, NetworkFiles
-from gitops_ctl.devices.config.plan.outages import DueWrites, plan_holds
-from gitops_ctl.devices.consequences.cabling import DeviceSample, build_network_cabling
-from gitops_ctl.devices.consequences.model import Consequence
-from gitops_ctl.devices.consequences.text import describe_consequences, fold_consequences
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import OUTAGE, ConfigState, DeclaredConfig, OutageHold, WriteWindow
+from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, get_consent
+from gitops_ctl.devices.config.outages.files import ConfigVersion, FileCache, NetworkFiles
+from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
+from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
+from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages
+from gitops_ctl.devices.config.plan.order import WriteWait
+from gitops_ctl.devices.config.plan.state import FleetState
+from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling
+from gitops_ctl.devices.model.policy.evaluate import get_protection
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
@@ -30,53 +33,52 @@ OpenStore: TypeAlias = Callable[[AcceptedRevision], AbstractContextManager[Objec
 log = structlog.get_logger(__name__)
 
 
-class _DueConfig(NamedTuple):
-    """An enforced configuration whose device has the spec of the commit `base`, and not yet the one in Git."""
+class _BehindConfig(NamedTuple):
+    """A configuration whose device may not have the spec in Git. `commit` introduced that spec."""
 
     version: ConfigVersion
-    base: str
-    is_stalled: bool
-    is_consent_signed: bool
-    void_consent: str
-
-
-class _Edit(NamedTuple):
-    """One commit's own change of a spec."""
-
+    status: SwitchStatus
     commit: str
-    may_worsen: bool
+    is_enforced: bool
+    is_consent_signed: bool
+    void_reason: str
 
 
 @dataclass(frozen=True, slots=True)
-class _Question:
-    """All that decides about the configurations of one GitSource in one namespace.
-
-    Attributes:
-        compared: those that are not enforced and that their devices do not match, each with its base commit.
-    """
+class _Inputs:
+    """All that decides about the configurations of one GitSource in one namespace."""
 
     versions: frozenset[ConfigVersion]
-    compared: frozenset[tuple[ConfigVersion, str]]
-    due: frozenset[_DueConfig]
+    behind: frozenset[_BehindConfig]
     samples: Mapping[str, DeviceSample]
     graph: str
 
-    def is_part_of(self, earlier: "_Question") -> bool:
-        """Return True if only some of the writes of an earlier question are left."""
-        return self.due <= earlier.due and replace(self, due=earlier.due) == earlier
+    def is_rest_of(self, earlier: "_Inputs") -> bool:
+        """Return True if all that differs from earlier inputs is that some of their writes are done."""
+        is_same_network = (self.versions, self.samples, self.graph) == (
+            earlier.versions,
+            earlier.samples,
+            earlier.graph,
+        )
+        done = earlier.behind - self.behind
+        return is_same_network and self.behind <= earlier.behind and all(item.is_enforced for item in done)
+
+    def build_cabling(self) -> NetworkCabling:
+        identities = {sample.aliases.serial: name for name, sample in self.samples.items()}
+        return build_network_cabling(self.samples, list_declared_cables(self.graph, identities))
 
 
 @dataclass(slots=True)
 class _Memory:
-    """The last question about one network with its answer, and the summaries of its files."""
+    """The last inputs of one network with their answer by the name of the configuration, and what was read for it."""
 
-    question: _Question | None = None
+    inputs: _Inputs | None = None
     holds: Mapping[str, OutageHold] = field(default_factory=dict)
-    summaries: dict[str, FileSummary] = field(default_factory=dict)
+    cache: FileCache = field(default_factory=FileCache)
 
 
 class OutageGuard:
-    """Judges the writes that are due before any of them is granted.
+    """Has the writes that are due judged before any of them is granted.
 
     It reads what Git declares, and not the live specs. So it knows all of a commit while the Sync still applies it.
     """
@@ -87,13 +89,7 @@ class OutageGuard:
         self._documents = documents
         self._memories: dict[tuple[NamespacedName, str], _Memory] = {}
 
-    async def read_holds(
-        self,
-        configs: Sequence[ConfigState],
-        declarations: Mapping[NamespacedName, DeclaredConfig],
-        devices: Mapping[NamespacedName, DeviceState],
-        graph: str,
-    ) -> dict[NamespacedName, OutageHold]:
+    async def read_holds(self, fleet: FleetState, graph: str) -> dict[NamespacedName, OutageHold]:
         """Return the configurations that wait. `graph` has the links that the fleet policy declares.
 
         Raises:
@@ -101,65 +97,61 @@ class OutageGuard:
         """
         # Devices are judged together if one GitSource declares them in one namespace.
         networks: dict[tuple[NamespacedName, str], list[tuple[ConfigState, DeclaredConfig]]] = defaultdict(list)
-        for config in configs:
-            if (declared := declarations.get(config.key)) and declared.source and declared.blob:
+        for config in fleet.configs:
+            if (declared := fleet.declarations.get(config.key)) and declared.source and declared.blob:
                 networks[declared.source, config.key.namespace].append((config, declared))
         self._memories = {key: self._memories.get(key) or _Memory() for key in networks}
 
         holds: dict[NamespacedName, OutageHold] = {}
         for (source, namespace), members in networks.items():
-            # Only an enforced configuration is written, so only that can cause an outage, or be held.
-            behind = [member for member in members if _lacks_spec(*member)]
-            due = [(config, declared) for config, declared in behind if declared.drift_policy == "revert"]
-
-            # With `checks.outages: report` on all that are due, nothing is to be held.
+            # Nothing is held unless a guarded device lacks its spec. That spares an idle fleet all further work.
+            behind = [member for member in members if _may_lack_spec(*member)]
             revision = self._revisions.get(source)
-            if revision is None or not any(declared.holds_outages for _, declared in due):
+            if revision is None or not any(declared.holds_outages for _, declared in behind):
                 continue
 
-            question = _Question(
+            inputs = _Inputs(
                 versions=frozenset(_get_version(*member) for member in members),
-                # A device that is only compared keeps its earlier spec. No write may rely on what Git says of it.
-                compared=frozenset(
-                    (_get_version(config, declared), config.base_commit)
-                    for config, declared in behind
-                    if declared.drift_policy != "revert"
-                ),
-                due=frozenset(_describe_due(*member) for member in due),
-                samples={key.name: item.sample for key, item in devices.items() if key.namespace == namespace},
+                behind=frozenset(_describe_behind(fleet, *member) for member in behind),
+                samples={key.name: item.sample for key, item in fleet.devices.items() if key.namespace == namespace},
                 graph=graph,
             )
-            held = await self._answer(self._memories[source, namespace], question, revision)
-            holds |= {config.key: held[declared.device] for config, declared in due if declared.device in held}
+            held = await self._answer(self._memories[source, namespace], inputs, revision)
+            holds |= {NamespacedName(namespace, name): hold for name, hold in held.items()}
         return holds
 
-    async def _answer(
-        self, memory: _Memory, question: _Question, revision: AcceptedRevision
-    ) -> Mapping[str, OutageHold]:
-        """Return the held devices. Writes that were found free stay so while they are carried out."""
-        earlier = memory.question
-        if question != earlier and (earlier is None or memory.holds or not question.is_part_of(earlier)):
-            memory.holds = await asyncio.to_thread(self._judge, memory, question, revision)
-            memory.question = question
+    async def _answer(self, memory: _Memory, inputs: _Inputs, revision: AcceptedRevision) -> Mapping[str, OutageHold]:
+        """Return the held configurations. Writes that were all found free stay so while they are carried out."""
+        earlier = memory.inputs
+        if inputs != earlier and (earlier is None or memory.holds or not inputs.is_rest_of(earlier)):
+            memory.holds = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
+            memory.inputs = inputs
         return memory.holds
 
-    def _judge(self, memory: _Memory, question: _Question, revision: AcceptedRevision) -> dict[str, OutageHold]:
+    def _judge(self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision) -> dict[str, OutageHold]:
+        behind = {item.version: item for item in inputs.behind}
         with self._open_store(revision) as store:
-            files = NetworkFiles(store, self._documents, memory.summaries)
-            writes = dict(_list_writes(files, question, revision))
-            harmful = {due: write for due, write in writes.items() if files.may_worsen(write)}
-            void = next((due.void_consent for due in sorted(harmful) if due.void_consent), "")
-            holds = (
-                _describe_holds(_build_due_writes(files, question, revision, writes, harmful), void) if harmful else {}
+            files = NetworkFiles(store, self._documents, cache)
+            question = NetworkQuestion(
+                commit=revision.commit,
+                versions=sorted(inputs.versions),
+                statuses={item.version.name: item.status for item in inputs.behind},
+                is_signed=lambda version, _consent: behind[version].is_consent_signed,
+                # The clone ends at the trust root, which can be moved.
+                choose_base=lambda base: base if store.contains(base) else revision.provenance.root or base,
+                read_cabling=inputs.build_cabling,
             )
+            judgement = judge_network(files, question)
+            holds = dict(_list_holds(judgement, question, behind))
 
-        used = {version.blob for version in question.versions} | {write.old.blob for write in writes.values()}
-        memory.summaries = {blob: summary for blob, summary in memory.summaries.items() if blob in used}
+        for version in judgement.unjudged:
+            log.warning("write not judged for outages: its earlier spec is not in Git", file=version.path)
+        cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
         return holds
 
 
-def _lacks_spec(config: ConfigState, declared: DeclaredConfig) -> bool:
-    """Return True if Git declares a spec that the device has not had. A device that needs a repair has had it."""
+def _may_lack_spec(config: ConfigState, declared: DeclaredConfig) -> bool:
+    """Return False if the device has had the spec in Git, as one that only needs a repair has."""
     has_spec = not declared.is_outdated and (config.is_settled or config.is_in_sync)
     return not has_spec and bool(config.base_commit)
 
@@ -168,109 +160,63 @@ def _get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion
     return ConfigVersion(declared.file, declared.blob, config.key.name, declared.device)
 
 
-def _describe_due(config: ConfigState, declared: DeclaredConfig) -> _DueConfig:
-    return _DueConfig(
+def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredConfig) -> _BehindConfig:
+    is_protected = fleet.policy is not None and bool(get_protection(fleet.policy, fleet.get_device(config).labels))
+    status = add_window(read_status(config), fleet.windows.get(config.key, WriteWindow()))
+    return _BehindConfig(
         version=_get_version(config, declared),
-        base=config.base_commit,
-        is_stalled=config.is_stalled and not declared.is_outdated,
+        status=structs.replace(status, is_protected=is_protected),
+        commit=declared.commit or "",
+        is_enforced=declared.drift_policy == "revert",
         is_consent_signed=declared.has_outage_consent,
-        void_consent=declared.void_consents.get(OUTAGE, ""),
+        void_reason=declared.void_consents.get(OUTAGE, ""),
     )
 
 
-def _choose_base(files: NetworkFiles, base: str, revision: AcceptedRevision) -> str:
-    """Return the commit whose spec a device is taken to have. The clone ends at the trust root, which can be moved."""
-    return base if files.store.contains(base) else revision.provenance.root or base
+def _list_holds(
+    judgement: NetworkJudgement, question: NetworkQuestion, behind: Mapping[ConfigVersion, _BehindConfig]
+) -> Iterator[tuple[str, OutageHold]]:
+    """Yield each configuration that waits, by its name."""
+    due: dict[str, list[ConfigVersion]] = defaultdict(list)
+    for _, new in judgement.writes:
+        due[new.device].append(new)
+
+    def choose_parent(version: ConfigVersion) -> str:
+        # The commit of the spec keeps the text the same over other commits. But a void consent needs another text.
+        is_given = behind[version].commit[:12] in get_consent(judgement.files.read_object(version))
+        return question.commit if is_given else behind[version].commit
+
+    consents = judgement.format_consents(choose_parent)
+    void_reason = next((behind[new].void_reason for _, new in judgement.harmful if behind[new].void_reason), "")
+    for hold in judgement.holds:
+        commits = tuple(judgement.list_commits(hold.outages))
+        outage = describe_outages(hold.outages)
+        for version in (version for device in hold.devices for version in due[device]):
+            is_later = judgement.is_behind(version.device, commits)
+            message = _describe_later(outage, commits) if is_later else _describe_hold(outage, void_reason)
+            yield version.name, OutageHold(message, commits, consents.get(version, ""), is_behind=is_later)
+
+    for device, wait in judgement.order.waits.items():
+        reason = GrantReason.OTHER_WRITE_BLOCKED if wait.is_blocked else GrantReason.OTHER_WRITE_FIRST
+        for version in due[device]:
+            yield version.name, OutageHold(_describe_wait(wait, judgement.obstacles), reason=reason)
 
 
-def _find_base_version(
-    files: NetworkFiles, version: ConfigVersion, base: str, revision: AcceptedRevision
-) -> ConfigVersion | None:
-    tree = files.store.links(revision.commit).tree
-    return files.find_version(_choose_base(files, base, revision), version, tree=tree)
-
-
-def _list_writes(
-    files: NetworkFiles, question: _Question, revision: AcceptedRevision
-) -> Iterator[tuple[_DueConfig, ConfigWrite]]:
-    for due in question.due:
-        if old := _find_base_version(files, due.version, due.base, revision):
-            yield due, ConfigWrite(old, due.version)
-        else:
-            log.warning(
-                "write not judged for outages: its earlier spec is not in Git", file=due.version.path, commit=due.base
-            )
-
-
-def _build_due_writes(
-    files: NetworkFiles,
-    question: _Question,
-    revision: AcceptedRevision,
-    writes: Mapping[_DueConfig, ConfigWrite],
-    harmful: Mapping[_DueConfig, ConfigWrite],
-) -> DueWrites:
-    by_device: dict[str, list[_DueConfig]] = defaultdict(list)
-    for due in writes:
-        by_device[due.version.device].append(due)
-
-    @cache
-    def list_edits(device: str) -> list[_Edit]:
-        return [edit for due in by_device[device] for edit in _list_edits(files, due, revision)]
-
-    kept = {version: _find_base_version(files, version, base, revision) for version, base in question.compared}
-    versions = [kept.get(version) or version for version in sorted(question.versions)]
-    before, after = files.read_states(versions, writes.values())
-    terms = join_terms(
-        (new.device, read_terms(files.read_object(old), files.read_object(new), is_signed=due.is_consent_signed))
-        for due, (old, new) in harmful.items()
-    )
-    identities = {sample.aliases.serial: name for name, sample in question.samples.items()}
-    return DueWrites(
-        before=before,
-        after=after,
-        stalled={due.version.device for due in writes if due.is_stalled},
-        terms=terms,
-        cabling=build_network_cabling(question.samples, list_declared_cables(question.graph, identities)),
-        list_commits=lambda device: [edit.commit for edit in list_edits(device)],
-        list_harmful_commits=lambda device: [edit.commit for edit in list_edits(device) if edit.may_worsen],
-    )
-
-
-def _list_edits(files: NetworkFiles, due: _DueConfig, revision: AcceptedRevision) -> Iterator[_Edit]:
-    """Yield the commits that changed the spec of a configuration since its device had it."""
-    base = _choose_base(files, due.base, revision)
-    commits = list_file_commits(files.store, due.version.path, old=base, new=revision.commit)
-    if not commits:  # without the history of a moved file, the whole revision counts as one commit
-        yield _Edit(revision.commit, may_worsen=True)
-
-    for commit in commits:
-        links = files.store.links(commit)
-        new = files.find_version(commit, due.version, tree=links.tree)
-        old = files.find_version(links.parents[0], due.version, tree=links.tree)
-        if old is None or new is None:
-            yield _Edit(commit, may_worsen=True)
-        elif files.read_object(old).get("spec") != files.read_object(new).get("spec"):
-            yield _Edit(commit, files.may_worsen(ConfigWrite(old, new)))
-
-
-def _describe_holds(due: DueWrites, void_consent: str) -> dict[str, OutageHold]:
-    holds = plan_holds(due)
-    described = {}
-    for key, outages in {id(outages): outages for outages in holds.values()}.items():  # a commit's devices share one
-        culprits = group_by_culprit(outages, due.terms)
-        commits = dict.fromkeys(commit for device in culprits for commit in due.list_harmful_commits(device))
-        described[key] = OutageHold(_describe_hold(outages, void_consent), tuple(commits))
-    return {device: described[id(outages)] for device, outages in holds.items()}
-
-
-def _describe_hold(outages: Sequence[Consequence], void_consent: str) -> str:
-    """Return the message of a grant: the first outage with its cause, and the ways on."""
-    first, *others = fold_consequences(outages)
-    headline, *causes = describe_consequences(first, lambda _cause: "")
-    text = ", ".join(line.strip() for line in (headline, *causes[:1]))
-    more = f" (and {pluralize(len(others), 'more outage')})" if others else ""
-    void = f" (the consent in Git does not count: {void_consent})" if void_consent else ""
+def _describe_hold(outage: str, void_reason: str) -> str:
+    void = f" (the consent in Git does not count: {void_reason})" if void_reason else ""
     return (
-        f"the change would cause an {text}{more}; commit a fix or a revert, "
+        f"the change would cause an {outage}; commit a fix or a revert, "
         f"or run `{CONSENT_COMMAND}` and sign the change{void}"
     )
+
+
+def _describe_later(outage: str, commits: tuple[str, ...]) -> str:
+    """Return the message for a change that only waits behind others. Their outage is not its author's to accept."""
+    names = format_list([commit[:12] for commit in commits])
+    return f"the change waits behind the commit {names}, which would cause an {outage}; revert that, or ask its author"
+
+
+def _describe_wait(wait: WriteWait, obstacles: Mapping[str, str]) -> str:
+    text = f"waiting for the write of {format_list(wait.first)}, and then goes on by itself"
+    obstacle = f"; {describe_obstacle(wait, obstacles)}" if wait.obstructed else ""
+    return f"{text}{obstacle}. Now it would cause an {describe_outages([wait.outage])}"

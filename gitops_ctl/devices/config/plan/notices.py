@@ -26,7 +26,13 @@ BATCH: Final = 64
 _FAST_STEPS: Final = 24
 """With this many new specs and other grants in one period, the notices wait for another."""
 _WAITS: Final = frozenset(
-    {GrantReason.PLAN_PENDING, GrantReason.CANARY_PENDING, GrantReason.BUDGET_EXHAUSTED, GrantReason.SUPERSEDED}
+    {
+        GrantReason.PLAN_PENDING,
+        GrantReason.CANARY_PENDING,
+        GrantReason.BUDGET_EXHAUSTED,
+        GrantReason.SUPERSEDED,
+        GrantReason.OTHER_WRITE_FIRST,
+    }
 )
 _NO_GRANT: Final = Grant(generation=0, state="Waiting")
 

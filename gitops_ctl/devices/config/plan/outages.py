@@ -4,10 +4,12 @@ The writes are judged together, from what each device has to what Git declares. 
 one nor carries it along, and a commit that repairs it releases it.
 """
 
-from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
 
-from gitops_ctl.devices.config.outages.consent import WriteTerms, list_culprits, select_unconsented
+from gitops_ctl.devices.config.outages.consent import WriteTerms, group_by_culprit, select_unconsented
 from gitops_ctl.devices.consequences.analysis import find_outages
 from gitops_ctl.devices.consequences.cabling import NetworkCabling
 from gitops_ctl.devices.consequences.model import Consequence
@@ -21,63 +23,98 @@ class DueWrites:
     Attributes:
         before: all switches as they are.
         after: those that are to be written.
-        stalled: those of them whose write has failed, or cannot happen for now.
+        compared: what Git declares for those that are only compared, and lack it.
+        stalled: those of them whose write has failed or is halted.
+        obstructed: those of them that cannot be written for now, as in a pause.
+        closed: those of the obstructed ones that only wait for their window.
+        protected: those of them that the fleet policy wants written last.
+        groups: for each member of a `checks.group`, the name of that group.
         terms: of those whose write may make something worse.
         list_commits: returns the commits that a device lacks.
         list_harmful_commits: returns those of them that may make something worse.
+        known_outages: the results of `find_outages` so far, by the written devices.
     """
 
     before: Mapping[str, Switch]
     after: Mapping[str, Switch]
+    compared: Mapping[str, Switch] = field(default_factory=dict)
     stalled: Collection[str] = ()
+    obstructed: Collection[str] = ()
+    closed: Collection[str] = ()
+    protected: Collection[str] = ()
+    groups: Mapping[str, str] = field(default_factory=dict)
     terms: Mapping[str, WriteTerms]
     cabling: NetworkCabling
     list_commits: Callable[[str], Collection[str]]
     list_harmful_commits: Callable[[str], Collection[str]]
+    known_outages: dict[frozenset[str], list[Consequence]] = field(default_factory=dict)
+
+    @property
+    def declared(self) -> dict[str, Switch]:
+        """The switches that differ from Git, as Git has them."""
+        return {**self.compared, **self.after}
+
+    def find_outages(self, written: Iterable[str]) -> list[Consequence]:
+        """Return the outages if only these devices are written."""
+        devices = frozenset(written)
+        if devices not in self.known_outages:
+            after = {device: switch for device, switch in self.after.items() if device in devices}
+            self.known_outages[devices] = find_outages(self.before, after, self.cabling, self.declared)
+        return self.known_outages[devices]
+
+    def find_unconsented(self, written: Collection[str]) -> list[Consequence]:
+        """Return those of the outages that need a consent, and have none."""
+        terms = {device: own for device, own in self.terms.items() if device in written}
+        if not any(own.is_guarded for own in terms.values()):
+            return []
+        return select_unconsented(self.find_outages(written), terms)
 
 
-def plan_holds(due: DueWrites) -> dict[str, Sequence[Consequence]]:
-    """Return the devices that must not be written, each with the outages that it waits for.
+class CommitHold(NamedTuple):
+    """Some outages that lack a consent, and the devices that wait for it."""
+
+    outages: Sequence[Consequence]
+    devices: Sequence[str]
+
+
+def plan_holds(due: DueWrites) -> list[CommitHold]:
+    """Return the devices that must not be written, with the outages that they wait for.
 
     A commit is held on all its devices, because half of a change can do harm of its own.
     """
-    outages = _find_unconsented(due, held=())
+    outages = due.find_unconsented(due.after.keys())
     holds = _hold_commits(due, outages)
 
     # A write may rely on a device that is held or stalled, as when it uses a VLAN that the trunk there was to get.
-    while (unwritten := {*holds, *due.stalled}) and (further := _find_unconsented(due, held=unwritten)):
+    unwritten = {*due.stalled, *(device for hold in holds for device in hold.devices)}
+    while unwritten and (further := due.find_unconsented(due.after.keys() - unwritten)):
         outages = outages or further
-        holds |= dict.fromkeys(_hold_commits(due, further, held=unwritten).keys() - unwritten, outages)
+        relying = {device for hold in _hold_commits(due, further, held=unwritten) for device in hold.devices}
+        holds.append(CommitHold(outages, sorted(relying - unwritten)))
+        unwritten |= relying
     return holds
 
 
-def _find_unconsented(due: DueWrites, *, held: Collection[str]) -> list[Consequence]:
-    terms = {device: own for device, own in due.terms.items() if device not in held}
-    after = {device: switch for device, switch in due.after.items() if device not in held}
-    return select_unconsented(find_outages(due.before, after, due.cabling), terms) if terms else []
-
-
-def _hold_commits(
-    due: DueWrites, outages: Sequence[Consequence], held: Collection[str] = ()
-) -> dict[str, Sequence[Consequence]]:
+def _hold_commits(due: DueWrites, outages: Sequence[Consequence], held: Collection[str] = ()) -> list[CommitHold]:
     """Return the devices that cause these outages, and those that lack one of the commits behind them."""
-    written = due.terms.keys() - set(held)
-    caused: dict[str, dict[Consequence, None]] = {}
-    for outage in outages:
-        for device in list_culprits(outage, written):
-            caused.setdefault(device, {})[outage] = None
+    caused = group_by_culprit(outages, due.terms.keys() - set(held))
+    if not caused:
+        return []
 
-    by_commit: dict[str, dict[Consequence, None]] = {}
+    by_commit: dict[str, set[Consequence]] = defaultdict(set)
     for device, own in caused.items():
         for commit in due.list_harmful_commits(device):
-            by_commit.setdefault(commit, {}).update(own)
+            by_commit[commit].update(own)
 
-    # The devices of one commit share one list.
-    lists: dict[frozenset[str], list[Consequence]] = {}
-    holds: dict[str, Sequence[Consequence]] = {device: list(own) for device, own in caused.items()}
-    for device in due.after if by_commit else ():
+    holds = []
+    lacking: dict[frozenset[str], list[str]] = defaultdict(list)
+    for device in due.after:
         if commits := frozenset(by_commit.keys() & due.list_commits(device)):
-            if commits not in lists:
-                lists[commits] = [item for item in outages if any(item in by_commit[commit] for commit in commits)]
-            holds[device] = lists[commits]
+            lacking[commits].append(device)
+        elif device in caused:  # no commit of its own is harmful, only all of them together
+            holds.append(CommitHold(caused[device], [device]))
+
+    for commits, devices in lacking.items():
+        behind = set().union(*(by_commit[commit] for commit in commits))
+        holds.append(CommitHold([item for item in outages if item in behind], devices))
     return holds

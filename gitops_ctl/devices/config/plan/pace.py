@@ -5,7 +5,7 @@ limit. No wave waits for the slowest device of the one before: a free slot is gi
 """
 
 from collections import defaultdict, deque
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence, Set
 from functools import cached_property
 from typing import Final
 
@@ -81,7 +81,13 @@ class Pacer:
 
 
 def forecast_waves(
-    changes: Sequence[Mapping[NamespacedName, bool]], cabling: Cabling, pace: Pace, *, successes: int, doubles: bool
+    changes: Sequence[Mapping[NamespacedName, bool]],
+    cabling: Cabling,
+    pace: Pace,
+    *,
+    successes: int,
+    doubles: bool,
+    after: Mapping[NamespacedName, Set[NamespacedName]] | None = None,
 ) -> list[list[NamespacedName]]:
     """Predict the waves in which a commit is written, if each device takes equally long. Return their devices.
 
@@ -91,12 +97,14 @@ def forecast_waves(
         pace: the most devices of the Sync that may be written at once.
         successes: the number of devices that have the commit already.
         doubles: False if the wave after the canary is a full one.
+        after: by device, those that are written before it.
     """
     waiting = deque(sorted(changes, key=lambda members: rank_by_cabling(cabling, min(members))))
     waves: list[list[NamespacedName]] = []
     has_one_site = len({cabling.get_site(device) for members in changes for device in members}) == 1
 
     while waiting:
+        blocked = _list_blocked(waiting, after or {})
         pacer = Pacer(lambda: cabling)
         later = []
         widened = pace.narrow(successes) if doubles or not successes else pace
@@ -104,7 +112,9 @@ def forecast_waves(
         wave: list[NamespacedName] = []
         while waiting and len(wave) < widened.limit:
             members = waiting.popleft()
-            if pacer.has_room(members, widened):
+            if not blocked.isdisjoint(members):
+                later.append(members)
+            elif pacer.has_room(members, widened):
                 wave += members
                 for device, is_harmless in members.items():
                     pacer.occupy(device, pace, is_harmless=is_harmless)
@@ -117,6 +127,17 @@ def forecast_waves(
         waves.append(wave)
         successes += len(wave)
     return waves
+
+
+def _list_blocked(
+    waiting: Collection[Mapping[NamespacedName, bool]], after: Mapping[NamespacedName, Set[NamespacedName]]
+) -> set[NamespacedName]:
+    """Return the devices that rely on one which is still waiting. Some change always stays free."""
+    if not after:
+        return set()
+    unwritten = {device for members in waiting for device in members}
+    blocked = {device for device, first in after.items() if not first.isdisjoint(unwritten)}
+    return blocked if any(map(blocked.isdisjoint, waiting)) else set()
 
 
 def rank_by_cabling(cabling: Cabling, device: NamespacedName) -> tuple[bool, int, bool, NamespacedName]:

@@ -199,9 +199,9 @@ class GrantRules:
         return None
 
     def _check_outage(self, config: ConfigState) -> GrantDecision | None:
-        """Return the decision to wait if the commit would cause an outage that no signed consent names, or None."""
+        """Return the decision to wait if the write would cause an outage now, or None."""
         hold = self._fleet.outages.get(config.key)
-        return GrantDecision("Waiting", GrantReason.CONSENT_REQUIRED, hold.message) if hold else None
+        return GrantDecision("Waiting", hold.reason, hold.message) if hold else None
 
     def _decide_by_slot(self, config: ConfigState) -> GrantDecision | None:
         """Let a configuration keep its write slot, or make it wait if the worker has not started the write in time.

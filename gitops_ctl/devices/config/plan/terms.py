@@ -64,6 +64,7 @@ class GrantBuilder:
             allow_unconfirmed_writes=self._fleet.get_device(config).allows_unconfirmed_writes,
             sibling_keys=self._claims.list_sibling_keys(config) or None,
             outage_commits=hold.commits[:MAX_EARLIER_COMMITS] if hold else None,
+            waits_behind=(hold.is_behind or None) if hold else None,
             due_consents=list_due_consents(self._fleet, config, decision, halt) or None,
             wait_reason=wait_reason or None,
             needs_slot=needs_slot or None,

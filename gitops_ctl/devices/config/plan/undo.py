@@ -34,6 +34,7 @@ _OPEN_REASONS: Final = frozenset(
         GrantReason.CANARY_PENDING,
         GrantReason.ADMITTED,
         GrantReason.BUDGET_EXHAUSTED,
+        GrantReason.OTHER_WRITE_FIRST,
         GrantReason.RETRY,
         GrantReason.UNDO,
         GrantReason.UNDO_PENDING,

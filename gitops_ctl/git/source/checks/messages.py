@@ -48,11 +48,12 @@ WORST_FIRST: Final = ("error", "failure", "pending", "success")
 def build_check_status(report: PullReport) -> tuple[StatusState, str]:
     """Return the state and description of a pull request's commit status.
 
-    It is `success` only if there is no error, and the verifier would accept each merge method in the report.
+    It is `success` only if there is no error, the verifier would accept each merge method in the report, and the pull
+    request adds no outage without its consent. A hold of the base does not count: the way out of it is a merge too.
     """
     parts = [pluralize(report.errors, "error"), pluralize(report.warnings, "warning")]
     if report.network and report.network.is_held:
-        parts.insert(0, "an outage needs a consent")
+        parts.insert(0, "an outage needs a consent" if report.network.adds_hold else "waits behind a held commit")
     if report.conflicts:
         parts.append("conflicts with the base")
     # A squash replaces the commits, so with a forge only the verdicts below count.
@@ -65,6 +66,8 @@ def build_check_status(report: PullReport) -> tuple[StatusState, str]:
     worst = min(report.merges, key=lambda verdict: WORST_FIRST.index(verdict.state))
     if worst.state != "success":
         return worst.state, format_plain(f"{_describe_verdict(worst)}: {worst.message}")
+    if report.network and report.network.adds_hold:
+        return "pending", "an outage needs a consent: correct it, or run `gitops-ctl consent waiting` on this branch"
 
     methods = _name_methods(verdict.method for verdict in report.merges)
     text = f"{', '.join(parts)}; {methods} would be accepted on {report.base[:10]}"
@@ -108,7 +111,7 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
     """
     state, _ = build_check_status(report)
     # Also while an approval is missing: that is when a reviewer reads the comment.
-    is_held = state in ("success", "pending") and report.network is not None and report.network.is_held
+    is_held = state in ("success", "pending") and report.network is not None and report.network.adds_hold
     lines = [
         f"### gitops-ctl check: {_HELD_TITLE if is_held else _TITLES[state]}",
         "",

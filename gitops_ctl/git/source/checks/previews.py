@@ -59,6 +59,7 @@ class NetworkImpact:
         lines: the consequences with their causes.
         consent: whether the outages hold the merge, or have a consent.
         is_held: an outage lacks the consent that it needs.
+        adds_hold: the base does not have that outage, so the merge would block a switch for everyone.
         links: the first of `link_count`, for a picture.
         levels: the worst level of each device in those links that suffers.
     """
@@ -66,6 +67,7 @@ class NetworkImpact:
     lines: tuple[str, ...]
     consent: tuple[str, ...] = ()
     is_held: bool = False
+    adds_hold: bool = False
     links: tuple[PictureLink, ...] = ()
     link_count: int = 0
     levels: Mapping[str, str] = field(default_factory=dict)

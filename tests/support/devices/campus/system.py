@@ -26,7 +26,7 @@ from gitops_ctl.app.checks.stale_files import check_commit
 from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
 from gitops_ctl.cli import main
-from gitops_ctl.cli.commands import diagnose
+from gitops_ctl.cli.commands import diagnose, pause
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.host_key import find_pinned_keys
@@ -182,6 +182,7 @@ class CampusSystem:
         patch(StaleSandbox, "find_stale_files", lambda _sandbox, request: _call(check_commit, request))
         patch(TargetSystem, "start", lambda system, _namespace: _call(self._start, system.kubeconfig))
         patch(diagnose, "fetch_user_info", lambda _client: _call(dict, {"username": "admin"}))
+        patch(pause, "fetch_user_info", lambda _client: _call(dict, {"username": "admin"}))
         patch(follower, "_POLL_S", _FOLLOW_POLL_S)
         self._monkeypatch.setitem(ManagedTopologyController.__init__.__kwdefaults__, "prove", proven)
 

@@ -10,6 +10,7 @@ import yaml
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_OWNER_ID
 from gitops_ctl.app.checks import pull_request
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.config.outages.consent import format_consent
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import check_references
 from gitops_ctl.devices.model.names import POLICY_KEY
@@ -103,6 +104,26 @@ def test_the_next_plan_parses_no_file_of_another_switch(declared, monkeypatch):
     assert set(parsed) <= {"site/dist-1.yaml"}
 
 
+def test_a_plan_says_what_an_edit_of_an_applied_list_does(declared):
+    declared.write(as_data(build_star().edit("access-1: ip access-list standard MANAGEMENT; 20 permit 10.9.9.9")))
+    (edit,) = read_plan(declared)["accessLists"]
+    assert (edit["name"], edit["uses"][0]["device"]) == ("MANAGEMENT", "access-1")
+    assert "10.9.9.9" in declared.run("plan").out.partition("access-1:")[0]
+
+
+def test_a_plan_names_what_was_not_judged(declared):
+    server = "access-1: radius server ise; address ipv4 192.0.2.{} auth-port 1812 acct-port 1813"
+    declared.write(as_data(build_star().edit(server.format(21))))
+    assert read_plan(declared)["consequences"] == []
+    declared.resolve()
+    declared.commit()
+
+    declared.write(as_data(build_star().edit(server.format(22))))
+    (found,) = read_plan(declared)["consequences"]
+    assert (found["level"], found["effect"], found["device"]) == ("unknown", "NotModelled", "access-1")
+    assert found["cause"]["place"].startswith("nac/data/access-1.yaml:")
+
+
 def test_a_plan_of_nothing_is_json_too(resolved):
     assert read_plan(resolved, code=0)["consequences"] == []
 
@@ -181,8 +202,20 @@ class Forge:
         pull_request.register_device_checks()
         self.harness = CheckHarness.make(directory, **build_forge_settings())
         self.harness.accept(self._as_files(build_configs(campus)))
+        self.clock = SystemClock()
+        self.configs = []
         both = [*campus.cables, *((c, d, a, b) for a, b, c, d in campus.cables)]
         self.devices = [self._build_live(name, both) for name in campus.configurations]
+
+    def hold(self, campus):
+        """Accept another commit, which no switch gets."""
+        cells = {"Phase": "InSync", "Grant": "Completed", "Commit": self.harness.base}
+        for name, config in build_configs(campus).items():
+            owner = {ANNOTATION_OWNER_ID: f"c/demo/network/site:config.cisco.vk/IOSXEConfig:net/{name}"}
+            metadata = {"name": name, "namespace": "net", "annotations": owner}
+            live = {"metadata": metadata, "status": {"lastAppliedCommit": self.harness.base}}
+            self.configs.append({**config, **live, "cells": {**cells, "Device": name}})
+        self.harness.accept(self._as_files(build_configs(campus)))
 
     def _as_files(self, configs):
         return {f"clusters/{name}.yaml": yaml.safe_dump(config) for name, config in configs.items()}
@@ -200,7 +233,11 @@ class Forge:
         return {**device, "status": {"healthObservation": {"network": {"complete": True, "neighbors": seen}}}}
 
     async def collect(self, path, *, keep, **_options):
-        return SimpleNamespace(items=list(map(keep, self.devices if path.endswith("/ciscodevices") else [])))
+        objects = {"ciscodevices": self.devices, "iosxeconfigs": self.configs}
+        return SimpleNamespace(items=list(map(keep, objects.get(path.rpartition("/")[2], []))))
+
+    async def fetch_system_namespace(self):
+        return "system"
 
     async def find(self, _path):
         return None
@@ -222,6 +259,7 @@ async def test_a_pull_request_leads_with_the_outage_and_shows_its_consent(tmp_pa
     assert re.findall("^### (.*)", comment, re.MULTILINE)[1] == "Consequences for the network"
     assert re.search(r"outage: access-2: 3 ports.*\n.*dist-1 Te1/0/2 .*clusters/dist-1.yaml:\d+", comment)
     assert '-.-|"Te1/0/2 - Te1/1/1"|' in comment
+    assert build_check_status(report)[0] == "pending"
     assert "outage" in build_check_status(report)[1]
 
     consent = format_consent(build_star().judge(CUT), configs["dist-1"], parent="a" * 40)
@@ -229,6 +267,19 @@ async def test_a_pull_request_leads_with_the_outage_and_shows_its_consent(tmp_pa
     report, comment = await forge.open(configs)
     assert not report.network.is_held
     assert "access-2:vlan-10" in report.network.consent[0]
+    assert not report.network.adds_hold
+
+
+async def test_a_hold_that_the_base_has_makes_no_pull_request_pending(tmp_path):
+    forge = Forge(tmp_path, build_star())
+    forge.hold(build_star().edit(CUT))
+    report, comment = await forge.open(build_configs(build_star().edit(f"{CUT}; ntp server 192.0.2.123")))
+    assert (report.network.is_held, build_check_status(report)[0]) == (True, "success")
+    assert "git revert" in comment
+    assert "consent waiting" not in comment
+
+    report, _ = await forge.open(build_configs(build_star().edit(f"{CUT}; int te1/0/3; shutdown")))
+    assert build_check_status(report)[0] == "pending"
 
 
 async def test_names_stay_text_in_the_picture(tmp_path):

@@ -5,12 +5,12 @@ import pytest
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.devices.config.model import OutageHold
 from gitops_ctl.devices.config.outages.consent import WriteTerms, format_consent, read_terms, select_unconsented
-from gitops_ctl.devices.config.plan.outages import DueWrites, plan_holds
+from gitops_ctl.devices.config.plan.outages import plan_holds
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
-from gitops_ctl.devices.consequences.switch import may_worsen
 from tests.support.devices.config.fleet import FIRST, Fleet, a_plan, key
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.devices.consequences.campus import build_star
+from tests.support.devices.consequences.due_writes import build_due_writes
 
 CUT = "dist-1: int te1/0/2; switchport trunk allowed vlan remove 10"
 NTP = "ntp server 192.0.2.123"
@@ -18,35 +18,10 @@ LATER = "b" * 40
 HOLD = OutageHold("an outage", (FIRST,))
 
 
-def hold(*commits, consented=(), unguarded=(), stalled=()):
+def hold(*commits, **options):
     """Return the outages that each device waits for, when the devices have none of these commits."""
-    campus = build_star()
-    before = campus.switches
-    lacking, harmful = {}, {}
-    for ticket in commits:
-        edited = campus.edit(ticket)
-        for name, data in edited.configurations.items():
-            if data != campus.configurations[name]:
-                lacking.setdefault(name, []).append(ticket)
-                harmful.setdefault(name, []).extend([ticket] * may_worsen(campus.switches[name], edited.switches[name]))
-        campus = edited
-
-    after = {name: switch for name, switch in campus.switches.items() if name in lacking}
-    terms = {
-        name: WriteTerms(name not in unguarded, frozenset(consented))
-        for name, switch in after.items()
-        if may_worsen(before[name], switch)
-    }
-    due = DueWrites(
-        before=before,
-        after=after,
-        stalled=stalled,
-        terms=terms,
-        cabling=campus.cabling,
-        list_commits=lacking.__getitem__,
-        list_harmful_commits=harmful.__getitem__,
-    )
-    return {name: [item.name for item in outages] for name, outages in plan_holds(due).items()}
+    holds = plan_holds(build_due_writes(build_star(), *commits, **options))
+    return {name: [item.name for item in hold.outages] for hold in holds for name in hold.devices}
 
 
 def test_a_commit_with_an_outage_is_held_on_all_its_devices():

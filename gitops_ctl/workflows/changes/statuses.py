@@ -1,0 +1,144 @@
+"""Read how far the controller got with each switch of a namespace, as the judge of outages needs it."""
+
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from msgspec import structs
+
+from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_str_map
+from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.system.imports import DeferredLogger
+from gitops_ctl.devices.config.cached import read_state
+from gitops_ctl.devices.config.explain.waves import fetch_policy
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import WriteWindow
+from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE, allow_missing
+from gitops_ctl.devices.config.outages.consent import get_consent
+from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection
+from gitops_ctl.documents.rules.windows import evaluate_windows
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
+from gitops_ctl.trust.attribution.declared import parse_owner
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_MAX_SINGLE_READS: Final = 10
+
+log = DeferredLogger(__name__)
+
+
+class _LiveSwitch(NamedTuple):
+    """A configuration's status before its Sync and the fleet policy are known."""
+
+    name: str
+    device: str
+    sync: NamespacedName | None
+    status: SwitchStatus
+
+
+def read_live_status(config: JsonObject) -> SwitchStatus:
+    """Return the status of a live configuration, without what its Sync and the fleet policy add."""
+    state = read_state(config)
+    is_held = state.grant is not None and bool(state.grant.outage_commits)
+    return structs.replace(read_status(state), void_consent=get_consent(config) if is_held else "")
+
+
+async def fetch_statuses(
+    client: "KubeClient", namespace: str, sources: Iterable[NamespacedName]
+) -> dict[str, SwitchStatus]:
+    """Return the status of each configuration that one of these GitSources has in a namespace, by its name."""
+    followed = set(sources)
+
+    def is_own(config: JsonObject) -> bool:
+        owner = parse_owner(config)
+        return owner is not None and (owner.namespace, owner.source) in followed
+
+    switches: list[_LiveSwitch] = []
+    for resource in DEVICE_CONFIGS.values():
+        with allow_missing(resource):
+            switches += await _list_switches(client, resource, namespace, is_own)
+    return await _add_limits(client, namespace, switches) if switches else {}
+
+
+async def _list_switches(
+    client: "KubeClient", resource: Resource, namespace: str, is_own: Callable[[JsonObject], bool]
+) -> list[_LiveSwitch]:
+    """A configuration is large. The columns of `kubectl get` tell all about one that has its spec, as most do."""
+    path = resource.path(namespace)
+    switches = []
+    unsettled = set()
+
+    def keep_row(row: JsonObject) -> JsonObject | None:
+        typed = {**row, "apiVersion": resource.gvk.api_version, "kind": resource.gvk.kind}
+        return row if is_own(typed) else None
+
+    for row in filter(None, (await client.collect(path, keep=keep_row, as_table=True)).items):
+        cells = get_str_map(row, "cells")
+        name = get_str(row, "metadata", "name")
+        if (cells.get("Phase"), cells.get("Grant")) == ("InSync", GrantReason.COMPLETED) and cells.get("Commit"):
+            switches.append(_LiveSwitch(name, cells["Device"], get_owning_sync(row), SwitchStatus(cells["Commit"])))
+        else:
+            unsettled.add(name)
+
+    def keep(config: JsonObject) -> _LiveSwitch | None:
+        name = get_str(config, "metadata", "name")
+        if name not in unsettled:
+            return None
+        device = get_str(config, "spec", "deviceRef", "name")
+        return _LiveSwitch(name, device, get_owning_sync(config), read_live_status(config))
+
+    # The manager may list configurations, but not get one.
+    selectors = [None] if len(unsettled) > _MAX_SINGLE_READS else [f"metadata.name={name}" for name in unsettled]
+    for selector in selectors:
+        page = await client.collect(path, keep=keep, field_selector=selector, page_size=CONFIG_PAGE_SIZE)
+        switches += filter(None, page.items)
+    return switches
+
+
+async def _add_limits(client: "KubeClient", namespace: str, switches: list[_LiveSwitch]) -> dict[str, SwitchStatus]:
+    """Return the statuses with the pauses and windows of their Syncs, and the protections of the fleet policy."""
+    syncs = await _fetch_syncs(client, {switch.sync.namespace for switch in switches if switch.sync})
+    now = client.clock.wall()
+    holds = {key: SyncHolds.from_sync(sync) for key, sync in syncs.items()}
+    closed = {
+        key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()
+    }
+    policy = await _fetch_readable_policy(client)
+
+    # The labels and the Sync of a CiscoDevice seldom matter, and a fleet has many.
+    devices: dict[str, JsonObject] = {}
+    if (policy and policy.protections) or any(hold != SyncHolds() for hold in holds.values()):
+        listed = await client.collect(DEVICE.path(namespace), keep=lambda device: device, metadata_only=True)
+        devices = {get_str(device, "metadata", "name"): device for device in listed.items}
+
+    statuses = {}
+    for name, device_name, sync, status in switches:
+        device = devices.get(device_name, {})
+        window = WriteWindow(closed.get(sync, "") if sync else "")
+        for owner in (get_owning_sync(device), sync):
+            if owner in holds and (hold := holds[owner].find(NamespacedName(namespace, device_name), now)):
+                window = WriteWindow(hold.message, hold_reason=hold.reason)
+        is_protected = bool(policy and device and get_protection(policy, get_str_map(device, "metadata", "labels")))
+        statuses[name] = structs.replace(add_window(status, window), is_protected=is_protected)
+    return statuses
+
+
+async def _fetch_syncs(client: "KubeClient", namespaces: Iterable[str]) -> Mapping[NamespacedName, JsonObject]:
+    syncs: list[JsonObject] = []
+    for namespace in sorted(namespaces):
+        with suppress(Forbidden, NotFound):  # the preview warns of that for the devices that it shows
+            syncs += (await client.collect(SYNC.path(namespace), keep=lambda sync: sync)).items
+    return {NamespacedName.from_object(sync): sync for sync in syncs}
+
+
+async def _fetch_readable_policy(client: "KubeClient") -> FleetPolicy | None:
+    try:
+        return await fetch_policy(client)
+    except (Forbidden, Refused) as error:
+        log.debug("the order of writes is forecast without the fleet policy", error=error.message)
+        return None
