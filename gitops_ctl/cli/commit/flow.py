@@ -56,7 +56,7 @@ from gitops_ctl.trust.committing import sign_tree
 from gitops_ctl.trust.review_branches import ReviewBranches, get_branch
 from gitops_ctl.workflows.changes.cluster_view import (
     ClusterView,
-    add_samples,
+    add_networks,
     fetch_cluster_view,
     find_branches,
     get_accepted_commit,
@@ -334,7 +334,7 @@ def _commit_draft(checkout: Checkout, previewed: _PreviewedDraft, request: Commi
 def _add_outage_consents(checkout: Checkout, previewed: _PreviewedDraft, target: ClusterTarget) -> _PreviewedDraft:
     """Return a draft with the consent to its outages. It is previewed again, because its writes then have waves."""
     report = previewed.preview.network
-    if report is None or not report.held:
+    if report is None or not report.added:
         echo("note: --allow-outage has no effect, because no outage of this change lacks a consent", err=True)
         return previewed
     draft, updates = amend_draft(checkout, previewed.draft, previewed.updates, write_consents(checkout, report))
@@ -493,7 +493,7 @@ def read_cluster(
         async with connect(target) as client:
             warn = partial(echo, err=True)
             view = await fetch_cluster_view(client, checkout, wanted, secrets, namespace=target.namespace, warn=warn)
-            await add_samples(client, view, () if view.error else list_cabled(view.configs), warn)
+            await add_networks(client, view, () if view.error else list_cabled(view.configs), warn)
             return view
 
     try:

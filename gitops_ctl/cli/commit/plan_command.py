@@ -107,7 +107,9 @@ def _write_plan(preview: ChangePreview, form: OutputFormat) -> None:
     network = preview.network
     data: JsonObject = {
         "consequences": network.to_json() if network else [],
+        "accessLists": network.encode_list_edits() if network else [],
         "held": bool(network and network.held),
+        "waits": network.encode_waits() if network else [],
         "devices": [encode_diff(diff) for diff in preview.diffs],
         "notes": [line for line in (*preview.caveats, *preview.schedule) if line],
     }

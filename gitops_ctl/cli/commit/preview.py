@@ -40,8 +40,8 @@ def print_review(
     It also names the devices that are not enforced and so will not be written, and says if the cluster could not be
     read.
     """
-    if preview.network:
-        echo(*preview.network.describe(), *preview.network.describe_consent(), "")
+    if preview.network and (lines := preview.network.describe()):
+        echo(*lines, *preview.network.describe_consent(), "")
     for plan in plans:
         # `upgrade` edits a rollout itself, and has shown its devices already.
         effects = () if plan.devices and draft.rewritten else plan.effects

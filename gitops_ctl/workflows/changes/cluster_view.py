@@ -99,7 +99,7 @@ async def fetch_cluster_view(
     return view
 
 
-async def add_samples(
+async def add_networks(
     client: "KubeClient", view: ClusterView, namespaces: Iterable[str], warn: Callable[[str], None]
 ) -> None:
     """Add the samples and statuses of all devices in some namespaces. Samples that the waves have are not read again."""
