@@ -77,6 +77,10 @@ class _IosXeDialect(Dialect):
     modes = MODES
     not_modelled = ""
 
+    def __reduce__(self) -> str:
+        """Pickle it by its name, so that a forked process can return a diff that refers to it."""
+        return "IOS_XE"
+
     def finish_rendering(self, desired: DesiredConfig, profile: DeviceProfile) -> None:
         split_vlan_entries(desired)
         copy_to_members(desired)

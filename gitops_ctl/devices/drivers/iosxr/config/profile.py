@@ -33,6 +33,10 @@ class _IosXrDialect(Dialect):
     not_modelled = "on IOS XR, links, gateways, routes and access lists are not modelled"
     takes_cli = has_startup = shows_commands = takes_second_edit = False
 
+    def __reduce__(self) -> str:
+        """Pickle it by its name, so that a forked process can return a diff that refers to it."""
+        return "IOS_XR"
+
     def read_ownership(self, text: str) -> Ownership:
         return upgrade_ids(super().read_ownership(text), self.facts.load())
 
