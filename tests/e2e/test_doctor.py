@@ -12,11 +12,11 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.lab.demo.campus.environment import start_campus
-from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.environment import DemoEnvironment
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.workflows.doctor.cluster import check_cluster
 from tests.support.api.documents import a_source, a_sync
+from tests.support.cluster.campus_steps import CampusSteps
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600), pytest.mark.asyncio(loop_scope="module")]
 
@@ -27,7 +27,7 @@ ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 async def demo(tmp_path_factory):
     async with AsyncExitStack() as stack:
         demo = await start_campus(DemoEnvironment(tmp_path_factory.mktemp("doctor"), stack, print))
-        await CampusScenario(demo).configure()
+        await CampusSteps(demo).configure()
         yield demo
 
 

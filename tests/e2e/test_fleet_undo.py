@@ -4,11 +4,11 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.lab.demo.campus.environment import start_campus
-from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.environment import create_environment
 from gitops_ctl.lab.demo.forge import ForgeDriver
 from gitops_ctl.lab.demo.repository import NETWORK
 from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
+from tests.support.cluster.campus_steps import CampusSteps
 
 pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(600)]
 
@@ -32,7 +32,7 @@ async def test_the_switches_go_back_in_reverse_order_and_the_merged_revert_write
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     async with create_environment("undo", write_line=print) as env:
         demo = await start_campus(env, has_forge=True)
-        scenario, forge = CampusScenario(demo), ForgeDriver(env, demo.cluster, demo.repository)
+        scenario, forge = CampusSteps(demo), ForgeDriver(env, demo.cluster, demo.repository)
         await scenario.configure()
         await scenario.add_bgp()
         changed, before = [], {name: etree.tostring(switch.read()) for name, switch in demo.switches.items()}

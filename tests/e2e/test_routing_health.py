@@ -6,9 +6,9 @@ from contextlib import ExitStack
 import pytest
 
 from gitops_ctl.lab.demo.campus.environment import start_campus
-from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.environment import create_environment
 from gitops_ctl.lab.demo.repository import NETWORK
+from tests.support.cluster.campus_steps import CampusSteps
 from tests.support.devices.config.frr import UPLINK, Router, SwitchRouter
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.root, pytest.mark.timeout(1200)]
@@ -104,7 +104,7 @@ async def test_a_change_of_both_ends_of_a_link_passes_as_a_group(tmp_path, monke
     with SwitchRouter() as first, SwitchRouter() as second:
         async with create_environment("routing", write_line=print) as env:
             demo = await start_campus(env)
-            scenario, ends = CampusScenario(demo), [demo.switches[name] for name in ENDS]
+            scenario, ends = CampusSteps(demo), [demo.switches[name] for name in ENDS]
             first.connect("uplink", second)
             ends[0].network, ends[1].network = first, second
 
@@ -131,7 +131,7 @@ async def test_mistakes_are_undone_on_the_first_switch_and_valid_changes_reach_a
     with ExitStack() as routers:
         async with create_environment("routing", write_line=print) as env:
             demo = await start_campus(env)
-            scenario, switches = CampusScenario(demo), list(demo.switches.values())
+            scenario, switches = CampusSteps(demo), list(demo.switches.values())
             cable(routers, switches)
 
             async def converge():

@@ -18,12 +18,12 @@ from gitops_ctl.cli.commands.report import fetch_report_state, render_report
 from gitops_ctl.core.json_value import get_int, get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.lab.demo.campus.environment import CampusDriver, start_campus
-from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.environment import DemoEnvironment
 from gitops_ctl.lab.demo.repository import NETWORK, PLATFORM, build_apply_rule
 from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
+from tests.support.cluster.campus_steps import CampusSteps
 from tests.support.ui.browser import Browser, open_browser
 from tests.support.ui.oidc import run_oidc_proxy
 from tests.support.ui.view import check_page, run_view
@@ -104,7 +104,7 @@ async def system(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Syst
     home = tmp_path_factory.mktemp("ui")
     async with AsyncExitStack() as stack:
         demo = await start_campus(DemoEnvironment(home, stack, print))
-        await CampusScenario(demo).configure()
+        await CampusSteps(demo).configure()
         await cause_drift(demo)
         accepted, rejected = demo.head(), await push_rejected_commit(demo)
         address = await stack.enter_async_context(run_view(kubeconfig=demo.cluster.kubeconfig, cwd=demo.git.checkout))

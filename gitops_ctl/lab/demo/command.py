@@ -31,7 +31,7 @@ _keep = click.option("--keep", is_flag=True, help="Keep everything running until
 @_keep
 @click.pass_context
 def demo(context: click.Context, *, keep: bool) -> None:
-    """Run a demo: Network as Code data goes from a signed commit to three switches.
+    """Run a demo: an outage is foreseen, a ticket lands on three switches, and a lockout rolls back.
 
     Kubernetes, the manager and the network worker are real; the switches are simulated.
     """

@@ -80,15 +80,16 @@ class DemoDriver:
         self.show(f"$ kubectl {shlex.join(arguments)}")
         self.show(kubectl(*arguments))
 
-    def run_cli(self, *arguments: str, code: int = 0, with_cluster: bool = True) -> None:
+    def run_cli(self, *arguments: str, code: int = 0, with_cluster: bool = True, is_shown: bool = True) -> None:
         """Run `gitops-ctl` in the checkout, show the command and its output, and require exit code `code`.
 
-        `with_cluster` adds `--kubeconfig` for the demo's cluster.
+        `with_cluster` adds `--kubeconfig` for the demo's cluster. Without `is_shown`, only a failure shows the output.
         """
         self.show(f"$ gitops-ctl {shlex.join(arguments)}")
         cluster = ("--kubeconfig", str(self.cluster.kubeconfig)) if with_cluster else ()
         exit_code, text = self.git.run_cli(*arguments, *cluster)
-        self.show(text)
+        if is_shown or exit_code != code:
+            self.show(text)
         require(exit_code == code, f"the command exited with {exit_code}, expected {code}")
 
     async def status(self, *, everywhere: bool = False) -> None:
@@ -114,10 +115,11 @@ class DemoDriver:
         await self.push()
         return commit
 
-    async def push(self) -> None:
+    async def push(self, *, is_shown: bool = True) -> None:
         """Show and push the last commit, then trigger a fetch as a webhook would."""
-        self.show("$ git log -1 --format='%h %an: %s'")
-        self.show(self.git.run("log", "-1", "--format=%h %an: %s"))
+        if is_shown:
+            self.show("$ git log -1 --format='%h %an: %s'")
+            self.show(self.git.run("log", "-1", "--format=%h %an: %s"))
         self.git.push()
         request: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self.head()}}}
         await self.client.patch_merge(self._source, request, manager=DEMO_MANAGER)

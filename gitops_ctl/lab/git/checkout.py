@@ -102,10 +102,17 @@ class DemoCheckout:
         Raises:
             TerminalError: git failed. The message contains its output.
         """
-        settings: dict[str, str] = {
-            "http.sslCAInfo": str(self.ca_file),
-            "credential.helper": self._build_credential_helper(),
-        }
+        settings = self._build_settings(author)
+        options = [part for name, value in settings.items() for part in ("-c", f"{name}={value}")]
+        return self._run_process([find_git(), *options, *arguments], cwd=self.checkout)
+
+    def configure_author(self, author: str) -> None:
+        """Set the checkout up as `author` would, so that `gitops-ctl commit` can sign and push in it."""
+        for name, value in self._build_settings(author).items():
+            self.run("config", name, value)
+
+    def _build_settings(self, author: str) -> dict[str, str]:
+        settings = {"http.sslCAInfo": str(self.ca_file), "credential.helper": self._build_credential_helper()}
         if author:
             person = self.person(author)
             settings |= {
@@ -114,8 +121,7 @@ class DemoCheckout:
                 "user.signingKey": str(person.key),
                 "gpg.format": "ssh",
             }
-        options = [part for name, value in settings.items() for part in ("-c", f"{name}={value}")]
-        return self._run_process([find_git(), *options, *arguments], cwd=self.checkout)
+        return settings
 
     def run_cli(self, *arguments: str) -> tuple[int, str]:
         """Run `gitops-ctl` in the checkout and return its exit code and output, with the checkout's path as `.`."""

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Final
 
 import yaml
+from lxml import etree
 
 from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
@@ -72,6 +73,30 @@ class CampusDriver(DemoDriver):
     async def list_configs(self) -> dict[str, JsonObject]:
         """Return the IOSXEConfigs by name."""
         return {get_str(config, "metadata", "name"): config for config in (await self.client.list_all(_CONFIGS)).items}
+
+    def forget_requests(self) -> None:
+        for switch in self.switches.values():
+            switch.requests.clear()
+
+    def list_edited(self) -> list[str]:
+        """Return the switches that have received an edit since `forget_requests`."""
+        return [name for name, switch in self.switches.items() if "edit-config" in list(switch.requests)]
+
+    def read_running(self) -> dict[str, bytes]:
+        return {name: etree.tostring(read_native(switch)) for name, switch in self.switches.items()}
+
+
+def read_native(switch: SimulatedSwitch) -> etree._Element:
+    """Return the running configuration of a switch."""
+    native = switch.read()
+    assert native is not None
+    return native
+
+
+def read_vlans(switch: SimulatedSwitch) -> dict[str, str]:
+    """Return the name of each VLAN of a switch, by its number."""
+    entries = read_native(switch).iterfind("{*}vlan/{*}vlan-list")
+    return {entry.findtext("{*}id") or "": entry.findtext("{*}name") or "" for entry in entries}
 
 
 async def start_campus(env: DemoEnvironment, *, has_forge: bool = False) -> CampusDriver:

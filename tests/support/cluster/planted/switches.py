@@ -8,9 +8,9 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.kube import resources
 from gitops_ctl.lab.demo import environment
-from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.repository import NETWORK, PLATFORM
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
+from tests.support.cluster.campus_steps import CampusSteps
 from tests.support.core.repository.keys import SshKey
 from tests.support.devices.access.sshd import run_sshd
 
@@ -52,7 +52,7 @@ async def wait_for_status(demo, description, holds):
 
 
 async def configure_and_rotate(demo):
-    scenario, switch = CampusScenario(demo), demo.switches[SWITCH]
+    scenario, switch = CampusSteps(demo), demo.switches[SWITCH]
     await store_values(demo, FORMER)
     demo.repository.copy("network")
     demo.repository.write(DATA_FILE, DATA)
@@ -79,7 +79,7 @@ async def cause_failure(demo):
 def push_branch(demo):
     demo.git.run("switch", "--quiet", "--create", "change")
     demo.repository.replace(DATA_FILE, {'"30"': '"40"'})
-    CampusScenario(demo).resolve()
+    CampusSteps(demo).resolve()
     demo.git.commit("Move the command", author=NETWORK)
     demo.git.run("push", "--quiet", "origin", "change")
 
