@@ -57,8 +57,10 @@ def _write_campus(folder: Path, switches: int) -> Path:
 
     ports = {number: f"{(number - 1) // 48 + 1}/0/{(number - 1) % 48 + 1}" for number in closets}
     trunks = "".join(f"interface TenGigabitEthernet{port}\n switchport mode trunk\n" for port in ports.values())
-    gateway = "interface Vlan10\n ip address 198.51.100.254 255.255.255.0\n"
-    (folder / "dist.cfg").write_text(f"version 17.15\nhostname dist\nip routing\nvlan 10\nvlan 20\n{trunks}{gateway}end\n")
+    gateway = "interface Vlan10\n ip address 198.51.100.254 255.255.255.0\ninterface Vlan20\n ip address 203.0.113.1 255.255.255.0\n"
+    (folder / "dist.cfg").write_text(
+        f"version 17.15\nhostname dist\nip routing\nvlan 10\nvlan 20\n{trunks}{gateway}end\n"
+    )
     rows = "".join(f"dist,Te{port},sw{number},Te1/1/1\n" for number, port in ports.items())
     (folder / "cables.csv").write_text(f"device,port,neighbor,neighbor port\n{rows}")
     return folder

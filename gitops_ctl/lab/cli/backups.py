@@ -64,9 +64,14 @@ def load_twins(path: Path) -> tuple[list[SwitchTwin], TwinCabling, JsonObject]:
 
 
 def connect_twin(twin: SwitchTwin, cabling: TwinCabling) -> LabSwitch:
-    """Return the switch of a twin, with its neighbors that have no twin, and its ports that have no link."""
+    """Return the switch of a twin, with its neighbors that have no twin, its ports without a link, and its hosts."""
     name = twin.switch.name
-    return replace(twin.switch, outside=cabling.outside.get(name, ()), unlinked=cabling.unlinked.get(name, ()))
+    return replace(
+        twin.switch,
+        outside=cabling.outside.get(name, ()),
+        unlinked=cabling.unlinked.get(name, ()),
+        learned=cabling.learned.get(name, {}),
+    )
 
 
 def _build_entry(twin: SwitchTwin) -> JsonObject:

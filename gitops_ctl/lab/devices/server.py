@@ -17,7 +17,7 @@ from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.recording.file import read_recording
 from gitops_ctl.lab.devices.failures import LabFailures, listen_for_requests
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
-from gitops_ctl.lab.simulators.cables import OutsideNeighbor, connect_devices, connect_outside
+from gitops_ctl.lab.simulators.cables import OutsideNeighbor, connect_devices, connect_outside, learn_hosts
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import (
@@ -63,6 +63,8 @@ def build_switch(planned: LabSwitch) -> SimulatedSwitch:
     for port in switch.operational["interfaces"]:
         if port["name"] in planned.unlinked:
             port["oper"] = "down"
+    for name, vlans in planned.learned.items():
+        learn_hosts(switch, name, vlans)
     for fields in planned.outside:
         connect_outside(switch, OutsideNeighbor(*fields))
     with switch.access() as datastores:

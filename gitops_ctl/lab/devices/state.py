@@ -11,7 +11,7 @@ checkout/    rehearsal only: the clone that this system follows
 """
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from typing import Any, TypeAlias
@@ -36,6 +36,7 @@ class LabSwitch:
         outside: its neighbors that are not simulated, each with the fields of `OutsideNeighbor`.
         ports: for the twin of a backup, the full names of all its physical ports. Otherwise None.
         unlinked: those of `ports` that have no link.
+        learned: the VLANs with hosts on its ports and port channels.
         text_only: for the twin of a backup, the lines that only its `show running-config` has. Otherwise None.
     """
 
@@ -51,6 +52,7 @@ class LabSwitch:
     outside: Sequence[Sequence[Any]] = ()
     ports: Sequence[str] | None = None
     unlinked: Sequence[str] = ()
+    learned: Mapping[str, Sequence[int]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)

@@ -94,6 +94,7 @@ def plan_twin(backup: Backup) -> SwitchTwin:
         interfaces=tuple(interfaces),
         shut_ports=frozenset(name for name, entry in interfaces.items() if entry.find("{*}shutdown") is not None),
         trunks=tuple(_list_switch_trunks(configuration)),
+        channels={port.name: port.channel for port in list_ports(configuration, "ethernets") if port.channel},
         addresses=tuple(leaf.text or "" for leaf in addresses),
         discovery=frozenset(_list_discovery(root)),
     )

@@ -141,7 +141,12 @@ def _add_cables(site: BackupSite, later: TwinCabling) -> BackupSite:
     }
     problems = {item.message: item for item in (*later.problems, *own.problems)}
     cabling = replace(
-        own, cables=(*own.cables, *cables), outside=outside, unlinked=unlinked, problems=sorted(problems.values())
+        own,
+        cables=(*own.cables, *cables),
+        outside=outside,
+        unlinked=unlinked,
+        learned={**later.learned, **own.learned},
+        problems=sorted(problems.values()),
     )
 
     # A folder with only some texts has no cables, or only those of its switches.

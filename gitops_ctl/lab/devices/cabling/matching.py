@@ -6,7 +6,7 @@ first. A later one either agrees, or is named as a contradiction.
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Sequence, Set
+from collections.abc import Collection, Mapping, Sequence, Set
 from dataclasses import replace
 from typing import Final, NamedTuple
 
@@ -16,7 +16,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
-from gitops_ctl.devices.model.neighbors import NeighborRole
+from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
 from gitops_ctl.lab.devices.cabling.directory import TwinDirectory, expand_port
 from gitops_ctl.lab.devices.cabling.records import (
     TABLE,
@@ -24,6 +24,7 @@ from gitops_ctl.lab.devices.cabling.records import (
     CableSources,
     CablingProblem,
     ListedCable,
+    ListedHosts,
     ProblemKind,
     TwinCabling,
 )
@@ -65,6 +66,7 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
         except _Unusable as error:
             problems.append(CablingProblem(listed.file, listed.line, error.reason, str(error)))
     _require_cables(sources, problems)
+    learned = _match_hosts(twins, sources.hosts, problems)
 
     # A cause that many lines of a file share is named once.
     first = {(item.file, item.message): item for item in sorted(problems, reverse=True)}
@@ -72,7 +74,32 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
     outside: dict[str, list[OutsideNeighbor]] = {}
     for end, neighbors in sorted(planner.outside.items()):
         outside.setdefault(end.twin, []).extend(neighbors)
-    return TwinCabling(cables, outside, planner.find_unlinked(sources.planned), sorted(first.values()))
+    return TwinCabling(
+        cables, outside, planner.find_unlinked(sources.planned, learned), learned, sorted(first.values())
+    )
+
+
+def _match_hosts(
+    twins: TwinDirectory, listed: Sequence[ListedHosts], problems: list[CablingProblem]
+) -> dict[str, dict[str, list[int]]]:
+    """Return the learned VLANs by twin and port. What belongs to none is added to `problems`."""
+    learned: dict[str, dict[str, list[int]]] = {}
+    for file, device, vlans_by_port in listed:
+        names = twins.find(device)
+        if len(names) != 1:
+            message = "it is not clear whose MAC addresses these are; start the file's name with the host name"
+            problems.append(CablingProblem(file, 1, ProblemKind.NO_TWIN, message))
+            continue
+        (name,) = names
+        for port, vlans in vlans_by_port.items():
+            if interface := twins.find_interface(name, port):
+                known = learned.setdefault(name, {})
+                known[interface] = sorted({*known.get(interface, ()), *vlans})
+            else:
+                problems.append(
+                    CablingProblem(file, 1, ProblemKind.NO_PORT, f"the configuration of {name} has no port {port}")
+                )
+    return learned
 
 
 def _require_cables(sources: CableSources, problems: Sequence[CablingProblem]) -> None:
@@ -103,6 +130,7 @@ class _CablePlanner:
         self._twins = twins.twins
         self._directory = twins
         self._in_tables: set[str] = set()
+        self._named: set[_End] = set()
         self._listed_by: dict[str, list[ObservedNeighbor]] = defaultdict(list)
         for item in listed:
             for name in self._directory.find(item.device):
@@ -119,16 +147,19 @@ class _CablePlanner:
             raise _Unusable(ProblemKind.NO_TWIN, f"no twin is named {' or '.join(names)}")
 
         near = self._find_end(_select_one(listed.device, owners), listed.neighbor.interface)
+        self._named.add(near)  # it has a link, even if the far end is mistyped
         if peers := self._find_peers(near, listed.neighbor):
             self._add_cable(near, _select_one(listed.neighbor.id, peers), listed)
         else:
             self._add_outside(near, listed)
 
-    def find_unlinked(self, planned: Sequence[ListedCable]) -> dict[str, list[str]]:
+    def find_unlinked(
+        self, planned: Sequence[ListedCable], learned: Mapping[str, Collection[str]]
+    ) -> dict[str, list[str]]:
         """Return by twin the ports without a link. Call it after all lines were added.
 
         Who lists the cables of a switch lists its uplinks, so its other trunks are spare. CDP and LLDP do not tell
-        that: a firewall often runs neither.
+        that: a firewall often runs neither. A port on which addresses were learned has a link in any case.
         """
         ends = {_End(name, port) for name in self._in_tables for port in self._twins[name].trunks}
         for listed in (*planned, *map(_swap_ends, planned)):
@@ -136,8 +167,10 @@ class _CablePlanner:
                 ends.add(_End(name, self._directory.find_interface(name, listed.neighbor.interface)))
 
         unlinked: dict[str, list[str]] = {}
-        for end in sorted(ends - self.far_ends.keys() - self.outside.keys(), key=lambda end: split_numbers(str(end))):
-            if is_physical_port(end.port):
+        for end in sorted(ends - self.far_ends.keys() - self._named, key=lambda end: split_numbers(str(end))):
+            names = (end.port, self._twins[end.twin].channels.get(end.port))
+            has_hosts = any(name in learned.get(end.twin, ()) for name in names)
+            if is_physical_port(end.port) and not has_hosts:
                 unlinked.setdefault(end.twin, []).append(end.port)
         return unlinked
 
@@ -207,6 +240,9 @@ class _CablePlanner:
             raise self._build_contradiction(near, f"{neighbor.id} {far_port}".strip())
         if any(_is_same_neighbor(item, neighbor) for item in known):
             self._note_table(listed, near)
+            # A firewall may announce no capability, or only that of a bridge.
+            if neighbor.capability is Capability.ROUTER:
+                self.outside[near] = [item._replace(capability=Capability.ROUTER.value) for item in known]
             return
         if known and neighbor.source == TABLE:
             raise self._build_contradiction(near, f"{neighbor.id} {far_port}".strip())
@@ -215,7 +251,15 @@ class _CablePlanner:
         # The table of CDP abbreviates a port that the neighbor announces in full.
         if re.fullmatch(r"[A-Z][a-z]{2} [0-9/.:]+", far_port):
             far_port = expand_port(far_port)
-        added = OutsideNeighbor(near.port, neighbor.id, far_port, neighbor.role.value, protocol, neighbor.addresses)
+        added = OutsideNeighbor(
+            near.port,
+            neighbor.id,
+            far_port,
+            neighbor.role.value,
+            protocol,
+            neighbor.addresses,
+            neighbor.capability.value,
+        )
         self.outside[near] = [*known, added]
         self._origins.setdefault(near, listed)
         self._note_table(listed, near)

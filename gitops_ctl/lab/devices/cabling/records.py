@@ -1,6 +1,6 @@
 """What the files of a folder say about cables, and the cabling that follows from it."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from enum import StrEnum
 from pathlib import Path
@@ -22,6 +22,7 @@ class TwinPorts:
     Attributes:
         interfaces: the full names of its ports and other interfaces.
         trunks: the ports that are trunks without PortFast, and so are meant for a switch or router.
+        channels: the port channel of each port that is in one.
         discovery: the protocols that it runs, of `cdp` and `lldp`.
     """
 
@@ -30,6 +31,7 @@ class TwinPorts:
     interfaces: tuple[str, ...]
     shut_ports: frozenset[str]
     trunks: tuple[str, ...]
+    channels: dict[str, str]
     addresses: tuple[str, ...]
     discovery: frozenset[str]
 
@@ -66,6 +68,14 @@ class ListedCable(NamedTuple):
     is_detailed: bool = False
 
 
+class ListedHosts(NamedTuple):
+    """The VLANs with hosts on each port of `device`, from `show mac address-table`. All is as the file spells it."""
+
+    file: Path
+    device: str
+    vlans: Mapping[str, Set[int]]
+
+
 @dataclass(slots=True)
 class CableSources:
     """All that a folder says about cables, and the files that say it.
@@ -80,6 +90,7 @@ class CableSources:
     sheets: set[Path] = field(default_factory=set)
     listed: list[ListedCable] = field(default_factory=list)
     planned: list[ListedCable] = field(default_factory=list)
+    hosts: list[ListedHosts] = field(default_factory=list)
     skipped: dict[Path, str] = field(default_factory=dict)
     problems: list[CablingProblem] = field(default_factory=list)
 
@@ -90,9 +101,11 @@ class TwinCabling:
 
     Attributes:
         unlinked: by twin, the ports that have no link: its spare trunks, and those whose cable is only planned.
+        learned: by twin and the full name of a port or port channel, the VLANs in which it has hosts.
     """
 
     cables: tuple[Cable, ...]
     outside: Mapping[str, Sequence[OutsideNeighbor]]
     unlinked: Mapping[str, Sequence[str]]
+    learned: Mapping[str, Mapping[str, Sequence[int]]]
     problems: Sequence[CablingProblem]

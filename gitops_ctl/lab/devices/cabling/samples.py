@@ -4,7 +4,8 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
-from gitops_ctl.devices.model.neighbors import Announcement, NeighborRole
+from gitops_ctl.devices.consequences.vlans import build_vlan_set
+from gitops_ctl.devices.model.neighbors import Announcement, Capability, NeighborRole
 from gitops_ctl.lab.devices.cabling.records import TwinCabling, TwinPorts
 
 
@@ -24,9 +25,16 @@ def build_samples(twins: Sequence[TwinPorts], cabling: TwinCabling) -> dict[str,
         for other in others:
             if other.role != NeighborRole.PHONE and other.port not in shut[name]:
                 announcement = Announcement(other.name, NeighborRole(other.role), addresses=tuple(other.addresses))
-                neighbors[name].append(PortNeighbor(other.port, announcement, other.far_port))
+                neighbors[name].append(
+                    PortNeighbor(other.port, announcement, other.far_port, Capability(other.capability))
+                )
 
     return {
-        name: DeviceSample(neighbors=tuple(neighbors[name]), down=frozenset(ports), is_read=bool(neighbors[name]))
+        name: DeviceSample(
+            neighbors=tuple(neighbors[name]),
+            down=frozenset(ports),
+            is_read=bool(neighbors[name]),
+            learned={port: build_vlan_set(vlans) for port, vlans in cabling.learned.get(name, {}).items()},
+        )
         for name, ports in down.items()
     }

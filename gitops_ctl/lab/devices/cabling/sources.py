@@ -7,24 +7,22 @@ from pathlib import Path
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.config_text.backups import Backup, BackupFolder, read_saved_text
+from gitops_ctl.devices.access.config_text.mac_table import read_mac_tables
 from gitops_ctl.devices.access.config_text.neighbors import NeighborListing, read_neighbors
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES
 from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
-from gitops_ctl.lab.devices.cabling.records import CableSources, CablingProblem, ListedCable, ProblemKind
+from gitops_ctl.lab.devices.cabling.records import CableSources, CablingProblem, ListedCable, ListedHosts, ProblemKind
 from gitops_ctl.lab.devices.cabling.table import read_cable_table
 
 
 def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSources:
-    """Read the neighbors in the backups and in the other files of their folder, and its tables of cables."""
+    """Read the output of `show` commands in the backups and the other files of their folder, and its tables of cables."""
     sources = CableSources()
-    by_file = {backup.file: backup for backup in folder.backups}
-    for file in (*by_file, *folder.skipped):
+    backups = [backup.file for backup in folder.backups]
+    for file in (*backups, *folder.skipped):
         try:
-            is_workbook = file.suffix.lower() in WORKBOOK_SUFFIXES
-            listing = NeighborListing() if is_workbook else read_neighbors(read_saved_text(file))
-            if listing.has_output:
-                _add_listing(sources, file, listing, by_file.get(file) or _find_backup_beside(file, folder.backups))
-            elif file not in by_file:
+            has_output = file.suffix.lower() not in WORKBOOK_SUFFIXES and _read_outputs(file, folder, sources)
+            if not has_output and file in folder.skipped:
                 read_cable_table(file, twins, sources)
         except Refused as error:
             sources.skipped[file] = error.message
@@ -34,8 +32,23 @@ def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSourc
     return sources
 
 
-def _add_listing(sources: CableSources, file: Path, listing: NeighborListing, owner: Backup | None) -> None:
+def _read_outputs(file: Path, folder: BackupFolder, sources: CableSources) -> bool:
+    """Add the neighbors and the learned addresses in a text to `sources`. Return False if it has neither."""
+    text = read_saved_text(file)
+    listing = read_neighbors(text)
+    tables = read_mac_tables(text)
+    if not listing.has_output and not tables:
+        return False
+
     sources.files.add(file)
+    own = next((backup for backup in folder.backups if backup.file == file), None)
+    owner = own or _find_backup_beside(file, folder.backups)
+    _add_listing(sources, file, listing, owner)
+    sources.hosts += (ListedHosts(file, _name_device(prompt, owner), vlans) for prompt, vlans in tables.items())
+    return True
+
+
+def _add_listing(sources: CableSources, file: Path, listing: NeighborListing, owner: Backup | None) -> None:
     for line in listing.unread:
         sources.problems.append(CablingProblem(file, line, ProblemKind.UNREADABLE, "this neighbor cannot be read"))
 

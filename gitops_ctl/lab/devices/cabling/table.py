@@ -9,7 +9,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.config_text.saved import split_saved_lines
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
-from gitops_ctl.devices.model.neighbors import NeighborRole
+from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
 from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES, read_workbook
 from gitops_ctl.lab.devices.cabling.columns import PORT_HEADING, CableColumns, find_columns
@@ -31,6 +31,9 @@ _MARKDOWN: Final = re.compile(r"[-:+= ]+|```\w*")
 _END_IN_ONE_CELL: Final = re.compile(r"(\S+?)(?: *: *| +| - )([A-Za-z-]{1,30} ?[0-9]+(?:/[0-9]+)+)")
 """`dist-1 Te1/0/1` or `dist-1:Te1/0/1`."""
 _ENDS: Final = 2
+_NO_DEVICE: Final = re.compile(
+    r"[-\u2013\u2014?]+|n/?a|none|spare|free|unused|empty|reserved|not ?(?:used|connected)", re.IGNORECASE
+)
 
 # NetBox has Connected, Planned and Decommissioning. A cable that is being decommissioned is still plugged in.
 _CONNECTED: Final = re.compile(
@@ -155,14 +158,17 @@ def _names_port(row: CsvRow, twins: TwinDirectory) -> bool:
 
 def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[str], columns: CableColumns) -> None:
     device, port, name, far_port = (_clean_cell(row.get(column)) for column in columns)
+    if _NO_DEVICE.fullmatch(name) and not re.search("[0-9]", far_port):
+        return  # a list of all ports also has the free ones
     if not (device and name and (port or far_port)):
         message = "a cable needs two devices and their ports"
         sources.problems.append(CablingProblem(file, row.line, ProblemKind.UNREADABLE, message))
         return
 
     roles = _select_cells(row, headings, "role")
+    role = roles[-1] if roles else ""
     neighbor = ObservedNeighbor(
-        TABLE, name, port, role=_read_role(roles[-1] if roles else ""), remote_interface=far_port
+        TABLE, name, port, role=_read_role(role), remote_interface=far_port, capability=_read_capability(role)
     )
     listed = ListedCable(file, row.line, device, neighbor)
 
@@ -189,6 +195,12 @@ def _select_cells(row: CsvRow, headings: Sequence[str], pattern: str) -> list[st
 def _clean_cell(cell: str) -> str:
     """Return a cell on one line, without control characters, which no device can announce, and Markdown's marks."""
     return " ".join(" ".join(split_saved_lines(cell)).split()).strip("`*")
+
+
+def _read_capability(role: str) -> Capability:
+    if re.search("router|firewall|gateway", role, re.IGNORECASE):
+        return Capability.ROUTER
+    return Capability.SWITCH if "switch" in role.lower() else Capability.UNKNOWN
 
 
 def _read_role(text: str) -> NeighborRole:
