@@ -28,8 +28,10 @@ from gitops_ctl.api.names import (
     ANNOTATION_RECREATE,
     API_VERSION,
 )
+from gitops_ctl.cli.commands.consent_list import list_consents
 from gitops_ctl.cli.commands.consent_waiting import consent_waiting
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
+from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import (
     EXIT_CHANGED,
@@ -68,9 +70,22 @@ _NAME = click.option("--name", default="", metavar="NAME", help="Name of the obj
 _NO_CHECK = click.option("--no-check", is_flag=True, help="Write the consent even if it would be refused.")
 
 
-@click.group()
+class _ConsentGroup(DefaultGroup):
+    default = "list"
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        if args[0] not in self.commands and not ctx.resilient_parsing:  # `list` takes no argument
+            raise click.UsageError(f"No such command {args[0]!r}.", ctx)
+        return super().resolve_command(ctx, args)
+
+
+@click.group(cls=_ConsentGroup, subcommand_metavar="[COMMAND] [ARGS]...")
 def consent() -> None:
     """Write a consent annotation or a Consent document, for you to sign.
+
+    Without a command, this is `consent list`: it shows all that waits for a consent, in every job.
 
     Nothing is committed or sent. An annotation that your key may not sign is refused, and so is a consent to a device's
     plan or halt that would have no effect.
@@ -79,6 +94,7 @@ def consent() -> None:
     """
 
 
+consent.add_command(list_consents)
 consent.add_command(consent_waiting)
 
 
