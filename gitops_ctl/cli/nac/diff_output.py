@@ -56,20 +56,22 @@ def print_diffs(
 
 def _print_commands(diffs: Sequence[DeviceDiff]) -> None:
     names_by_commands: dict[tuple[str, ...], list[str]] = {}
+    left_out = 0
     for name, diff in zip(name_devices(diffs), diffs, strict=True):
         if commands := _list_commands(diff):
             names_by_commands.setdefault(tuple(commands), []).append(name)
+        elif diff.data.changes and diff.data.dialect is None:  # of many different changes, only the first have trees
+            left_out += 1
 
-    shown = 0
-    for position, (lines, names) in enumerate(names_by_commands.items()):
-        shown += len(lines)
-        if shown > _MAX_COMMANDS:
-            rest = sum(map(len, list(names_by_commands.values())[position:]))
-            echo(
-                f"The IOS commands of {pluralize(rest, 'device')} are too long to repeat; `plan -o json` has them.", ""
-            )
-            return
-        echo(f"As IOS commands, on {format_list(names)}:", *(f"  {line}" for line in lines), "")
+    room = _MAX_COMMANDS
+    for lines, names in names_by_commands.items():
+        if len(lines) > room:
+            left_out += len(names)
+            continue
+        room -= len(lines)
+        echo(f"The edit as IOS commands, on {format_list(names)}:", *(f"  {line}" for line in lines), "")
+    if left_out:
+        echo(f"`gitops-ctl nac diff -o cli` prints the IOS commands of {pluralize(left_out, 'more device')}.", "")
 
 
 def _list_commands(diff: DeviceDiff) -> list[str]:
@@ -106,6 +108,5 @@ def encode_diff(diff: DeviceDiff) -> JsonObject:
         "notes": list(diff.notes),
         "changes": changes,
         "data": format_data_json(diff.data_changes),
-        "commands": list(_list_commands(diff)),
         "error": diff.error,
     }

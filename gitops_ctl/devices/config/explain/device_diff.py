@@ -53,6 +53,8 @@ _PAIRING_KEYS: Final[tuple[Callable[[DeclaredSpec], object], ...]] = (
 """Each Sync may declare the same identity, a file may move, and raw data that was never resolved has no namespace."""
 _INLINE: Final = "/spec/source/inline"
 _DEVICES_PER_PROCESS: Final = 100
+_CHANGES_WITH_TREES: Final = 20
+"""This many different changes always keep their trees, from which a preview renders their commands."""
 _REMEMBERED_VALUES: Final = 200_000
 
 _SpecPair: TypeAlias = tuple[DeclaredSpec | None, DeclaredSpec | None]
@@ -122,8 +124,8 @@ def compare_fleets(
 
     Args:
         valid_files: the files of `after` that are known to be valid, and need no validation here.
-        with_trees: False leaves out the data trees, which only the output format `cli` needs. A large comparison can
-            then use several cores.
+        with_trees: False keeps the data trees, from which commands are rendered, only for the first changes. A large
+            comparison can then use several cores.
     """
 
     def compare(pairs: Sequence[_SpecPair]) -> list[DeviceDiff]:
@@ -252,6 +254,7 @@ class _FleetComparer:
     valid_files: Collection[str]
     with_trees: bool
     _validator: RepeatedValidator = field(default_factory=lambda: RepeatedValidator(_REMEMBERED_VALUES))
+    _count: int = 0
     _known: dict[tuple[DeviceProfile, bytes], _ContentDiff] = field(default_factory=dict)
 
     def compare(self, old: DeclaredSpec, new: DeclaredSpec) -> _ContentDiff:
@@ -302,7 +305,8 @@ class _FleetComparer:
         return any(diagnostic.severity == "error" for diagnostic in diagnostics)
 
     def _drop_unwanted_trees(self, diff: _ContentDiff) -> _ContentDiff:
-        if self.with_trees:
+        self._count += 1
+        if self.with_trees or self._count <= _CHANGES_WITH_TREES:
             return diff
         return replace(diff, data=DataDiff(changes=diff.data.changes))
 

@@ -1,5 +1,6 @@
 """`compare_fleets` takes short cuts, and returns what the comparison of whole configurations returns."""
 
+import pickle
 import random
 
 import pytest
@@ -29,6 +30,7 @@ def check_fleet(before, after):
     valid = {spec.file for spec in after if is_valid(spec)}
     brief = compare_fleets(before, after, valid_files=valid, with_trees=False)
     assert describe(brief, ("data", "yang")) == describe(whole, ("data", "yang"))
+    assert describe(pickle.loads(pickle.dumps(brief[:1]))) == describe(whole[:1])
     return whole
 
 
