@@ -18,21 +18,17 @@ pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(600)]
 
 CAMPUS_STORY = (
     "control plane: Kubernetes v",
-    "3 created, 0 changed",
-    "access-c1 has VLANs 10 (users), 20 (voice)",
-    "access-a1 runs 17.12 and has trunk/allowed/vlan/vlans = 10-99",
-    "access-b1 runs 17.15 and has trunk/allowed/vlan-v2/vlan-choices/vlans = 10-99",
-    "access-c1 has VLANs 10 (users), 20 (voice), 30 (printers)",
+    "$ gitops-ctl ticket access 'no vlan 20'",
+    "$ gitops-ctl plan",
+    "ports in VLAN 20 (voice) stop forwarding",
+    "$ gitops-ctl commit",
+    "  vlan 30",
+    "$ gitops-ctl follow",
+    "10 (users), 20 (voice), 30 (printers)",
     "DriftDetected access-b1",
     "DriftRepaired access-b1",
-    "CommitFailed",
     "ManagementPathLost",
-    "network-author: Revert",
-    "NetworkDegraded: BGP 203.0.113.1: Established, now Idle",
-    "ConsentRequired",
-    "ports in VLAN 20 (voice) stop forwarding",
-    'network-author: Revert "Remove the unused VLAN 20"',
-    "no switch received an edit",
+    "all three run their previous configuration",
     "PathNotAuthorised",
     "All steps passed.",
 )
@@ -65,6 +61,7 @@ def test_the_demo_needs_only_git_reports_its_scenario_and_leaves_nothing_behind(
     terminal = open_terminal(tmp_path)
     done = terminal.execute(sys.executable, "-m", "gitops_ctl", "demo", *arguments, environment={"PATH": str(programs)})
     assert_printed(done.out, scenario)
+    assert len(done.out.splitlines()) <= 120
     assert "Traceback" not in done.err
     block_until(lambda: not processes_of(str(tmp_path)), what="no process of the demo is left", timeout_s=15)
 

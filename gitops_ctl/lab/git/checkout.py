@@ -4,6 +4,7 @@ Each person gets a temporary SSH key. Commits are signed in this process, as `gi
 ssh-keygen is not required. The user's Git configuration is neither read nor changed.
 """
 
+import shlex
 import shutil
 import subprocess
 from collections.abc import Mapping, Sequence
@@ -108,7 +109,10 @@ class DemoCheckout:
 
     def configure_author(self, author: str) -> None:
         """Set the checkout up as `author` would, so that `gitops-ctl commit` can sign and push in it."""
-        for name, value in self._build_settings(author).items():
+        program = self.directory / "sign"
+        program.write_text(f'#!/bin/sh\nexec {shlex.join(build_python_argv("gitops_ctl.lab.git.sign"))} "$@"\n')
+        program.chmod(0o700)
+        for name, value in (self._build_settings(author) | {"gpg.ssh.program": str(program)}).items():
             self.run("config", name, value)
 
     def _build_settings(self, author: str) -> dict[str, str]:
