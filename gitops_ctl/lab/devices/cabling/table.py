@@ -1,6 +1,7 @@
 """Reads a table of cables, as people keep it or NetBox exports it: two devices in each row, with their ports."""
 
 import re
+import unicodedata
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Final
@@ -40,8 +41,8 @@ _CONNECTED: Final = re.compile(
     r"(?:connected|decommissioning|active|up|installed|patched|in use|in service|live|done|ok|yes)?"
 )
 _NOT_CONNECTED: Final = re.compile(
-    r"plan\w*|future|proposed|ordered|pending|reserved|spare|unused|not ?\w+|disconnected|unplugged|removed|retired"
-    r"|decommissioned|inactive|down|no"
+    r"(?:plan\w*|future|proposed|ordered|pending|reserved|spare|unused|not ?\w+|disconnected|unplugged|removed|retired"
+    r"|decommissioned|inactive|down|no)\b"
 )
 
 
@@ -59,11 +60,12 @@ def read_cable_table(file: Path, twins: TwinDirectory, sources: CableSources) ->
 
 
 def _split_text(file: Path, twins: TwinDirectory) -> list[CsvRow]:
-    """Return the rows of a text, split at the separator with which the most cells name a twin."""
+    """Return the rows of a text, split at the separator with which the most cells start with the name of a twin."""
     text = read_text_file(file, code=ErrorCode.USAGE)
 
     def count_twins(rows: list[CsvRow]) -> int:
-        return sum(bool(twins.find(cell)) for row in rows if row.cells[1:] for cell in _split_ends(row).cells)
+        cells = (cell for row in rows if row.cells[1:] for cell in row.cells)
+        return sum(bool(twins.find(re.split("[ :]", cell)[0])) for cell in cells)
 
     tables = [list(split_rows(text, separator, file, code=ErrorCode.USAGE)) for separator in ",;\t|"]
     # A sentence has spaces too, so only lines of exactly four words count.
@@ -175,17 +177,21 @@ def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[
     # `Planned` is clear under any heading.
     statuses = [
         *_select_cells(row, headings, "status|state"),
-        *(cell for cell in row.cells if cell.lower() == "planned"),
+        *(cell for cell in row.cells if _fold_status(cell) == "planned"),
     ]
-    if status := next((text for text in statuses if _NOT_CONNECTED.fullmatch(text.lower())), ""):
+    if status := next((text for text in statuses if _NOT_CONNECTED.match(_fold_status(text))), ""):
         sources.planned.append(listed)
         message = f"the cable on {device} {port} has the status {status}, so it is no path"
         sources.problems.append(CablingProblem(file, row.line, ProblemKind.NOT_CONNECTED, message))
         return
-    if status := next((text for text in statuses if not _CONNECTED.fullmatch(text.lower())), ""):
+    if status := next((text for text in statuses if not _CONNECTED.fullmatch(_fold_status(text))), ""):
         message = f"the status {status} is taken for Connected; write Planned for a cable that is not there"
         sources.problems.append(CablingProblem(file, row.line, ProblemKind.UNKNOWN_STATUS, message))
     sources.listed.append(listed)
+
+
+def _fold_status(text: str) -> str:
+    return unicodedata.normalize("NFKC", text).lower().strip(" .!")
 
 
 def _select_cells(row: CsvRow, headings: Sequence[str], pattern: str) -> list[str]:
@@ -194,7 +200,8 @@ def _select_cells(row: CsvRow, headings: Sequence[str], pattern: str) -> list[st
 
 def _clean_cell(cell: str) -> str:
     """Return a cell on one line, without control characters, which no device can announce, and Markdown's marks."""
-    return " ".join(" ".join(split_saved_lines(cell)).split()).strip("`*")
+    text = unicodedata.normalize("NFC", cell)
+    return " ".join(" ".join(split_saved_lines(text)).split()).strip("`*")
 
 
 def _read_capability(role: str) -> Capability:

@@ -24,6 +24,7 @@ ACL = "ip access-list extended A"
 OSPF = "router ospf 1"
 BGP = "router bgp 1;neighbor 192.0.2.1 remote-as 2"
 SVI = "int vl9;ip address 192.0.2.1 255.255.255.0"
+POLICER = "policy-map P;class class-default;police cir 8000"
 SECRET = "amberlantern"
 
 
@@ -44,6 +45,15 @@ def apply(before, ticket, taken=()):
         ("", "int po1.9;encapsulation dot1Q 9", "int po1.9;encapsulation dot1Q 9"),
         ("logging trap warnings", "default logging trap", ""),
         ("", "aaa server radius dynamic-author;client 192.0.2.1", "aaa server radius dynamic-author;client 192.0.2.1"),
+        (f"{TRUNK} 10", f"{PORT};sw host", f"{PORT};sw mode access;{ALLOWED} 10;spanning-tree portfast"),
+        (f"{PORT};{JOIN}", f"{PORT};switchport host", f"int po1;{PORT};sw mode access;spanning-tree portfast"),
+        ("", "sw#configure;Configuring from terminal, memory, or network [terminal]? t;sw(config)#vlan 5", "vlan 5"),
+        ("", "configure;terminal;vlan 5", "vlan 5"),
+        (
+            "",
+            f"{POLICER}; conform-action transmit; exceed-action drop;exit;set dscp af11",
+            f"{POLICER} conform-action transmit exceed-action drop;set dscp af11",
+        ),
         ("vlan 10-13", "no vlan 10,12-13", "vlan 11"),
         ("", "vlan 10;name a;no vlan 10;vlan 10", "vlan 10"),
         (f"{TRUNK} 10-20", f"{PORT};{ALLOWED} remove 11;{ALLOWED} remove 12;{ALLOWED} add 30", f"{TRUNK} 10,13-20,30"),
@@ -366,6 +376,28 @@ def test_the_last_line_of_an_example_takes_away_the_one_before(rule):
 def test_a_default_or_an_action_is_applied_or_skipped_with_a_note(rule):
     step = apply("", rule.example).steps[-1]
     assert step.changed or (step.is_skipped and step.notes)
+
+
+@pytest.mark.parametrize("macro", habits.MACROS, ids=lambda macro: macro.name)
+def test_a_macro_is_stored_as_the_commands_that_it_runs(macro):
+    texts = list_texts(macro.example)
+    assert macro.command not in texts
+    assert texts >= {text for text in macro.expansion if not text.startswith("no ")}
+
+
+@pytest.mark.parametrize(
+    ("ticket", "advice"),
+    [
+        (f"{PORT};macro apply cisco-desktop", "write its commands"),
+        ("interface range macro DESKS", "after `interface range`"),
+        ("auto secure", "give those lines"),
+        (f"{POLICER};conform-action transmit;violate-action drop", "no violate-action"),
+        (f"{POLICER};set dscp af11;exceed-action drop", "follow its `police` line"),
+    ],
+)
+def test_a_macro_of_the_switch_and_an_action_without_a_key_are_refused_with_their_reason(ticket, advice):
+    with pytest.raises(Refused, match=advice):
+        apply("", ticket)
 
 
 @pytest.mark.parametrize("rule", habits.LOCAL_COMMANDS, ids=lambda rule: rule.name)
