@@ -48,6 +48,7 @@ nav:
       - limits.md
       - explanation/guarantees.md
   - Switch configuration:
+      - howto/try.md
       - howto/configure-devices.md
       - howto/outages.md
       - howto/diagnose.md

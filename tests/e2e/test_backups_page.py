@@ -5,6 +5,7 @@ import re
 import pytest
 
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
+from gitops_ctl.lab.devices.example import EXAMPLE_PASSWORD
 from tests.support.cli.installed import ROOT
 from tests.support.cli.terminal import open_terminal
 from tests.support.cluster.site import open_empty_site
@@ -31,7 +32,6 @@ def test_five_commands_lead_from_backups_to_a_ticket_on_the_twins(wheel_programs
         (tmp_path / "backups" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "backups" / name).write_text(text)
     terminal = open_terminal(tmp_path, programs=wheel_programs, typed="y\n" * 4)
-    terminal.environment[PASSWORD_VARIABLE] = re.search(r"password is `(.*?)`", SECTION)[1]
 
     with open_empty_site(terminal) as site:
         printed = [site.terminal.execute("bash", "-c", line) for line in re.findall(r"^\$ (.*)", SECTION, re.MULTILINE)]
@@ -45,6 +45,7 @@ def test_five_commands_lead_from_backups_to_a_ticket_on_the_twins(wheel_programs
         assert [secret for secret in backups.SECRETS if secret in everything] == []
 
         site.run("lab", "replace", "r1")
+        site.terminal.environment[PASSWORD_VARIABLE] = EXAMPLE_PASSWORD
         replaced = site.run("device", "replace", "r1", "--yes")
         assert "redundancy-mode unknown" in replaced.out
         assert "UNDEFINED" not in replaced.out + replaced.err
@@ -59,7 +60,6 @@ def test_the_devices_have_the_cables_of_the_files_once_they_are_onboarded(wheel_
         )
     (tmp_path / "backups/cables.csv").write_text("sw1,Gi1/0/1,sw2,Gi1/0/2\nsw1,Gi1/0/2,sw2,Gi1/0/1\n")
     terminal = open_terminal(tmp_path, programs=wheel_programs, typed="y\n" * 4)
-    terminal.environment[PASSWORD_VARIABLE] = re.search(r"password is `(.*?)`", SECTION)[1]
 
     with open_empty_site(terminal) as site:
         for line in re.findall(r"^\$ (.*)", SECTION, re.MULTILINE)[:2]:

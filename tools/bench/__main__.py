@@ -53,6 +53,7 @@ from tools.bench.scaling import USUAL_SIZES, measure_growth
 from tools.bench.search import measure_search
 from tools.bench.server import measure_server
 from tools.bench.topology import topology
+from tools.bench.trial import measure_trial
 from tools.bench.verification import measure_verification
 from tools.bench.write_cost import measure_write_cost
 
@@ -165,6 +166,10 @@ async def onboarding(report: Report, sizes: Sizes, directory: Path) -> None:
 
 async def backups(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_backups, directory, report, files=sizes.of(20))
+
+
+async def trial(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_trial, directory, report, switches=max(sizes.of(20), 3), rounds=sizes.rounds)
 
 
 async def idle_server(report: Report, sizes: Sizes, directory: Path) -> None:
@@ -296,6 +301,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "network-check": network_check,
     "onboard": onboarding,
     "backups": backups,
+    "try": trial,
     "server": idle_server,
     "config-worker": config_worker,
     "history": history,
@@ -327,6 +333,7 @@ HEADLINE = (
     "list-edits",
     "onboard",
     "backups",
+    "try",
     "check",
     "cold-configmaps",
     "image-transfer",
