@@ -6,12 +6,15 @@ from gitops_ctl.devices.consequences.text import FindPlace, describe_cause, desc
 from gitops_ctl.devices.consequences.vlans import format_vlan_set
 
 
-def encode_consequence(item: Consequence, find_place: FindPlace) -> JsonObject:
-    """Return a consequence with its causes."""
+def encode_consequence(
+    item: Consequence, find_place: FindPlace, *, namespace: str = "", consent: str | None = None
+) -> JsonObject:
+    """Return a consequence with its causes. Only a commit has a `namespace`, and the state of a `consent`."""
     causes = [_encode_cause(cause, item, find_place) for cause in item.causes]
     return {
         "level": str(item.level),
         "effect": str(item.effect),
+        "namespace": namespace,
         "device": item.device,
         "ports": list(item.ports),
         "vlan": item.vlan,
@@ -19,6 +22,7 @@ def encode_consequence(item: Consequence, find_place: FindPlace) -> JsonObject:
         "message": describe_effect([item]),
         "cause": causes[0] if causes else None,
         "otherCauses": causes[1:],
+        "consent": consent,
     }
 
 

@@ -11,7 +11,7 @@ from gitops_ctl.devices.config.explain.text import format_commands
 from gitops_ctl.devices.consequences.encoding import encode_consequence
 from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
 from gitops_ctl.devices.consequences.model import Level
-from gitops_ctl.devices.consequences.text import MAX_GROUPS, describe_consequences
+from gitops_ctl.devices.consequences.text import describe_consequences
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
 from gitops_ctl.lab.devices.cabling.report import describe_cabling, encode_cabling, list_uncabled
 from gitops_ctl.lab.trial.changes import SwitchChange
@@ -42,9 +42,7 @@ class TrialReport:
 
         yield from _describe_changes(self._verdict.changes)
         consequences = self._verdict.consequences
-        limit = len(consequences) if self._is_wide else MAX_GROUPS
-        for line in describe_consequences(consequences, self._lines.find_cause, limit=limit):
-            yield line.replace("`gitops-ctl plan -o json`", "-o wide")
+        yield from describe_consequences(consequences, self._lines.find_cause, limit=len(consequences))
         yield from describe_list_edits(self._verdict.list_edits)
         if consequences or self._verdict.list_edits:
             yield ""
@@ -85,7 +83,7 @@ class TrialReport:
         if victims := list(dict.fromkeys(item.device for item in consequences if item.level is Level.OUTAGE)):
             return f"This would cause an outage on {format_list(victims)}. Nothing was changed."
         if not any(change.diff.changes or change.unjudged for change in changes):
-            return "Nothing would change."
+            return "No change was found. Secrets are not compared."
 
         levels = Counter(item.level for item in consequences)
         doubts = [f"{level}: {count}" for level, count in levels.items()]

@@ -1,7 +1,7 @@
 """Finds the places in the data files that hold the configuration of a device, of a group, or of all devices."""
 
 import difflib
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, Literal
@@ -84,7 +84,7 @@ def select_targets(names: Sequence[str], sections: Sequence[DataSection]) -> Tic
     selected = []
     named = []
     for name in names:
-        if device := next((device for device in devices if name in (device, build_object_name(device))), None):
+        if device := _find_device(name, devices, members):
             selected.append(device)
         elif members.get(name):
             named.append(name)
@@ -101,6 +101,14 @@ def select_targets(names: Sequence[str], sections: Sequence[DataSection]) -> Tic
     if GLOBAL not in named:
         groups.pop(GLOBAL, None)
     return TicketTargets([*dict.fromkeys((*selected, *covered))], groups, named)
+
+
+def _find_device(name: str, devices: Sequence[str], groups: Collection[str]) -> str | None:
+    """Return the device of a name. Unless that is a group's, it may be in any letter case."""
+    exact = next((device for device in devices if name in (device, build_object_name(device))), None)
+    if exact or name in groups:
+        return exact
+    return next((device for device in devices if name.lower() == device.lower()), None)
 
 
 def _list_members(sections: Sequence[DataSection], devices: Sequence[str]) -> dict[str, list[str]]:

@@ -7,8 +7,6 @@ from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.lab.devices.state import LabDirectory
 from gitops_ctl.lab.trial.command import EXAMPLE_FOLDER
 
-pytestmark = pytest.mark.ci
-
 
 @pytest.fixture
 def lab(tmp_path, monkeypatch):
