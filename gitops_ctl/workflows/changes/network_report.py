@@ -12,10 +12,10 @@ from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from gitops_ctl.devices.config.outages.files import ConfigVersion, NetworkFiles
 from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages, format_revert
 from gitops_ctl.devices.config.plan.order import MutualWrites
+from gitops_ctl.devices.consequences.encoding import encode_consequence
 from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
-from gitops_ctl.devices.consequences.model import Cause, Consequence, Level, sort_consequences
-from gitops_ctl.devices.consequences.text import describe_cause, describe_consequences, describe_effect
-from gitops_ctl.devices.consequences.vlans import format_vlan_set
+from gitops_ctl.devices.consequences.model import Consequence, Level, sort_consequences
+from gitops_ctl.devices.consequences.text import describe_consequences
 from gitops_ctl.devices.model.interfaces import shorten_interface
 from gitops_ctl.documents.nac.export import find_source, format_resolve_command
 from gitops_ctl.git.source.checks.previews import PictureLink
@@ -135,29 +135,8 @@ class NetworkReport:
         return [self._encode(item, namespaces[id(item)]) for item in self.consequences]
 
     def _encode(self, item: Consequence, namespace: str) -> JsonObject:
-        causes = [self._encode_cause(cause, item) for cause in item.causes]
-        return {
-            "level": str(item.level),
-            "effect": str(item.effect),
-            "namespace": namespace,
-            "device": item.device,
-            "ports": list(item.ports),
-            "vlan": item.vlan,
-            "vlans": format_vlan_set(item.vlans) if item.vlans else "",
-            "message": describe_effect([item]),
-            "cause": causes[0] if causes else None,
-            "otherCauses": causes[1:],
-            "consent": self._consent_states.get(item.name) if item.level is Level.OUTAGE else None,
-        }
-
-    def _encode_cause(self, cause: Cause, item: Consequence) -> JsonObject:
-        return {
-            "reason": str(cause.fault),
-            "device": cause.device,
-            "interface": cause.interface,
-            "message": describe_cause(cause, item.vlans),
-            "place": self._places.find(cause),
-        }
+        consent = self._consent_states.get(item.name) if item.level is Level.OUTAGE else None
+        return encode_consequence(item, self._places.find, namespace=namespace, consent=consent)
 
     @cached_property
     def _consent_states(self) -> Mapping[str, str]:
