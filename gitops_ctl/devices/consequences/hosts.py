@@ -29,7 +29,13 @@ def list_possible_users(network: Network, device: str) -> Iterator[tuple[str, Vl
 
     # Access points and hypervisors have trunks, and any host may be behind a switch that is not managed.
     yield from ((name, port.allowed) for name, port in network.list_open_trunks(device))
-    yield from ((end.port, link.vlans) for end, far, link in network.ends.get(device, {}).values() if not far.switch)
+    for end, far, link in network.ends.get(device, {}).values():
+        if far.switch is not None:
+            continue
+        # The link no longer carries a VLAN that this switch deletes, but the hosts behind it are still in that VLAN.
+        has_hosts = end.is_switched and not link.faults and far.device not in network.routers
+        own = end.settings.allowed if end.is_trunk(far) else 1 << end.settings.access_vlan
+        yield end.port, own if has_hosts else link.vlans
 
 
 class HostJudge:
@@ -160,7 +166,12 @@ class HostJudge:
         if has_vlan(self._exit_reach.get(device), vlan) and not has_vlan(self._routed_vlans, vlan):
             # A trunk to a router often allows all VLANs, so a mistyped number also gets there.
             way_out = self._exit_reach.find_source(device, vlan)
-            return None if is_in_use else found._replace(doubt=f"{way_out} may have its gateway, but is not managed")
+            is_known_to_work = is_in_use and not has_vlan(unite(self._paths.anchors.gateways.values()), vlan)
+            return (
+                None
+                if is_known_to_work
+                else found._replace(doubt=f"{way_out} may have its gateway, but is not managed")
+            )
 
         # Where no gateway is known, a VLAN that other ports use works as well as theirs.
         is_like_others = is_in_use and not has_vlan(self._routed_vlans, vlan) and self._shares_vlan(device, vlan)
@@ -200,7 +211,13 @@ class HostJudge:
 
     @cached_property
     def _exit_reach(self) -> Reach:
-        return Reach(self._change.after.get_graph(), merge_sources(*collect_exits(self._change.after)))
+        exits = merge_sources(*collect_exits(self._change.after))
+        # A switch that does not route is no way out for a VLAN in which it hung below a managed gateway.
+        known = (gateway for gateway in self._paths.gateways if not gateway.is_guessed)
+        below = Reach(self._change.before.get_graph(), collect_vlans(known))
+        for name in self._change.after.plain_switches & exits.keys():
+            exits[name] &= ~below.get(name)
+        return Reach(self._change.after.get_graph(), exits)
 
     def _judge_vtp_deletions(self) -> Iterator[Consequence]:
         """Yield the desks whose VLAN a possible VTP server deletes. A server's text often shows no domain."""

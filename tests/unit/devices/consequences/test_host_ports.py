@@ -228,3 +228,21 @@ def test_the_macro_host_in_the_data_is_an_access_port_with_portfast():
     port = {"type": "GigabitEthernet", "id": "1/0/1", "switchport": {"mode": "trunk", "host": True}}
     ((_, settings),) = read_switch({"interfaces": {"ethernets": [port]}}).list_ports()
     assert (settings.mode, settings.is_edge) == ("access", True)
+
+
+def test_a_deleted_vlan_is_a_risk_for_the_hosts_behind_a_switch_that_is_not_managed():
+    campus = build_wifi(trunk(30)).cable("access-2", f"{GI}1/0/41", "desk-1", "1")
+    assert summarize(campus.judge("access-2: no vlan 30")) == {("risk", "PossibleUsersCut", "access-2")}
+
+
+@pytest.mark.parametrize("cut", [PRUNE, "dist-1: no int vlan30"])
+def test_a_plain_switch_does_not_hide_a_move_to_a_vlan_that_loses_its_gateway(cut):
+    campus = build_wifi(trunk(30)).cable("access-2", f"{GI}1/0/41", "desk-1", "1")
+    assert name_outages(campus.judge(f"{cut} + access-2: int gi1/0/1; switchport access vlan 30")) == WIFI
+
+
+def test_a_move_to_a_vlan_that_has_only_a_router_left_is_named():
+    campus = build_wifi("switchport access vlan 30").edit(f"dist-1: int te1/0/9; {trunk('all')}")
+    campus = campus.cable("dist-1", f"{TE}1/0/9", "router-1", "1")
+    found = campus.judge("dist-1: no int vlan30 + access-2: int gi1/0/1; switchport access vlan 30")
+    assert ("unknown", "VlanLeadsNowhere", "access-2") in summarize(found)
