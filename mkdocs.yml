@@ -79,6 +79,7 @@ nav:
           - reference/onboarding.md
           - reference/logins.md
           - reference/lockouts.md
+          - reference/device-assumptions.md
           - reference/ios-commands.md
           - reference/previews.md
           - reference/consequences.md
