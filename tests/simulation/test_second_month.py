@@ -38,6 +38,24 @@ def test_edits_by_hand_power_cuts_and_rotations_keep_every_rule(tmp_path, seed):
 
 
 @pytest.mark.slow
+def test_a_trap_host_gets_the_new_community(tmp_path):
+    def list_hosts(name):
+        return sorted(team.read_native(name)["snmp-server"]["host-config"]["ip-community"])
+
+    with open_second_month(tmp_path) as team:
+        for name in SWITCHES:
+            team.add_trap_host_by_hand(name, "192.0.2.160", FIRST_COMMUNITY)
+        team.add_trap_host_by_hand("core", "192.0.2.161", FIRST_COMMUNITY)
+        team.add_trap_host_by_hand("core", "192.0.2.162", "only-for-traps")
+        team.onboard(pace=6)
+        community = team.rotate_community(by_ticket=False)
+        team.recover()
+
+        assert list_hosts("access-1") == [("192.0.2.160", community)]
+        assert [value for _, value in list_hosts("core")] == [community, community, "only-for-traps"]
+
+
+@pytest.mark.slow
 def test_an_unrelated_commit_lands_after_a_power_cut_in_each_phase_of_a_write(tmp_path):
     with open_second_month(tmp_path) as team:
         team.onboard()

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from itertools import count
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, get_objects
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.objects import get_inline, view_config
 from gitops_ctl.devices.onboarding.communities import SECTION, DeviceCommunities
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
@@ -44,10 +44,11 @@ class CommunityKeys:
     def recognize(self, device: str, communities: DeviceCommunities) -> None:
         """Find the values for the keys that an earlier run gave a device, which may have ended before it stored them."""
         values = communities.list_values()
-        imported = get_objects(communities.add_to({}), SECTION, communities.key)
+        imported = get_object(communities.add_to({}), SECTION)
         for config in (config for config in self._configs if config.spec.device_ref.name == device):
-            if get_objects(get_inline(config), SECTION, communities.key) == imported:
-                own = (
-                    ref for ref in config.spec.secret_refs if ref.pointer in values and ref.key.startswith(_KEY_PREFIX)
-                )
-                self.values |= {ref.key: values[ref.pointer] for ref in own}
+            declared = get_object(get_inline(config), SECTION)
+            # In a list that has been edited since, a pointer may stand for another community.
+            unchanged = tuple(f"/{SECTION}/{key}/" for key in imported if declared.get(key) == imported[key])
+            for ref in config.spec.secret_refs:
+                if ref.pointer in values and ref.pointer.startswith(unchanged) and ref.key.startswith(_KEY_PREFIX):
+                    self.values[ref.key] = values[ref.pointer]

@@ -112,6 +112,11 @@ class SecondMonthTeam:
         self.switches[name].edit(f"<snmp-server>{entry}</community-config></snmp-server>")
         self._save_by_hand(name)
 
+    def add_trap_host_by_hand(self, name: str, address: str, community: str) -> None:
+        keys = f"<ip-address>{address}</ip-address><community-or-user>{community}</community-or-user>"
+        entry = f"<ip-community>{keys}<version>2c</version></ip-community>"
+        self.switches[name].edit(f'<snmp-server><host-config xmlns="{_SNMP}">{entry}</host-config></snmp-server>')
+
     def _save_by_hand(self, name: str) -> None:
         with self.switches[name].access() as datastores:
             datastores.startup = datastores.show_ios()
