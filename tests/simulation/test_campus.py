@@ -2,6 +2,7 @@
 
 Each seed is a team that onboards six switches and commits harmless and harmful edits, while switches are slow, off,
 reloading or edited by hand, also in their ACL. Some edits cut hosts off, and the team then consents, reverts or commits something else.
+Others edit the vty lines, their ACL and method lists, and must not lock an administrator out.
 The rules are in tests/support/devices/campus/rules.py. A failure prints all that happened.
 """
 
@@ -11,6 +12,7 @@ import os
 import pytest
 
 from tests.support.devices.campus.edits import DataEditor
+from tests.support.devices.campus.logins import RISKY_LOGIN_EDITS, SOUND_LOGIN_EDITS
 from tests.support.devices.campus.network import SWITCHES
 from tests.support.devices.campus.system import CampusSystem, PackedCampusSystem, open_campus_system
 from tests.support.devices.campus.team import Answer, CampusTeam, Manner
@@ -61,6 +63,16 @@ def test_a_list_that_was_edited_by_hand_equals_git_again_and_takes_the_next_comm
         team.make_change([DataEditor.add_or_remove_rule])
     assert team.counts["landed"] == 1
     assert team.counts["lists judged green"]
+
+
+@pytest.mark.slow
+def test_no_edit_of_the_logins_locks_the_administrator_out(tmp_path):
+    with open_team(tmp_path, 1) as team:
+        team.make_login_change(SOUND_LOGIN_EDITS)
+        for edit in RISKY_LOGIN_EDITS:
+            team.make_login_change([edit])
+    assert team.counts["logins: landed"]
+    assert team.counts["logins: held"] >= 4  # so many edits lock out whatever is drawn
 
 
 @pytest.mark.slow

@@ -9,6 +9,7 @@ from typing import Any
 import yaml
 
 from tests.support.devices.campus.network import (
+    ACL,
     ADDRESSES,
     FAR_ENDS,
     GATEWAY_MASK,
@@ -31,6 +32,10 @@ def _load(file: Path) -> Any:
     return yaml.load(file.read_text(), yaml.CSafeLoader)
 
 
+def find_named(items: list[Any], name: str) -> Any:
+    return next(item for item in items if item["name"] == name)
+
+
 def read_declared(checkout: Path) -> dict[str, SwitchSettings]:
     """Return what the resolved files say about each switch."""
     return {name: _read_configuration(_load_resolved(checkout, name)["spec"]["source"]["inline"]) for name in SWITCHES}
@@ -49,7 +54,7 @@ def _load_resolved(checkout: Path, name: str) -> Any:
 def _read_configuration(configuration: Any) -> SwitchSettings:
     interfaces = {entry["id"]: entry for entry in configuration["interfaces"]["vlans"]}
     management = interfaces.pop(MANAGEMENT_VLAN)
-    entries = configuration["access_lists"]["standard"][0]["entries"]
+    entries = find_named(configuration["access_lists"]["standard"], ACL)["entries"]
     return SwitchSettings(
         vlans={vlan["id"]: vlan["name"] for vlan in configuration["vlan"]["vlans"]},
         ports={port["id"]: _read_port(port) for port in configuration["interfaces"]["ethernets"]},
@@ -123,7 +128,7 @@ class DataEditor:
         return next(entry for entry in self._open_interfaces(switch) if entry["id"] == vlan)
 
     def _open_shared_rules(self) -> list[Any]:
-        return self._open_shared()["access_lists"]["standard"][0]["entries"]
+        return find_named(self._open_shared()["access_lists"]["standard"], ACL)["entries"]
 
     def _remove_vlan(self, number: int) -> None:
         section = self._open_shared()["vlan"]

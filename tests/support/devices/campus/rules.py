@@ -7,6 +7,7 @@ class Rule(enum.StrEnum):
     GREEN_HAS_GIT = "green means that the switches have what Git says"
     GREEN_LIST_EQUALS_GIT = "green means that each declared list equals Git"
     GREEN_IS_REACHABLE = "green means that each switch that was reachable still is"
+    ADMINISTRATOR_LOGS_IN = "without a consent, an administrator at another address can still log in to each switch"
     HOSTS_KEEP_GATEWAY = "each host still reaches its gateway, unless a consent named it"
     HELD_IS_NOT_WRITTEN = "nothing of a held commit is written"
     SOUND_IS_NOT_HELD = "a commit that cuts nobody off is never held"

@@ -10,9 +10,10 @@ import re
 import shlex
 import subprocess
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
+from gitops_ctl.lab.devices.seed import render_seed
 from tests.support.devices.campus.edits import (
     EVERYDAY_EDITS,
     FIRST_EDITS,
@@ -27,6 +28,13 @@ from tests.support.devices.campus.edits import (
 )
 from tests.support.devices.campus.hand_lists import NOTICE_S, HandLists
 from tests.support.devices.campus.hosts import Campus, Host, list_cut_hosts, list_hosts, list_served, name_outage
+from tests.support.devices.campus.logins import (
+    LOGINS,
+    RISKY_LOGIN_EDITS,
+    SOUND_LOGIN_EDITS,
+    LoginEditor,
+    admits_administrator,
+)
 from tests.support.devices.campus.network import (
     ADDRESSES,
     FAR_ENDS,
@@ -86,6 +94,7 @@ class CampusTeam:
         self._system = system
         self._network = system.network
         self._draw = random.Random(seed)
+        self._login_draw = random.Random(f"logins {seed}")
         self._troubles = Troubles(system, self._draw)
         self.lists = HandLists(system, seed, self.counts)
         self._is_enforcing = False
@@ -96,6 +105,10 @@ class CampusTeam:
 
     def onboard(self) -> None:
         """Onboard the switches, choose a pace, make some commits under `report`, and enforce."""
+        for switch in self._network.switches.values():
+            switch.edit(render_seed(LOGINS, switch.profile))
+            with switch.access() as datastores:
+                datastores.startup = datastores.running
         listed = [f"{name}={address}" for name, address in ADDRESSES.items()]
         self._run_successfully("onboard", *listed, "--username", "automation", "--yes")
         self._system.wait(30)  # the first read of the cabling
@@ -129,6 +142,8 @@ class CampusTeam:
         self.counts[f"deleted values: {choice or 'no answer'}"] += 1
 
     def make_random_change(self) -> None:
+        if self._login_draw.random() < 0.2:
+            self.make_login_change(self._login_draw.choices(SOUND_LOGIN_EDITS + RISKY_LOGIN_EDITS, k=2))
         self._troubles.vary_speeds()
         if self._draw.random() < 0.1:
             self._troubles.add_vlan_by_hand()
@@ -183,6 +198,35 @@ class CampusTeam:
             self._repair(before, followed, previews)
         self.recover()
         self._judge_hosts(before)
+
+    def make_login_change(self, edits: Sequence[Callable[[LoginEditor], None]]) -> None:
+        """Commit edits of the vty lines, their ACL or their method lists. If they wait for a consent, revert them."""
+        before = self._observe()
+        self._system.note(f"edits: {', '.join(edit.__name__ for edit in edits)}")
+        editor = LoginEditor(self._system.checkout, self._login_draw)
+        for edit in edits:
+            edit(editor)
+        editor.save()
+        preview = self._run_successfully("commit", "--yes")
+        if self._git("rev-parse", "HEAD") == before.commit:
+            return
+
+        followed = self._follow_since(before)
+        self._judge_logins()
+        require(Rule.PREVIEW_IS_EXACT, _is_held(followed) == ("lock people out" in preview.text), preview.text)
+        if _is_held(followed):
+            require(Rule.SOUND_IS_NOT_HELD, not set(edits) <= set(SOUND_LOGIN_EDITS), followed.text)
+            self._revert_all(before)
+            self._run_successfully("follow")
+        else:
+            require(Rule.HARMLESS_LANDS, followed.code == 0, followed.text)
+        self.counts["logins: held" if _is_held(followed) else "logins: landed"] += 1
+        self.recover()
+
+    def _judge_logins(self) -> None:
+        for name, switch in self._network.switches.items():
+            with switch.access() as datastores:
+                require(Rule.ADMINISTRATOR_LOGS_IN, admits_administrator(datastores.show_ios()), name)
 
     def _count_rollbacks(self, followed: CommandResult, *, is_consented: bool) -> None:
         for reason in set(re.findall(r"^\S+: RolledBack \((\w+)\)", followed.text, re.MULTILINE)):
@@ -264,6 +308,7 @@ class CampusTeam:
             require(Rule.GREEN_HAS_GIT, not (missing if is_healthy else missing & changed), (name, missing))
 
         self._judge_hosts(before)
+        self._judge_logins()
         if cut_off := self._list_cut_off():
             # Nobody can ask a switch that is away, but `follow` must say so.
             messages = " ".join(re.findall(r"^\S+: Applied: (.*)", followed.text, re.MULTILINE))
