@@ -36,6 +36,7 @@ from gitops_ctl.devices.selftest.device import DeviceUnderTest
 from gitops_ctl.devices.selftest.model import (
     ALL_WRITES,
     AVAILABLE,
+    CUT_SHOWS,
     LOGIN,
     READS,
     TABLES,
@@ -72,6 +73,7 @@ class _Request:
     write: bool
     allow_unconfirmed_writes: bool
     tables: bool
+    cut: bool
     only: tuple[str, ...]
     backup: SavedConfiguration | None
     access: AccessOptions
@@ -85,6 +87,7 @@ class _Request:
 @click.option("--write", is_flag=True, help="Also try the transaction, on one unused loopback. It asks first.")
 @click.option("--allow-unconfirmed-writes", is_flag=True, help="Write even if the device has no rollback timer.")
 @click.option("--tables", is_flag=True, help="With --write, for a lab device only: also try the mapping tables.")
+@click.option("--cut", is_flag=True, help="With --write, for a lab device only: close NETCONF until the timer ends.")
 @click.option("--only", multiple=True, metavar="KEY", help="With --tables: try this top-level key. Repeatable.")
 @click.option(
     "--backup",
@@ -112,7 +115,7 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
     By default it only reads. With --write, it tries the locks, the rollback timer and the worker's transaction on a
     loopback that is shut down and has no address. It saves nothing, and ends with the configuration that it found.
 
-    Exit code: 0 if no assumption fails, 1 if one does or if --write or --tables could not start.
+    Exit code: 0 if no assumption fails, 1 if one does or if --write, --tables or --cut could not start.
     """
     require_usable_access(request.access)
     _check_request(request)
@@ -135,13 +138,19 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
             public = report.list_public_texts()
             write = recorder.write(device, endpoint, driver=report.driver, results=results, public_texts=public)
             echo(*asyncio.run(write), err=True)
-    asked = [item for item, is_asked in ((AVAILABLE, request.write), (TABLES, request.tables)) if is_asked]
+    first_rows = ((AVAILABLE, request.write), (TABLES, request.tables), (CUT_SHOWS, request.cut))
+    asked = [item for item, is_asked in first_rows if is_asked]
     has_started = all(report.get_verdict(item) is not SelftestVerdict.NOT_TRIED for item in asked)
     return 0 if has_started and not report.count(SelftestVerdict.FAILS) else 1
 
 
 def _check_request(request: _Request) -> None:
-    for name, needed in (("tables", "write"), ("only", "tables"), ("allow_unconfirmed_writes", "write")):
+    for name, needed in (
+        ("tables", "write"),
+        ("cut", "write"),
+        ("only", "tables"),
+        ("allow_unconfirmed_writes", "write"),
+    ):
         if getattr(request, name) and not getattr(request, needed):
             raise click.UsageError(f"--{name} needs --{needed}".replace("_", "-"))
     if request.write and not request.access.confirmed and not sys.stdin.isatty():
@@ -177,11 +186,11 @@ def _run_checks(runner: asyncio.Runner, device: DeviceUnderTest, request: _Reque
     tables = list(dict.fromkeys(request.only)) or offered
     if request.tables and not tables:
         device.report.skip((TABLES,), "the driver names no tables to try")
-    echo("", *describe_writes(writer, tables), "", err=True)
+    echo("", *describe_writes(writer, tables, cuts=request.cut), "", err=True)
     if not request.access.confirmed:
-        confirm("Is this a lab device, and go on?" if tables else "Go on?", hint="pass --yes", err=True)
+        confirm("Is this a lab device, and go on?" if tables or request.cut else "Go on?", hint="pass --yes", err=True)
     try:
-        run(check_writes(writer, tables))
+        run(check_writes(writer, tables, cuts=request.cut))
     except KeyboardInterrupt:
         echo("restoring the device; after another Ctrl-C, its timer or the next run does that", err=True)
         raise

@@ -89,14 +89,14 @@ def list_tightened(
     """Return the names of the settings whose change may admit less.
 
     A further value below one of the nodes in `additions` admits more. So does a higher number in one of the `limits`,
-    which has the default of each.
+    which has the value that each is taken to have while it is not set. The removal of one may admit less.
     """
     names = []
     for path in old | new:
         if old.get(path) == new.get(path):
             continue
         if path[0] in limits:
-            is_tighter = int(new.get(path, limits[path[0]])) < int(old.get(path, limits[path[0]]))
+            is_tighter = path not in new or int(new[path]) < int(old.get(path, limits[path[0]]))
         else:
             is_tighter = path in old or not any(name in additions for name in path)
         if is_tighter:
@@ -125,7 +125,8 @@ def has_fewer_transports(old: Collection[str], new: Collection[str]) -> bool:
 def has_fewer_methods(old: Values, new: Values) -> bool:
     """Return True if a method list may admit fewer people. An undefined list has no values.
 
-    A method after the last one is tried only where the login would have failed.
+    A method after the last one is tried only if no earlier one answers, as Cisco's guide to SDM 2.5 says in chapter 35:
+    https://manualsdump.com/en/manuals/cisco_systems-2.5/121791/796
     """
     return old != new and not (old and old.items() <= new.items())
 

@@ -7,6 +7,10 @@ from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.registry import DriverCapability
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+CLOSED_LIST: Final = "GITOPS-CTL-SELFTEST"
+"""The access list with which `--cut` closes NETCONF."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -21,6 +25,7 @@ class SelftestGuide:
         routed: the top-level keys whose addresses the device routes.
         samples: further rows, each with one top-level key, for values that the generator does not make.
         prerequisites: a file with what generated rows need beside them; see docs/develop/conformance.md.
+        build_cut: returns the data that closes NETCONF on a device with this configuration, but not its command line.
     """
 
     build_loopback: Callable[[int, str], JsonObject]
@@ -30,6 +35,7 @@ class SelftestGuide:
     routed: tuple[str, ...] = ("interfaces", "routing")
     samples: tuple[JsonObject, ...] = ()
     prerequisites: Path | None = None
+    build_cut: Callable[[ConfigNode], JsonObject] | None = None
 
 
 def build_shut_loopback(number: int, description: str) -> JsonObject:

@@ -135,6 +135,10 @@ NOTIFICATION: Final = Assumption(
     "notification", "It notifies of a change", "the history sees a change only when it polls"
 )
 TABLES: Final = Assumption("tables", "Table rows can be taken back", "the other tables were not tried")
+CUT_SHOWS: Final = Assumption(
+    "cut-shows", "A cut fails the next login", "a change that cuts the worker off may be confirmed and saved"
+)
+CUT_UNDONE: Final = Assumption("cut-undone", "The timer undoes a cut", "such a change has to be taken back by hand")
 RESTORED: Final = Assumption("restored", "It ends as it was found", "inspect the device; nothing was saved")
 
 TIMER_CHECKS: Final = (
@@ -171,7 +175,8 @@ WRITES: Final = (
     SYNC,
     NOTIFICATION,
 )
-ALL_WRITES: Final = (*WRITES, TABLES, RESTORED)
+CUT_CHECKS: Final = (CUT_SHOWS, CUT_UNDONE)
+ALL_WRITES: Final = (*WRITES, TABLES, *CUT_CHECKS, RESTORED)
 
 
 @dataclass(frozen=True, slots=True)

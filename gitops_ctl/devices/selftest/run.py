@@ -10,6 +10,7 @@ from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.drivers.registry import load_capability, supports
 from gitops_ctl.devices.drivers.selftest import SELFTEST
 from gitops_ctl.devices.selftest import model
+from gitops_ctl.devices.selftest.cut import CutChecks
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
 from gitops_ctl.devices.selftest.loopback import MARKER, NUMBERS, choose_loopback, find_marked
 from gitops_ctl.devices.selftest.model import SelftestVerdict
@@ -17,6 +18,9 @@ from gitops_ctl.devices.selftest.tables import TableChecks
 from gitops_ctl.devices.selftest.trials import SelftestTimers, TrialWriter
 from gitops_ctl.devices.selftest.writes import WriteChecks
 
+_CUT_NOTICE: Final = (
+    "  - close NETCONF to everybody with an access list, until the rollback timer ends after about 30 s"
+)
 _TABLES_NOTICE: Final = "  - ON A LAB DEVICE ONLY: put test values for {} into effect, and cancel them"
 
 
@@ -50,7 +54,7 @@ def _find_obstacle(device: DeviceUnderTest, *, allows_unconfirmed: bool) -> str:
     return ""
 
 
-def describe_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> list[str]:
+def describe_writes(writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bool = False) -> list[str]:
     """Return the lines that tell the user what the selftest will write, for the confirmation prompt."""
     device = writer.device
     timer_s = writer.timers.timer_s
@@ -73,13 +77,14 @@ def describe_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> list[str
         "  - lock the configuration, which keeps others from changing it meanwhile",
         *(["  - make the device synchronize its datastore once, which takes CPU"] if device.has_sync else []),
         *([_TABLES_NOTICE.format(format_list(tables, limit=3))] if tables else []),
+        *([_CUT_NOTICE] if cuts else []),
         "It never saves. Nobody else should configure or save meanwhile: a rollback could take their change back too.",
         after_kill,
     ]
 
 
-async def check_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> None:
-    """Run the checks that write a loopback, then those of the mapping `tables` if cancel and rollback timer worked.
+async def check_writes(writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bool = False) -> None:
+    """Run the checks that write a loopback, then those of the mapping `tables` and of a cut, if the rollbacks worked.
 
     Call `restore_device` afterwards, also after an interruption.
     """
@@ -91,6 +96,21 @@ async def check_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> None:
         report.skip((model.TABLES,), "it needs a cancel and a timer that work")
     else:
         await TableChecks(writer).run(tables)
+
+    if not cuts:
+        report.skip(model.CUT_CHECKS, "it needs --cut")
+    elif why := _find_cut_obstacle(writer):
+        report.skip(model.CUT_CHECKS, why)
+    else:
+        await CutChecks(writer).run()
+
+
+def _find_cut_obstacle(writer: TrialWriter) -> str:
+    if writer.guide.build_cut is None:
+        return "the driver cannot close NETCONF"
+    if writer.device.report.get_verdict(model.EXPIRY_LOCKED) is not SelftestVerdict.HOLDS:
+        return "it needs a timer that works despite the locks"
+    return ""
 
 
 async def restore_device(writer: TrialWriter) -> None:

@@ -8,11 +8,12 @@ from functools import partial
 from lxml import etree
 
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
-from gitops_ctl.devices.selftest.model import READS, SelftestVerdict
+from gitops_ctl.devices.selftest.model import CUT_CHECKS, READS, SelftestVerdict
 from gitops_ctl.devices.selftest.reads import check_reads
 from gitops_ctl.devices.selftest.run import check_writes, plan_writes, restore_device
 from gitops_ctl.devices.selftest.trials import SelftestTimers
@@ -51,6 +52,8 @@ class SelftestHarness:
     @asynccontextmanager
     async def session(self, endpoint):
         self._reach("before connect")
+        if not self.switch.is_reachable():
+            raise Unavailable("connection refused")
         with open_session(self.switch, endpoint, self._reach, self._note_connection) as session:
             session.call = partial(self._call_late, session.call)
             yield session
@@ -99,12 +102,12 @@ class SelftestHarness:
         await check_reads(self.device, **options)
         return self.device.report
 
-    async def write(self, tables=(), *, allows_unconfirmed=False, driver=""):
+    async def write(self, tables=(), *, allows_unconfirmed=False, driver="", cuts=False):
         """Make a whole run with `--write`, and return its report."""
         await self.read(allows_unconfirmed=allows_unconfirmed, driver=driver)
         self.writer = plan_writes(self.device, SelftestTimers(), allows_unconfirmed=allows_unconfirmed)
         if self.writer is not None:
-            await check_writes(self.writer, tables)
+            await check_writes(self.writer, tables, cuts=cuts)
             await restore_device(self.writer)
         return self.device.report
 
@@ -155,7 +158,6 @@ async def write_to_server(endpoint, driver, tables=()):
 
 
 def list_write_findings(report):
-    """Return the verdicts of the checks that write, other than `Holds`."""
-    reads = {item.id for item in READS}
-    rows = [row for row in report.list_results() if row.assumption.id not in reads]
+    """Return the verdicts of the checks that write, other than `Holds`. No real server here has an ACL to cut with."""
+    rows = [row for row in report.list_results() if row.assumption not in (*READS, *CUT_CHECKS)]
     return {row.assumption.id: row.verdict.value for row in rows if row.verdict is not SelftestVerdict.HOLDS}

@@ -55,4 +55,7 @@ def _apply_edit(tree: ConfigNode, edit: EditNode) -> ConfigNode:
             children[node_id] = _apply_edit(children[node_id], child)
         else:
             children[node_id] = child.build_result()
+
+        if child.move_last:
+            children[node_id] = children.pop(node_id)
     return replace(tree, children=children)

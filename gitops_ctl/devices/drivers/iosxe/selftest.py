@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.drivers.selftest import SelftestGuide, build_shut_loopback
+from gitops_ctl.devices.drivers.selftest import CLOSED_LIST, SelftestGuide, build_shut_loopback
+from gitops_ctl.devices.yang.tree import ConfigNode
 
 _TABLES: Final = (
     "access_lists",
@@ -61,8 +62,15 @@ _WEB_RULE: Final[JsonObject] = {
 }
 _CLASSFUL_NETWORK: Final = {"ipv4_unicast": {"networks": [{"network": "203.0.113.0", "mask": "255.255.255.0"}]}}
 
+
+def _build_cut(_running: ConfigNode) -> JsonObject:
+    closed: JsonObject = {"name": CLOSED_LIST, "entries": [{"sequence": 10, "action": "deny", "any": True}]}
+    return {"access_lists": {"standard": [closed]}, "system": {"netconf_access_list": CLOSED_LIST}}
+
+
 GUIDE: Final = SelftestGuide(
     build_loopback=build_shut_loopback,
+    build_cut=_build_cut,
     tables=_TABLES,
     left_out=_LEFT_OUT,
     # Numbers refer to the pull requests of https://github.com/CiscoDevNet/terraform-provider-iosxe.

@@ -6,7 +6,10 @@ router, or act as soon as they are committed.
 
 from typing import Final
 
-from gitops_ctl.devices.drivers.selftest import SelftestGuide, build_shut_loopback
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.drivers.lockouts import list_entries
+from gitops_ctl.devices.drivers.selftest import CLOSED_LIST, SelftestGuide, build_shut_loopback
+from gitops_ctl.devices.yang.tree import ConfigNode
 
 _TABLES: Final = (
     "access_lists",
@@ -29,9 +32,27 @@ _TABLES: Final = (
     "vrfs",
 )
 
+
+def _build_cut(running: ConfigNode) -> JsonObject:
+    anywhere = {"any": True}
+    deny: JsonObject = {
+        "sequence": 10,
+        "action": "deny",
+        "protocol": "ipv4",
+        "source": anywhere,
+        "destination": anywhere,
+    }
+    vrfs = [entry.keys[0] for entry in list_entries(running, "ssh server netconf vrfs vrf")] or ["default"]
+    return {
+        "access_lists": {"ipv4": [{"name": CLOSED_LIST, "entries": [deny]}]},
+        "ssh": {"server": {"netconf_vrfs": [{"name": vrf, "ipv4_access_list": CLOSED_LIST} for vrf in vrfs]}},
+    }
+
+
 GUIDE: Final = SelftestGuide(
     build_loopback=build_shut_loopback,
     takes_follow_ups=False,
+    build_cut=_build_cut,
     tables=_TABLES,
     left_out=(
         "logging.archive",

@@ -2,6 +2,11 @@
 
 The vty lines govern the command line. NETCONF has an access list of its own, and admits everyone without it:
 https://cisco.com/c/en/us/td/docs/ios-xml/ios/prog/configuration/174/b_174_programmability_cg/netconf_and_restconf_service_level_acls.html
+
+The ACL of an interface also filters what the switch itself receives:
+https://www.cisco.com/c/en/us/td/docs/switches/lan/catalyst2960cx_3650cx/software/release/15-2_5_e/configuration_guide/b_1525e_consolidated_3560cx_2960cx_cg/b_1525e_consolidated_3560cx_2960cx_cg_chapter_0111110.html
+
+docs/reference/device-assumptions.md lists what has no source.
 """
 
 from dataclasses import dataclass
@@ -64,7 +69,8 @@ class ManagementPath:
     def _permits(self, native: Tree, name: str | None, port: int) -> bool:
         """Return True if the ACL `name` lets the client's connection to a TCP port in.
 
-        The first rule that matches decides. As in IOS, an ACL that is undefined or empty permits everything.
+        The first rule that matches decides. An ACL that is undefined or empty permits everything, as Cisco's guide says of
+        an undefined one on an interface.
         """
         acls = get_node(native, "ip", "access-list")
         acl = get_node(acls, "standard", (name,)) or get_node(acls, "extended", (name,))

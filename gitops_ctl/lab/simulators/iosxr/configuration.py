@@ -77,7 +77,7 @@ class ManagementPort:
         """Return True if `config` lets a client reach the router.
 
         The management interface must have its address and not be shut down, and no ACL on it or on the NETCONF server
-        may deny the client.
+        may deny the client. That server has lists of its own: `netconf` in Cisco-IOS-XR-um-ssh-cfg.
         """
         port = index_interfaces(config).get(self.name)
         if (

@@ -149,6 +149,7 @@ def list_switch_risks(before, after):
         ("aaa/authorization/execs=[{name: default, methods: [ADMINS]}]", "exec default"),
         ("aaa/authorization/commands=[{level: 15, list_name: default, methods: [ADMINS]}]", "commands 15 default"),
         ("aaa/tacacs_groups/0/server_names=[two]", "a server"),
+        ("aaa/tacacs_groups/0/server_names=[two, one]", "a server"),
         ("aaa/tacacs_groups/0/vrf=Mgmt-vrf", "a server"),
         ("aaa/tacacs/servers/0/ip=192.0.2.39", "a server"),
         ("aaa/tacacs/servers/0/key=another-key", "a server"),

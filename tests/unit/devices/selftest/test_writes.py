@@ -67,7 +67,12 @@ def test_every_assumption_holds_on_the_simulators_and_nothing_is_saved(device, u
     report = play_on(device, scenario)
 
     assert list_findings(report).keys() <= {"timer-offered"}
-    assert list_untried(report) & {item.id for item in model.ALL_WRITES} == {"tables", *untried}
+    assert list_untried(report) & {item.id for item in model.ALL_WRITES} == {
+        "tables",
+        "cut-shows",
+        "cut-undone",
+        *untried,
+    }
 
 
 def test_without_a_timer_nothing_is_written_before_the_opt_in():

@@ -50,7 +50,8 @@ _JUDGED_APART: Final = ("transport", "access-class", "login", "authorization")
 _SSH_WITHOUT_EFFECT: Final = frozenset(
     {"logging", "dscp", "rekey-time", "rekey-volume", "tcp-window-scale", "port-forwarding", "netconf", "capability"}
 )
-_SSH_LIMITS: Final = {"rate-limit": 60, "session-limit": 64, "max-auth-limit": 20}
+_SSH_LIMITS: Final = {"rate-limit": 60, "session-limit": 150, "max-auth-limit": 20}
+"""Cisco-IOS-XR-um-ssh-cfg states only the first default, so the others count as the highest of their range."""
 _SSH_ALGORITHMS: Final = ("key-exchanges", "host-key", "ciphers")
 _LOGIN_PROTOCOLS: Final = frozenset({"ssh", "ssh-peer", "telnet", "telnet-peer", "all", "all-peer"})
 _SERVER_TIMERS: Final = frozenset({"timeout", "holddown-time", "deadtime", "retransmit", "load-balance"})
@@ -148,16 +149,15 @@ def _check_method_lists(before: ConfigNode, after: ConfigNode, old: Values, new:
             yield f"the vty lines get other methods from `{kind.command} {name}`"
             continue
 
-        # The worker's login after the write tries a new key of the default servers.
-        ignored = _SERVER_TIMERS | {"key"} if name == _DEFAULT else _SERVER_TIMERS
-        old_servers, new_servers = (_read_servers(root, methods, ignored) for root in (before, after))
+        # No source says which list NETCONF uses, so the worker's login may not even try a new key of the default one.
+        old_servers, new_servers = (_read_servers(root, methods) for root in (before, after))
         if list_tightened(old_servers, new_servers, additions=("hosts", "servers", "server-privates")):
             yield f"a server of `{kind.command} {name}`, which the vty lines use, changes or goes"
 
 
-def _read_servers(root: ConfigNode, methods: Values, ignored: frozenset[str]) -> Values:
+def _read_servers(root: ConfigNode, methods: Values) -> Values:
     """Return the settings of the groups that some methods name, and of all servers of their protocols."""
-    aaa = read_values(find_node(root, "aaa"), without=ignored)
+    aaa = read_values(find_node(root, "aaa"), without=_SERVER_TIMERS)
     names = {value for path, value in methods.items() if path[-1] == "server-group-name"}
     groups = {path: value for path, value in aaa.items() if "server-group" in path and names.intersection(path)}
 

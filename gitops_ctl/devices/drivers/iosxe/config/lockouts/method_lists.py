@@ -108,6 +108,7 @@ def _read_servers(root: ConfigNode, methods: Values, ignored: frozenset[str]) ->
                 found[protocol.name, "server", name] = read_values(server, without=ignored)
         for group in groups:
             found[group.node_id] = read_values(group, without=ignored | {"server"})
-            for member in list_entries(group, "server name"):
-                found[*group.node_id, *member.keys] = read_values(servers.get(member.keys[0]), without=ignored)
+            # The first server that answers decides, so only one at the end takes no login away.
+            for position, member in enumerate(list_entries(group, "server name")):
+                found[*group.node_id, str(position)] = read_values(servers.get(member.keys[0]), without=ignored)
     return found

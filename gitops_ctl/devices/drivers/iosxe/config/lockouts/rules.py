@@ -35,13 +35,14 @@ _SESSION_SETTINGS: Final = frozenset(
         *("escape-character", "monitor", "stopbits", "prompt", "accounting"),
     }
 )
-"""They apply to a session that is already open."""
+"""They apply to a session that is already open. Accounting records it "without waiting", says Cisco-IOS-XE-aaa."""
 _JUDGED_APART: Final = frozenset({"last", "transport", "access-class", "authentication", "authorization", "local"})
 """`login local` has its rule beside those for the users, in `management.py`."""
 _SSH_WITHOUT_EFFECT: Final = frozenset(
     {"time-out", "logging", "client", "source-interface-config", "bulk-mode", "dscp"}
 )
-_SSH_LIMITS: Final = {"authentication-retries": 3, "maxstartups": 128}
+_SSH_LIMITS: Final = {"authentication-retries": 5, "maxstartups": 128}
+"""Cisco-IOS-XE-ip states no default for these, so each counts as the highest of its range."""
 _SSH_ALGORITHMS: Final = ("encryption", "mac", "kex", "hostkey", "publickey", "authentication")
 
 
@@ -123,7 +124,7 @@ def _check_access_classes(old: ConfigNode | None, new: ConfigNode | None, lists:
 
 
 def _has_fewer_vrfs(old: ConfigNode | None, new: ConfigNode) -> bool:
-    """Return True if an `access-class` may newly refuse a VRF. Only `vrf-also` covers them all."""
+    """Return True if an `access-class` may newly refuse a VRF. Only `vrf-also` covers all (Cisco-IOS-XE-line)."""
     if find_node(new, "vrf-also") is not None:
         return False
     return old is None or read_values(old, without={"access-list"}) != read_values(new, without={"access-list"})
