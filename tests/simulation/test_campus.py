@@ -68,9 +68,9 @@ def test_a_list_that_was_edited_by_hand_equals_git_again_and_takes_the_next_comm
 @pytest.mark.slow
 def test_no_edit_of_the_logins_locks_the_administrator_out(tmp_path):
     with open_team(tmp_path, 1) as team:
-        team.make_login_change(SOUND_LOGIN_EDITS)
+        team.logins.change(SOUND_LOGIN_EDITS)
         for edit in RISKY_LOGIN_EDITS:
-            team.make_login_change([edit])
+            team.logins.change([edit])
     assert team.counts["logins: landed"]
     assert team.counts["logins: held"] >= 4  # so many edits lock out whatever is drawn
 

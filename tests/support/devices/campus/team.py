@@ -4,16 +4,20 @@ The team types only commands of the manual and those that the product prints. Th
 """
 
 import enum
-import itertools
 import random
 import re
 import shlex
 import subprocess
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
-from gitops_ctl.lab.devices.seed import render_seed
+from tests.support.devices.campus.differences import (
+    is_harmless_in_any_order,
+    list_differences,
+    list_without_vlan,
+    narrows_a_path,
+)
 from tests.support.devices.campus.edits import (
     EVERYDAY_EDITS,
     FIRST_EDITS,
@@ -28,18 +32,10 @@ from tests.support.devices.campus.edits import (
 )
 from tests.support.devices.campus.hand_lists import NOTICE_S, HandLists
 from tests.support.devices.campus.hosts import Campus, Host, list_cut_hosts, list_hosts, list_served, name_outage
-from tests.support.devices.campus.logins import (
-    LOGINS,
-    RISKY_LOGIN_EDITS,
-    SOUND_LOGIN_EDITS,
-    LoginEditor,
-    admits_administrator,
-)
+from tests.support.devices.campus.login_changes import LoginChanges
 from tests.support.devices.campus.network import (
     ADDRESSES,
-    FAR_ENDS,
     SWITCHES,
-    USER_VLANS,
     SwitchSettings,
     admits_station,
     list_reachable,
@@ -47,7 +43,7 @@ from tests.support.devices.campus.network import (
 from tests.support.devices.campus.preview import list_staying, read_preview
 from tests.support.devices.campus.rules import BrokenRule, Rule, require
 from tests.support.devices.campus.system import CampusSystem, CommandResult
-from tests.support.devices.campus.troubles import HAND_MADE_VLANS, Troubles
+from tests.support.devices.campus.troubles import Troubles
 
 _SETTLE_S = 1200.0
 """Longer than the interval between two comparisons, and than any wait before a retry."""
@@ -94,7 +90,7 @@ class CampusTeam:
         self._system = system
         self._network = system.network
         self._draw = random.Random(seed)
-        self._login_draw = random.Random(f"logins {seed}")
+        self.logins = LoginChanges(system, seed, self.counts)
         self._troubles = Troubles(system, self._draw)
         self.lists = HandLists(system, seed, self.counts)
         self._is_enforcing = False
@@ -105,10 +101,7 @@ class CampusTeam:
 
     def onboard(self) -> None:
         """Onboard the switches, choose a pace, make some commits under `report`, and enforce."""
-        for switch in self._network.switches.values():
-            switch.edit(render_seed(LOGINS, switch.profile))
-            with switch.access() as datastores:
-                datastores.startup = datastores.running
+        self.logins.configure_by_hand()
         listed = [f"{name}={address}" for name, address in ADDRESSES.items()]
         self._run_successfully("onboard", *listed, "--username", "automation", "--yes")
         self._system.wait(30)  # the first read of the cabling
@@ -120,7 +113,7 @@ class CampusTeam:
         for _ in range(self._draw.randint(0, 2)):
             self._commit_edits(self._draw.choices(FIRST_EDITS, k=2))
             self._system.run("follow")
-        written = {name: _list_differences(before.settings[name], self._network.read(name)) for name in SWITCHES}
+        written = {name: list_differences(before.settings[name], self._network.read(name)) for name in SWITCHES}
         require(Rule.PREVIEW_IS_EXACT, not any(written.values()), written)
 
         if self.lists.draw.random() < 0.5:
@@ -142,8 +135,7 @@ class CampusTeam:
         self.counts[f"deleted values: {choice or 'no answer'}"] += 1
 
     def make_random_change(self) -> None:
-        if self._login_draw.random() < 0.2:
-            self.make_login_change(self._login_draw.choices(SOUND_LOGIN_EDITS + RISKY_LOGIN_EDITS, k=2))
+        self.logins.change_sometimes()
         self._troubles.vary_speeds()
         if self._draw.random() < 0.1:
             self._troubles.add_vlan_by_hand()
@@ -198,35 +190,6 @@ class CampusTeam:
             self._repair(before, followed, previews)
         self.recover()
         self._judge_hosts(before)
-
-    def make_login_change(self, edits: Sequence[Callable[[LoginEditor], None]]) -> None:
-        """Commit edits of the vty lines, their ACL or their method lists. If they wait for a consent, revert them."""
-        before = self._observe()
-        self._system.note(f"edits: {', '.join(edit.__name__ for edit in edits)}")
-        editor = LoginEditor(self._system.checkout, self._login_draw)
-        for edit in edits:
-            edit(editor)
-        editor.save()
-        preview = self._run_successfully("commit", "--yes")
-        if self._git("rev-parse", "HEAD") == before.commit:
-            return
-
-        followed = self._follow_since(before)
-        self._judge_logins()
-        require(Rule.PREVIEW_IS_EXACT, _is_held(followed) == ("lock people out" in preview.text), preview.text)
-        if _is_held(followed):
-            require(Rule.SOUND_IS_NOT_HELD, not set(edits) <= set(SOUND_LOGIN_EDITS), followed.text)
-            self._revert_all(before)
-            self._run_successfully("follow")
-        else:
-            require(Rule.HARMLESS_LANDS, followed.code == 0, followed.text)
-        self.counts["logins: held" if _is_held(followed) else "logins: landed"] += 1
-        self.recover()
-
-    def _judge_logins(self) -> None:
-        for name, switch in self._network.switches.items():
-            with switch.access() as datastores:
-                require(Rule.ADMINISTRATOR_LOGS_IN, admits_administrator(datastores.show_ios()), name)
 
     def _count_rollbacks(self, followed: CommandResult, *, is_consented: bool) -> None:
         for reason in set(re.findall(r"^\S+: RolledBack \((\w+)\)", followed.text, re.MULTILINE)):
@@ -302,13 +265,13 @@ class CampusTeam:
         """A switch that is off is taken as it would come back."""
         declared = self._read_declared()
         for name in SWITCHES:
-            changed = _list_differences(before.declared[name], declared[name])
+            changed = list_differences(before.declared[name], declared[name])
             missing = self._compare_with_git(name, declared[name])
             missing -= self.lists.select_edited(name, missing)
             require(Rule.GREEN_HAS_GIT, not (missing if is_healthy else missing & changed), (name, missing))
 
         self._judge_hosts(before)
-        self._judge_logins()
+        self.logins.judge()
         if cut_off := self._list_cut_off():
             # Nobody can ask a switch that is away, but `follow` must say so.
             messages = " ".join(re.findall(r"^\S+: Applied: (.*)", followed.text, re.MULTILINE))
@@ -329,7 +292,7 @@ class CampusTeam:
         elif not _is_held(followed):
             require(Rule.HOSTS_KEEP_GATEWAY, not cut, cut)
 
-        if not cut and not _is_held(followed) and _narrows_a_path(before.declared, declared):
+        if not cut and not _is_held(followed) and narrows_a_path(before.declared, declared):
             self.counts["a path goes, and no host"] += 1
 
     def _judge_consent(self, before: _Before) -> None:
@@ -337,15 +300,15 @@ class CampusTeam:
         cut = list_cut_hosts(before.settings, self._predict_campus())
         expected = {name_outage(declared, host) for host in cut}
         named = {name_outage(declared, host) for host in self._excused}
-        possible = {name_outage(declared, host) for host in _list_without_vlan(before.declared, declared)}
+        possible = {name_outage(declared, host) for host in list_without_vlan(before.declared, declared)}
         require(Rule.CONSENT_IS_EXACT, expected <= named <= expected | possible, (expected, named))
 
     def _judge_unwritten(self, before: _Before, held: Campus) -> None:
         """No switch may have got a value that the held commit changes."""
         by_hand = {(name, ("port", port, "allowed")) for name, port in self._troubles.hand_cut}
         for name, now in self._network.read_all().items():
-            written = _list_differences(before.settings[name], now) - _list_differences(now, held[name])
-            written &= _list_differences(before.declared[name], held[name])
+            written = list_differences(before.settings[name], now) - list_differences(now, held[name])
+            written &= list_differences(before.declared[name], held[name])
             written -= self.lists.select_edited(name, written)
             require(Rule.HELD_IS_NOT_WRITTEN, {(name, key) for key in written} <= by_hand, (name, written))
 
@@ -361,14 +324,14 @@ class CampusTeam:
     def _compare_with_git(self, name: str, declared: SwitchSettings) -> set[tuple]:
         """Return the keys of the values that differ, except those that a preview said would stay on the switch."""
         left = self._left[name] - declared.list_values().keys()
-        return _list_differences(self._network.read(name), declared) - left
+        return list_differences(self._network.read(name), declared) - left
 
     def _list_cut_off(self) -> set[str]:
         """Return the switches that the configurations would keep unreachable if all were on."""
         return set(SWITCHES) - list_reachable(self._network.read_all())
 
     def _judge_single_commit(self, before: _Before, preview: CommandResult, followed: CommandResult) -> None:
-        if _is_harmless_in_any_order(before.settings, self._read_declared()):
+        if is_harmless_in_any_order(before.settings, self._read_declared()):
             self.counts["harmless on a healthy campus"] += 1
             require(Rule.HARMLESS_LANDS, followed.code == 0, followed.text)
         if followed.code == 0:
@@ -377,7 +340,7 @@ class CampusTeam:
     def _judge_preview(self, before: _Before, preview: CommandResult) -> None:
         for name, signs in read_preview(preview.text).items():
             now = self._network.read(name)
-            changed = _list_differences(before.settings[name], now)
+            changed = list_differences(before.settings[name], now)
             had = before.settings[name].list_values()
             listed = {key for key, sign in signs.items() if sign != "?" or key in had}
             require(Rule.PREVIEW_IS_EXACT, changed == listed, (name, changed, signs))
@@ -429,7 +392,7 @@ class CampusTeam:
         states = (before.settings, self._network.read_all())
         cuts_hosts = any(list_cut_hosts(state, self._predict_campus()) for state in states)
         cuts_management = list_reachable(declared) != set(SWITCHES)
-        is_harmful = cuts_hosts or cuts_management or _list_without_vlan(before.declared, declared)
+        is_harmful = cuts_hosts or cuts_management or list_without_vlan(before.declared, declared)
         require(Rule.SOUND_IS_NOT_HELD, is_harmful, "it cuts nobody off")
 
     def _consent(self, followed: CommandResult) -> None:
@@ -507,7 +470,7 @@ class CampusTeam:
             if step not in reverts + retries:
                 self._type(step)
 
-        is_harmless = _is_harmless_in_any_order(self._network.read_running(), self._read_declared())
+        is_harmless = is_harmless_in_any_order(self._network.read_running(), self._read_declared())
         if retries and (is_harmless or not reverts or (is_first and self._draw.random() < 0.2)):
             self.counts["retries"] += 1
             for step in retries:
@@ -605,34 +568,3 @@ def _is_held(followed: CommandResult) -> bool:
 def _list_new_names(old: dict[str, str], new: dict[str, str]) -> set[str]:
     """Return the outages that the consents in `new` name, except those consents that `old` has too."""
     return {name for switch, text in new.items() if text != old[switch] for name in text.partition(";")[0].split()}
-
-
-def _list_without_vlan(before: Campus, after: Campus) -> set[Host]:
-    """Return the hosts whose VLAN leaves the data.
-
-    The product counts that as an outage even if they had no gateway, or if the VLAN stays on the switch.
-    """
-    hosts = list_hosts(after).items()
-    return {host for host, vlan in hosts if vlan in before[host.switch].vlans.keys() - after[host.switch].vlans.keys()}
-
-
-def _narrows_a_path(before: Campus, after: Campus) -> bool:
-    """Return True if a link is shut, or a trunk loses a user VLAN."""
-    pairs = ((before[name].ports[port], after[name].ports[port]) for name, port in FAR_ENDS)
-    return any(
-        new.is_shut > old.is_shut or ((old.allowed or set()) - (new.allowed or set())) & set(USER_VLANS)
-        for old, new in pairs
-    )
-
-
-def _list_differences(one: SwitchSettings, other: SwitchSettings) -> set[tuple]:
-    """Return the keys of the values that differ, except VLANs that were made by hand."""
-    keys = {key for key, _ in one.list_values().items() ^ other.list_values().items()}
-    return {key for key in keys if key[0] != "vlan" or key[1] not in HAND_MADE_VLANS}
-
-
-def _is_harmless_in_any_order(now: dict[str, SwitchSettings], wanted: dict[str, SwitchSettings]) -> bool:
-    """Return True if all switches stay reachable, whichever of them have the change so far."""
-    changed = [name for name in now if _list_differences(now[name], wanted[name])]
-    subsets = (subset for size in range(len(changed) + 1) for subset in itertools.combinations(changed, size))
-    return all(list_reachable(now | {name: wanted[name] for name in subset}) == set(SWITCHES) for subset in subsets)
