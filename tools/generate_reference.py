@@ -235,12 +235,14 @@ def render_link_rules() -> str:
         "In the examples, `dist-1` has the gateway of VLAN 10, and `access-1` has desks in it. Their only link is a trunk from",
         "`dist-1` Te1/0/1 to `access-1` Te1/1/1. A semicolon separates the lines of a ticket.",
         "",
-        "| Setting | Reason | Example |",
+        "<!-- explain: the cause of a consequence in a preview | Correct the setting, or consent to the outage. -->",
+        "",
+        "| Cause | Reason | Example |",
         "|---|---|---|",
     ]
     for rule in LINK_RULES:
-        tickets = "<br>".join(f"`{ticket}`" for ticket in rule.example.split(" + "))
-        lines.append(f"| {rule.name} | `{rule.reason}` | {tickets} |")
+        tickets = " and ".join(f"`{ticket}`" for ticket in rule.example.split(" + "))
+        lines.append(f"| {rule.name}. | `{rule.reason}` | {tickets} |")
     return "\n".join((*lines, ""))
 
 

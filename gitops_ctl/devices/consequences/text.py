@@ -99,7 +99,7 @@ def describe_effect(group: Sequence[Consequence]) -> str:
     """Say what equal consequences mean, without their level and their switches."""
     first = group[0]
     template = _EFFECTS[first.effect]
-    ports = sum(len(item.ports) for item in group)
+    ports = len({(item.device, port) for item in group for port in item.ports})
     vlans = unite(item.vlans for item in group)
     is_doubtful = bool(first.doubt)
     is_plural = ports != 1 if "{ports}" in template else len({item.device for item in group}) > 1

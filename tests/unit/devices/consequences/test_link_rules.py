@@ -31,7 +31,7 @@ def test_the_example_of_each_rule_is_an_outage_by_that_rule(rule, monkeypatch):
 
 
 def test_no_rule_goes_unless_the_manual_loses_it():
-    rows = [line.split(" | ")[0].removeprefix("| ") for line in MANUAL.read_text().splitlines() if " | `" in line]
+    rows = [line.split(". | ")[0].removeprefix("| ") for line in MANUAL.read_text().splitlines() if " | `" in line]
     assert rows == [rule.name for rule in LINK_RULES]
 
 

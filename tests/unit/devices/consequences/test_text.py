@@ -43,6 +43,11 @@ def test_lines_that_share_a_cause_only_with_a_third_are_joined_too():
     assert [line.split()[1] for line in lines] == ["sw1:", "sw2:", "sw3:", "dist-1", "dist-2"]
 
 
+def test_a_port_that_loses_several_vlans_is_counted_once():
+    headline, _ = describe_consequences([lose_gateway(1, vlan) for vlan in range(10, 20)], lambda _cause: "")
+    assert " 2 ports " in headline
+
+
 def test_further_groups_are_counted():
     found = [Consequence(level, effect, "sw1", 1 << 10) for level in Level for effect in Effect]
     lines = describe_consequences(found, lambda _cause: "")

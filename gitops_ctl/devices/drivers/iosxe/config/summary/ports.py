@@ -65,7 +65,6 @@ class PortReader:
         spanning_tree = get_object(data, "spanning_tree")
         ipv4 = get_object(data, "ipv4")
         access_control = get_object(data, "network_access_control")
-        controls = (access_control.get(f"{style}_port_control") for style in ("access_session", "authentication"))
         allowed, is_list_known = _read_allowed(switchport)
         speed = read_number(own.get("speed"))
         system_mtu = get_object(self._configuration, "system").get("mtu")
@@ -93,7 +92,7 @@ class PortReader:
             filters_bpdus=spanning_tree.get("bpdufilter") is True,
             is_edge=self._has_portfast(spanning_tree) or switchport.get("host") is True,
             is_edge_trunk=spanning_tree.get("portfast_trunk") is True,
-            authenticates="auto" in controls,
+            authenticates=_authenticates(access_control),
             is_closed=_is_closed(access_control),
             limits_addresses=_limits_addresses(switchport),
             is_span_destination=is_span_destination,
@@ -165,6 +164,14 @@ def _differs(member: JsonObject, channel: JsonObject) -> bool:
     if any(str(member[key]) != str(channel.get(key, default)) for key, default in defaults.items() if key in member):
         return True
     return "trunk_allowed_vlans" in member and _read_allowed(member) != _read_allowed(channel)
+
+
+def _authenticates(access_control: JsonObject) -> bool:
+    """Return True if a port has 802.1X or MAB, by the newer or the older commands."""
+    return "auto" in (
+        access_control.get("access_session_port_control"),
+        access_control.get("authentication_port_control"),
+    )
 
 
 def _is_closed(access_control: JsonObject) -> bool:
