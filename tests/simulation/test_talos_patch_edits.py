@@ -307,3 +307,24 @@ def test_what_left_git_before_the_upgrade_stays_and_is_named():
         assert read_servers(harness) is None
 
     end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize("copies", [pytest.param(1, marks=pytest.mark.quick), 2])
+def test_a_file_that_talosctl_has_stored_reboots_nothing_and_its_duplicate_is_reported(copies):
+    async def play(harness):
+        path = "/etc/cri/conf.d/20-customization.part"
+        stored = f"{{content: a, permissions: 0o0, path: {path}, op: create}}"
+        edit_by_hand(harness, f"files: [{', '.join([stored] * copies)}]")
+        harness.commit(
+            more=patches(f"machine: {{files: [{{path: {path}, op: create, content: a}}]}}", roles=("worker",))
+        )
+        await ended(harness, "Succeeded")
+        await PatchHistory(harness).until_green()
+        assert counts(harness)[-1] == (0, 0)
+
+        own = harness.get("talosclusters")[CLUSTER]
+        followed = ClusterDescription(TALOS_CLUSTER).assess_delivery(own, read_live(harness)).message
+        result = get_condition(harness.operation["status"], "Succeeded")["message"]
+        assert [f"{path} on node-1" in text for text in (result, followed)] == [copies == 2] * 2
+
+    end_of(scenario_of(play))

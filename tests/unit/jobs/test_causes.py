@@ -1,5 +1,6 @@
 """The stored verdict names the cause that `status` shows, and asks for no approval that cannot help."""
 
+from tests.unit.jobs.situations import condition
 from tests.unit.jobs.test_consents import an_object, read_verdict
 
 
@@ -23,3 +24,18 @@ def test_a_rollout_with_one_failed_check_names_it_and_can_be_approved():
     verdict = judge_rollout(failed=1)
     assert (verdict["ready"], verdict["reason"], len(verdict["consents"])) == ("Unknown", "AwaitingApproval", 1)
     assert "the image is 17.15.04" in verdict["message"]
+
+
+def test_a_controller_config_that_stays_different_names_why():
+    change = {"section": "sites", "change": "Update", "resource": "building A", "message": "its country cannot change"}
+    stuck = {"phase": "Drifted", "conditions": [condition("False", "Drifted")], "drift": [change], "driftCount": 1}
+    verdict = read_verdict(an_object("NetworkControllerConfig", **stuck))
+    assert (verdict["reason"], verdict["message"].count("its country cannot change")) == ("Drifted", 1)
+
+
+def test_a_new_spec_behind_a_controller_that_cannot_log_in_names_that():
+    config = an_object("NetworkControllerConfig", observedGeneration=0)
+    controller = an_object("NetworkController", "fail", worker={"readyReplicas": 1})
+    verdict = read_verdict(config, controller)
+    assert (verdict["ready"], verdict["reason"]) == ("False", "AuthenticationFailed")
+    assert "--password-file" in verdict["message"]

@@ -45,8 +45,17 @@ def describe_health(machine: Machine, observed: ClusterObservation) -> str:
         gate = gates.get(name)
         if gate is None or not gate.passed:
             detail = actual.problem.message if actual is not None and actual.problem is not None else "not observed"
-            return f"{machine.name}: {name}: {gate.message if gate is not None else detail}"
+            return (
+                f"{machine.name}: {name}: {gate.message if gate is not None else detail}{_describe_duplicates(actual)}"
+            )
     return ""
+
+
+def _describe_duplicates(actual: ObservedMachine | None) -> str:
+    """Name the files that an unhealthy machine creates twice, because that may have ended its boot."""
+    if actual is None or not actual.duplicate_files:
+        return ""
+    return f" (its machine.files creates {format_list(actual.duplicate_files)} twice, which can stop the boot)"
 
 
 def describe_result(machine: Machine, observed: ClusterObservation) -> str:

@@ -40,6 +40,8 @@ _SECONDS: Final = {
 }
 _DURATION_PART: Final = re.compile(r"([\d.]{1,30})(h|ms|m|s|us|µs|ns)")
 _SIZE: Final = re.compile(r"([\d.]{1,30}) *([kmgtpe]?)(i?)b?")
+_READ_WHEN_EMPTY: Final = ("ResolverConfig.searchDomains", "EthernetConfig.wakeOnLan")
+"""Talos 1.14 acts on an empty list there, but drops it when it writes. So it is no change, and is sent with any other."""
 _ZEROS: Final[tuple[JsonValue, ...]] = ("", 0, [], {})
 
 
@@ -94,7 +96,10 @@ def keep_spelling(path: str, old: ConfigTree, new: ConfigTree) -> ConfigTree:
         for key, value in (old | new).items():
             if key in old and key in new:
                 kept[key] = keep_spelling(join_path(path, key), old[key], value)
-            elif is_like_omitted(path, key, value) == (key in old):  # a zero neither comes nor goes
+                continue
+            # A zero neither comes nor goes. Any other field is there if `new` has it.
+            is_zero = is_like_omitted(path, key, value) and not join_path(path, key).startswith(_READ_WHEN_EMPTY)
+            if key in (old if is_zero else new):
                 kept[key] = value
         return kept
     if is_same_value(path, old, new):

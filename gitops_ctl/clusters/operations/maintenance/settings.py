@@ -212,7 +212,8 @@ def _differ_only_in_place(old: Sequence[Setting], new: Sequence[Setting], ids: C
     """Return True if two lists have the same items, and the patches have not reordered their own."""
     has_same_items = sorted(item.id for item in old) == sorted(item.id for item in new)
     own = [item.id for item in old if item.is_among(ids)]
-    return has_same_items and own == [item.id for item in new if item.id in own]
+    own_ids = set(own)
+    return has_same_items and own == [item.id for item in new if item.id in own_ids]
 
 
 def _remove(setting: Setting, ids: Collection[str]) -> "ConfigTree | None":

@@ -123,3 +123,8 @@ def test_the_copy_that_release_0_5_0_has_added_goes_and_the_file_of_the_machine_
     config = store(FILES % f"{theirs}, {FILE % 'a'}")
     assert read(roll_out(config, FILES % FILE % "a", without=recorded)) == read(store(FILES % theirs))
     assert read(roll_out(config, without=recorded)) == read(store(FILES % theirs))
+
+
+def test_an_empty_list_that_talos_acts_on_is_sent_with_its_document():
+    patch = "{apiVersion: v1alpha1, kind: ResolverConfig, searchDomains: {domains: []}}"
+    assert read(roll_out(b"version: v1alpha1\n", patch))[1]["searchDomains"] == {"domains": []}
