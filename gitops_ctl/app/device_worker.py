@@ -30,6 +30,7 @@ from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import MAX_CHECK_SESSIONS, DeviceSessions
 from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
+from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
 from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
 from gitops_ctl.devices.config.worker.step_records import StepFiles
@@ -227,6 +228,7 @@ class NetworkPlane:
             events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
             steps=StepFiles(volume / "steps"),
             undo_files=UndoFiles(volume / "undo"),
+            given_specs=GivenSpecFiles(volume / "given"),
             takeovers=Takeovers(volume / "ownership"),
             known_secrets=KnownSecretFiles(volume / "known-secrets"),
             transcripts=TranscriptFiles(volume / "transcripts"),

@@ -7,6 +7,7 @@ import yaml
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_TAKES_OVER
 from tests.support.devices.campus.guarded_site import ADD, CAMERAS, CONSENT, CUT, GuardedSite
+from tests.support.devices.campus.network import SWITCHES, build_trunk_xml
 from tests.support.devices.campus.system import open_campus_system
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
@@ -239,3 +240,72 @@ def test_an_urgent_change_to_a_held_switch_gets_the_revert_and_not_the_consent(s
     site.run("follow")
     assert site.list_with_server("192.0.2.202") == {"dist-1"}
     assert not site.is_cut
+
+
+def type_by_hand(site, name, xml):
+    site.system.network.switches[name].edit(xml)
+    site.system.wait(600)
+
+
+def test_guarantee_10_drift_on_a_held_switch_is_repaired_except_in_what_the_held_commit_changes(site):
+    network = site.system.network
+    site.edit("dist-1", CUT)
+    site.run("commit", "--yes")
+    assert site.list_held() == {"dist-1"}
+    given = network.read("dist-1").ports
+
+    type_by_hand(site, "dist-1", f"<interface>{build_trunk_xml('1/0/2', (99,))}</interface>")
+    assert network.read("dist-1").ports == given
+    assert not site.is_cut
+
+    # The held trunk stays as someone has typed it, and the other one is repaired beside it.
+    trunks = build_trunk_xml("1/0/2", (99,)) + build_trunk_xml("1/0/3", (10, 20, 30, 70, 99))
+    type_by_hand(site, "dist-1", f"<interface>{trunks}</interface>")
+    assert network.read("dist-1").ports["1/0/2"] == given["1/0/2"]
+    assert network.read("dist-1").ports["1/0/3"].allowed == {10, 20, 30, 70, 99}
+    assert site.list_held() == {"dist-1"}
+    assert [write["trigger"] for write in site.read_statuses()["dist-1"]["history"]] == ["Drift", "Drift", "Change"]
+
+    site.git("revert", "-S", "--no-edit", "HEAD")
+    site.run("follow")
+    assert network.read("dist-1").ports == given
+
+
+def test_a_held_switch_is_not_repaired_while_it_is_paused(site):
+    site.edit("dist-1", CUT)
+    site.run("commit", "--yes")
+    assert site.list_held() == {"dist-1"}
+    site.run("pause", "dist-1")
+    type_by_hand(site, "dist-1", f"<interface>{build_trunk_xml('1/0/2', (99,))}</interface>")
+    assert site.system.network.read("dist-1").ports["1/0/2"].allowed == {99}
+
+    site.run("resume", "dist-1", "--yes")
+    assert site.list_held() == {"dist-1"}
+    assert site.system.network.read("dist-1").ports["1/0/2"].allowed == {10, 20, 99}
+
+
+def count_samples(site):
+    devices = site.system.api.store.all(("cisco.vk", "ciscodevices"))
+    return {
+        obj["metadata"]["name"]: obj["status"]["healthObservation"]["network"]["sampleSequence"] for _, obj in devices
+    }
+
+
+def list_sampled(site, *command):
+    """Return the switches that get a new sample by a command."""
+    before = count_samples(site)
+    site.run(*command)
+    site.run("follow")
+    site.system.wait(5)
+    return {name for name, count in count_samples(site).items() if count > before[name]}
+
+
+def test_both_ends_are_sampled_after_a_write_to_their_link_and_one_switch_on_request(site):
+    for name in SWITCHES:  # the routine samples then come only after this test
+        site.run("reconcile", name)
+    site.system.wait(5)
+    assert list_sampled(site, "reconcile", "access-1") == {"access-1"}
+    site.edit("dist-2", "ntp server 192.0.2.202")
+    assert list_sampled(site, "commit", "--yes") == set()
+    site.edit("dist-2", f"int gi1/0/2; {ADD}")
+    assert list_sampled(site, "commit", "--yes") == {"dist-2", "access-1"}

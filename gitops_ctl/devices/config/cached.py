@@ -164,6 +164,7 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         silent_until=_find_end_of_silence(status),
         is_unreachable=any(item.type == "Ready" and item.reason in REFUSALS for item in status.conditions),
         wants_slot=_wants_slot(status, generation),
+        wants_held_repair=status.held_repair == generation,
         # Only a worker that obeys `singleUse` and `harmlessOnly` sets `spentGeneration`.
         obeys_slot_terms=outcome is not None and 0 < (outcome.spent_generation or 0) == outcome.generation,
         is_checked_since_grant=_is_checked_since_grant(status),

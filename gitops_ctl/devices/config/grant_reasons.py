@@ -48,8 +48,8 @@ class GrantReason(enum.StrEnum):
 SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED, GrantReason.REPAIR, GrantReason.RETRY})
 """Reasons of a grant that lets the worker change the device, and so counts against the budgets."""
 
-BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO}
-"""Reasons of a grant that counts against the budgets: a slot for a write, or for an undo."""
+BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO, GrantReason.HELD_REPAIR}
+"""Reasons of a grant that counts against the budgets: a slot for a write, an undo, or a held device's repair."""
 
 UNDO_REASONS: Final = frozenset({GrantReason.UNDO, GrantReason.UNDO_PENDING, GrantReason.UNDO_NOT_STARTED})
 """Reasons of a grant for a device that still has a harmful commit. Its earlier success does not end the halt."""

@@ -81,6 +81,7 @@ class ConfigState:
         silent_until: set if the device does not answer in that attempt: when the worker gives the attempt up.
         is_unreachable: the worker got no usable session at its last try.
         wants_slot: the worker is waiting for a slot, or is about to use one.
+        wants_held_repair: the worker asks for a slot to repair drift, while this generation is held.
         obeys_slot_terms: the last outcome, of whichever generation, is from a worker that obeys `harmlessOnly`.
         is_checked_since_grant: the grant's reason is `NotStarted`, and the worker has read the device since.
     """
@@ -112,6 +113,7 @@ class ConfigState:
     silent_until: str = ""
     is_unreachable: bool = False
     wants_slot: bool = False
+    wants_held_repair: bool = False
     obeys_slot_terms: bool = False
     is_checked_since_grant: bool = False
 

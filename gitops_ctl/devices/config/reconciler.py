@@ -318,7 +318,7 @@ def _split_by_effect(grants: _Grants, entries: _Entries) -> tuple[_Grants, _Gran
         stored = entries[key].value.state.unspent_grant
         if grant.reason in BUSY_REASONS:
             permissions[key] = grant
-        elif stored is not None and (stored.state == "Granted" or stored.reason == GrantReason.UNDO):
+        elif stored is not None and (stored.state == "Granted" or stored.reason in BUSY_REASONS):
             withdrawals[key] = grant
         else:
             others[key] = grant

@@ -35,6 +35,7 @@ from gitops_ctl.devices.model.worker_revision import DeviceSecrets, worker_revis
 from gitops_ctl.devices.worker.change_progress import ChangeProgress
 from gitops_ctl.devices.worker.credentials import DeviceCredentials, build_credentials
 from gitops_ctl.devices.worker.identity import WorkerIdentity
+from gitops_ctl.devices.worker.sample_requests import SampleRequests
 from gitops_ctl.devices.worker.sample_turns import SampleTurns
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.kube.client import KubeClient
@@ -157,6 +158,7 @@ class DeviceContext:
             subscription of the history, and the guests of `DeviceSessions`.
         credentials: the loaded credentials; None before the first load.
         write_lease: the mutation Lease as the last configuration write left it, which saves the next one a read.
+        samples: the samples that are to be taken before their turn.
         written_until_s: when the last configuration write ended; infinite during one.
     """
 
@@ -175,6 +177,7 @@ class DeviceContext:
         self.credentials: DeviceCredentials | None = None
         self.write_lease: JsonObject = EMPTY
         self.written_until_s = -math.inf
+        self.samples = SampleRequests()
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
         self.on_new_login: Callable[[], None] = lambda: None

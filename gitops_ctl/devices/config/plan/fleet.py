@@ -14,11 +14,12 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Grant,
 )
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits, restore_failure
 from gitops_ctl.devices.config.plan.groups import ChangeGroups
+from gitops_ctl.devices.config.plan.held_repairs import HeldRepairs
 from gitops_ctl.devices.config.plan.rules import GrantRules
 from gitops_ctl.devices.config.plan.slot_queue import SlotQueue
 from gitops_ctl.devices.config.plan.slots import SlotTable
@@ -50,6 +51,10 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     # A member of a group waits until all the others are ready.
     decisions = {config.key: groups.decide(config, decided) for config in changeable}
 
+    # A device whose change is held can still have its drift repaired.
+    held_repairs = HeldRepairs(fleet, changeable, decisions)
+    decisions.update(held_repairs.list_kept())
+
     # Count the slots that stay in use, before any new one is given.
     slots = SlotTable(fleet)
     for config in configs:
@@ -61,10 +66,11 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     for config, granted in undo.ready:
         if obstacle := slots.describe_dead_obstacle(config.device, is_harmless=False):
             decisions[config.key] = GrantDecision("Halted", GrantReason.UNDO_PENDING, f"the undo is {obstacle}")
-        elif slots.take_for_undo(config):
+        elif slots.take_unplanned(config):
             decisions[config.key] = granted
     queued = [config for config in changeable if decisions[config.key] is None]
     decisions |= SlotQueue(fleet, commits, groups, slots, decided).admit(queued)
+    decisions.update(held_repairs.admit(slots))
 
     # Add what the worker needs from Git, and keep the grants that differ from the stored ones.
     builder = GrantBuilder(fleet, commits, claims, slots)
@@ -87,7 +93,7 @@ def _may_change_grant(config: ConfigState, fleet: FleetState) -> bool:
         return False
     if not config.is_changing or config.grant is None:
         return True
-    return config.grant.state != "Granted" and config.grant.reason != GrantReason.UNDO
+    return config.grant.state != "Granted" and config.grant.reason not in BUSY_REASONS
 
 
 def _keeps_slot(config: ConfigState, decisions: Decisions) -> bool:

@@ -63,10 +63,10 @@ class SlotTable:
         self._budgets.occupy(config.device, self._fleet.get_device(config).labels)
         self._pacer.occupy(config.device, self._fleet.paces.get(config.key), is_harmless=self.is_harmless_only(config))
 
-    def take_for_undo(self, config: ConfigState) -> bool:
-        """Give a configuration a write slot to undo a change and return True, or return False if there is no room.
+    def take_unplanned(self, config: ConfigState) -> bool:
+        """Give a slot for a write without a published plan, such as an undo, and return False if there is no room.
 
-        An undo counts as disruptive, so with `devicesAtOnce` it also waits for the device's neighbors.
+        It counts as disruptive, so with `devicesAtOnce` it also waits for the device's neighbors.
         """
         pace = self._fleet.paces.get(config.key)
         if pace is not None and not self._pacer.has_room({config.device: False}, pace):

@@ -146,6 +146,8 @@ def holds_slot(config: ConfigState) -> bool:
         return False
     if grant.reason == GrantReason.UNDO:
         return config.undo is None
+    if grant.reason == GrantReason.HELD_REPAIR:
+        return config.wants_held_repair
     return config.outcome is None or config.wants_slot
 
 

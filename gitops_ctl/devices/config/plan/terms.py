@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.plan.slots import SlotTable
 from gitops_ctl.devices.config.plan.state import FleetState
 
 _MESSAGE_LIMIT: Final = 1000
+_HOLD_REASONS: Final = (GrantReason.CONSENT_REQUIRED, GrantReason.HELD_REPAIR)
 
 
 class GrantBuilder:
@@ -45,7 +46,7 @@ class GrantBuilder:
         is_harmless_only = decision.reason in SLOT_REASONS and self._slots.is_harmless_only(config)
         # A success ends such a slot, so the next device need not wait for the grant `Completed`.
         is_single_use = decision.reason == GrantReason.ADMITTED and self._commits.is_large(commit)
-        hold = self._fleet.outages.get(config.key) if decision.reason == GrantReason.CONSENT_REQUIRED else None
+        hold = self._fleet.outages.get(config.key) if decision.reason in _HOLD_REASONS else None
         halt = self._choose_halt(config, decision, commit)
         wait_reason = find_wait_reason(self._fleet, config) if decision.reason == GrantReason.SUPERSEDED else ""
 
@@ -63,7 +64,7 @@ class GrantBuilder:
             secrets=declaration.secrets,
             allow_unconfirmed_writes=self._fleet.get_device(config).allows_unconfirmed_writes,
             sibling_keys=self._claims.list_sibling_keys(config) or None,
-            outage_commits=hold.commits[:MAX_EARLIER_COMMITS] if hold else None,
+            outage_commits=(hold.commits[:MAX_EARLIER_COMMITS] or None) if hold else None,
             waits_behind=(hold.is_behind or None) if hold else None,
             due_consents=list_due_consents(self._fleet, config, decision, halt) or None,
             wait_reason=wait_reason or None,

@@ -14,6 +14,7 @@ from gitops_ctl.devices.access.netconf.device_sessions import DeviceSessions
 from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, HistoryPack, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
+from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
@@ -118,6 +119,7 @@ class ConfigWorkerDependencies:
     events: EventRecorder
     steps: StepFiles
     undo_files: UndoFiles
+    given_specs: GivenSpecFiles
     known_secrets: KnownSecretFiles
     transcripts: TranscriptFiles
     load_mask_key: Callable[[], Awaitable[bytes]]

@@ -1,12 +1,14 @@
 """Values and errors that the parts of the configuration worker exchange."""
 
 from dataclasses import dataclass
-from typing import Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple, Protocol
 
 import msgspec
 
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_PLAN_NOTES, Phase, PlanBlocker
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_PLAN_NOTES, IOSXEConfigStatus, Phase, PlanBlocker
 from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.json_value import JsonObject
 
 Trigger = Literal["Change", "Drift", "SecretRotation", "Undo"]
 
@@ -120,3 +122,28 @@ def limit_notes(notes: list[str]) -> tuple[str, ...]:
             f"{len(notes) - len(kept)} more notes on the steps of this write and their risks are not listed",
         ]
     return tuple(truncate(note, limit=MAX_MESSAGE_LENGTH) for note in notes)
+
+
+class PlannedConfig(Protocol):
+    """What a planner reads of a configuration: one generation of its spec, and its present status."""
+
+    @property
+    def uid(self) -> str: ...
+
+    @property
+    def driver(self) -> str: ...
+
+    @property
+    def generation(self) -> int: ...
+
+    @property
+    def spec(self) -> IOSXEConfigSpec: ...
+
+    @property
+    def inline(self) -> JsonObject: ...
+
+    @property
+    def status(self) -> IOSXEConfigStatus: ...
+
+    @property
+    def sibling_keys(self) -> frozenset[str]: ...

@@ -18,10 +18,13 @@ from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.worker.claims import apply_claims
 from gitops_ctl.devices.config.worker.decision import (
     describe_grant,
+    is_settled,
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.delays import ReconcileDelays, compute_routine_delay_s
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.given_specs import GivenSpec
+from gitops_ctl.devices.config.worker.held_repair import is_repair_granted
 from gitops_ctl.devices.config.worker.pipeline import ConfigPipeline
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
@@ -93,6 +96,7 @@ class ConfigReconciler:
 
                 self._note_routine(store, schedule, stored_check)
                 self._copy_ownership(store)
+                self._keep_given_spec(store, schedule)
                 return delay_s
 
     async def _wait_for_turn(self) -> ExitStack:
@@ -112,6 +116,7 @@ class ConfigReconciler:
         self._reader.forget(key)
         self._deps.steps.remove(key.name)
         self._deps.undo_files.remove(key.name)
+        self._deps.given_specs.remove(key.name)
 
     def _update_schedule(self, key: NamespacedName, store: ConfigStore) -> ConfigSchedule:
         """Return the object's schedule. If an input has changed, that is a new one, which is due at once."""
@@ -124,6 +129,7 @@ class ConfigReconciler:
             login_changes=context.login_changes if context else 0,
             outside_changes=self._recorder.count_changes(store.spec.device_ref.name) if self._recorder else 0,
             is_undo_due=is_undo_due(store.status, store.generation),
+            is_repair_granted=is_repair_granted(store.status, store.generation),
         )
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
@@ -151,6 +157,20 @@ class ConfigReconciler:
         context = self._find_context(store)
         if context and context.device and (chassis := get_str(context.device.spec, "physicalIdentity")):
             self._deps.takeovers.keep_copy(store.key.name, store.uid, store.status, chassis=chassis)
+
+    def _keep_given_spec(self, store: ConfigStore, schedule: ConfigSchedule) -> None:
+        spec_hash = store.status.last_applied_hash
+        if schedule.is_spec_kept or not spec_hash or not is_settled(store.status, store.generation):
+            return
+        given = GivenSpec(
+            uid=store.uid,
+            generation=store.generation,
+            spec_hash=spec_hash,
+            spec=dict(store.spec.to_dict()),
+            inline=dict(store.inline),
+        )
+        self._deps.given_specs.write(store.key.name, given)
+        schedule.is_spec_kept = True
 
     def _find_context(self, store: ConfigStore) -> DeviceContext | None:
         return self._deps.devices.find_context(NamespacedName(store.key.namespace, store.spec.device_ref.name))

@@ -107,6 +107,7 @@ class ScheduleInputs(NamedTuple):
     login_changes: int
     outside_changes: int
     is_undo_due: bool
+    is_repair_granted: bool
 
 
 class PendingCheck(NamedTuple):
@@ -133,6 +134,7 @@ class ConfigSchedule:
         lacks_rollback: the last plan needs the device's opt-in to writes without a rollback timer.
         opt_in: what the grant said about that opt-in at the time.
         claimed_ownership: the ownership record with the claims that wait for a grant; see `claims`.
+        is_spec_kept: the volume has this spec as the one that the device was given.
         failures: the reconciles in a row that were blocked, for the backoff.
     """
 
@@ -143,6 +145,7 @@ class ConfigSchedule:
     lacks_rollback: bool = False
     opt_in: bool | None = None
     claimed_ownership: str = ""
+    is_spec_kept: bool = False
     unusable_secrets: UnusableSecrets | None = None
     pending_check: PendingCheck | None = None
     chassis: ChassisCheck = field(default_factory=ChassisCheck)

@@ -278,7 +278,7 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
     has_attempt = status.attempt is not None
     is_decided = grant is not None and grant.generation == generation
     has_slot = grant is not None and is_decided and grant.state == "Granted" and not grant.needs_slot
-    is_undo_asked = grant is not None and grant.reason == GrantReason.UNDO
+    has_other_slot = grant is not None and grant.reason in (GrantReason.UNDO, GrantReason.HELD_REPAIR)
     is_current = status.observed_generation == generation and not has_attempt
     is_unfinished = not is_current or status.phase == "Pending"
     return ConfigSummary(
@@ -289,7 +289,7 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
         phase=status.phase or "",
         is_current=is_current,
         awaits_grant=not is_decided,
-        may_write=has_slot or has_attempt or is_undo_asked,
+        may_write=has_slot or has_attempt or has_other_slot,
         is_paused=spec.drift_policy == "pause",
         awaits_change=spec.drift_policy == "revert" and is_unfinished,
         is_writing=has_attempt,

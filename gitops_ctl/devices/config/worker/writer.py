@@ -4,7 +4,7 @@ import asyncio
 import base64
 import math
 import zlib
-from collections.abc import AsyncIterator, Iterable
+from collections.abc import AsyncIterator, Callable, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from datetime import datetime
@@ -28,6 +28,7 @@ from gitops_ctl.devices.config.worker.decision import (
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.worker.link_samples import request_samples
 from gitops_ctl.devices.config.worker.model import (
     ConfigBlocked,
     PlanOutdated,
@@ -103,12 +104,19 @@ class DeviceWriter:
         self.last_read: Payload | None = None
 
     async def write(
-        self, planner: ConfigPlanner, published: PublishedPlan, planned: DeviceComparison, history: ReadObserver | None
+        self,
+        planner: ConfigPlanner,
+        published: PublishedPlan,
+        planned: DeviceComparison,
+        history: ReadObserver | None,
+        *,
+        is_permitted: Callable[[], bool] | None = None,
     ) -> float:
         """Write a plan to the device, record the outcome, and return the seconds until the next reconcile.
 
         `planned` is the comparison that `published`, the plan in the status, came from. It is made again under the
-        device's lock. `history` gets the configuration from before the write.
+        device's lock. `history` gets the configuration from before the write. `is_permitted` replaces the check of the
+        grant for a write that is not the published plan.
 
         Raises:
             PlanOutdated: that gives another plan, or the grant no longer covers it. Nothing was written.
@@ -118,8 +126,8 @@ class DeviceWriter:
 
         # The grant is checked again when the first step is stored.
         was_settled = is_settled(earlier, published.generation)
-        self._steps.is_permitted = lambda: permits_plan(
-            store.status.grant, published, planned.mode, is_settled=was_settled
+        self._steps.is_permitted = is_permitted or (
+            lambda: permits_plan(store.status.grant, published, planned.mode, is_settled=was_settled)
         )
         await self._device.verify_chassis()
 
@@ -141,6 +149,7 @@ class DeviceWriter:
             ownership = await self._settle_applied(planner, outcome, earlier)
             self.postponed_check = guard.postponed
             guard.record_gaps()
+            request_samples(self._device, planned.changes)
 
         finished = FinishedWrite(
             record=self._record,

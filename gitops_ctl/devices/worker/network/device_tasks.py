@@ -38,6 +38,7 @@ class DeviceTasks:
             "certificate", provision, clock=deps.clock, retry_s=retry_s, subject=str(context.key)
         )
         context.on_reload = self._on_reload
+        context.samples.on_request = next(task.trigger for task in self._tasks if task.name == "sample")
         self._last_inputs = ""
 
     async def run(self) -> None:

@@ -14,12 +14,13 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.model.handoff import get_handoff_phase
-from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory, read_aliases
+from gitops_ctl.devices.model.neighbors import Announcement, DeviceAliases, DeviceDirectory, read_aliases
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network import rollout_requests
 from gitops_ctl.devices.worker.network.device_tasks import DeviceTasks
 from gitops_ctl.devices.worker.network.images import ImageChecker
 from gitops_ctl.devices.worker.network.other_devices import OtherDevices
+from gitops_ctl.devices.worker.sample_requests import list_cables
 from gitops_ctl.devices.worker.watches import KeyedTasks
 from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE, Resource
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
@@ -201,7 +202,21 @@ class NetworkWorker:
             cache = self._informers[DEVICE].cache
             self._contexts[key] = self._deps.create_context(key, get_cached=lambda: cache.get(key))
             self._contexts[key].on_new_login = lambda: self.on_new_login(key)
+            self._contexts[key].samples.on_far_end = self._request_sample
         return self._contexts[key]
+
+    def _request_sample(self, neighbor: Announcement) -> None:
+        """Have a neighbor sampled, if this worker serves it."""
+        for name in self.directory.find(neighbor):
+            if tasks := self._devices.get(NamespacedName(self._deps.namespace, name)):
+                tasks.context.samples.add(self._deps.clock.boot_s())
+
+    def _sample_new_far_ends(self, old: JsonObject, new: JsonObject) -> None:
+        """Another worker cannot ask this one for a sample, so a cable that is new in its own stands for that."""
+        before, after = (get_object(device, "status", "healthObservation", "network") for device in (old, new))
+        if before.get("complete") and before.get("neighbors") != after.get("neighbors"):
+            for _, neighbor in list_cables(after) - list_cables(before):
+                self._request_sample(neighbor)
 
     def _list_cached(self, resource: Resource) -> tuple[JsonObject, ...]:
         return tuple(obj for _, obj in self._informers[resource].cache.items() if obj)
@@ -224,6 +239,7 @@ class NetworkWorker:
     def _note_device(self, name: str, device: JsonObject | None) -> None:
         self._update_aliases(name, device)
         if device is not None and _is_served(device) and not self._deps.share.has(name):
+            self._sample_new_far_ends(self._others.read(name) or EMPTY, device)
             self._others.put(name, device)
         else:
             self._others.remove(name)

@@ -1,0 +1,51 @@
+"""When a device whose change is held gets a slot to repair its drift."""
+
+from datetime import timedelta
+
+from gitops_ctl.devices.config.model import OutageHold, WriteWindow
+from gitops_ctl.devices.config.plan.state import START_TIMEOUT
+from tests.support.devices.config.fleet import FIRST, Fleet, a_policy, key
+
+
+def build_held(names):
+    fleet = Fleet(names, a_policy(fleet=1))
+    fleet.outages = {key(name): OutageHold("an outage", (FIRST,)) for name in names}
+    fleet.reconcile()
+    for name in names:
+        fleet.set(name, wants_held_repair=True)
+    return fleet
+
+
+def test_the_slot_of_a_repair_counts_in_the_budget_and_permits_no_write_of_the_held_spec():
+    fleet = build_held("ab")
+    assert fleet.reconcile() == ["HeldRepair", "ConsentRequired"]
+    assert fleet.reconcile() == ["HeldRepair", "ConsentRequired"]
+    assert not fleet.grant("a").permits_write(fleet.configs["a"].generation)
+    assert fleet.grant("a").outage_commits == (FIRST,)
+
+    fleet.set("a", wants_held_repair=False)
+    assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]
+
+
+def test_a_closed_window_keeps_a_held_device_from_its_repair():
+    fleet = build_held("a")
+    fleet.windows = {key("a"): WriteWindow("it opens on Saturday")}
+    assert fleet.reconcile() == ["ConsentRequired"]
+
+
+def test_the_grant_stays_while_the_repair_is_written_even_if_the_hold_ends():
+    fleet = build_held("a")
+    fleet.reconcile()
+    fleet.set("a", is_writing=True)
+    fleet.outages = {}
+    assert fleet.reconcile() == ["HeldRepair"]
+
+    fleet.set("a", is_writing=False, wants_held_repair=False)
+    assert fleet.reconcile() == ["Canary"]
+
+
+def test_a_slot_that_the_worker_does_not_use_goes_to_another_device():
+    fleet = build_held("ab")
+    fleet.reconcile()
+    fleet.now += START_TIMEOUT + timedelta(seconds=1)
+    assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]
