@@ -36,6 +36,7 @@ from gitops_ctl.devices.config.worker.decision import (
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.device_read import ReadsByFilter, observe_device
+from gitops_ctl.devices.config.worker.held_repair import HeldRepair
 from gitops_ctl.devices.config.worker.model import (
     CLUSTER_RETRY_S,
     DEVICE_RETRY_S,
@@ -59,6 +60,7 @@ from gitops_ctl.devices.config.worker.undo import UndoRecord, is_undo_due
 from gitops_ctl.devices.config.worker.write_history import WriteHistory
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, encode_filter
 from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.worker.sample_requests import NEW_LINK_DELAYS_S
 
 JITTER: Final = 0.1
 """A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
@@ -123,11 +125,16 @@ class ConfigPipeline:
 
     async def _compare_and_write(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Compare the device with the spec, and write the difference if the manager's grant permits it."""
+        is_requested = self._store.is_retry_requested
+
         # Read the device, plan, and decide.
         with device.read_routinely() if self._is_routine() else nullcontext():
             check = await self._compare(device, planner, current={})
         if await self._retry_unverified(planner, check):
             check = await self._compare(device, planner, current={})
+
+        if is_requested:  # who asks may have changed a cable
+            device.context.samples.add_by_user(self._worker.clock.boot_s())
 
         # Finish what an earlier write left open.
         await self._finish_pending_check(device)
@@ -140,7 +147,9 @@ class ConfigPipeline:
         await self._reporter.report(planner, check)
 
         if check.decision.action is not ConfigAction.WRITE:
-            return self._plan_next_check(planner, check.decision)
+            repair = HeldRepair(self._store, device, self._schedule, self._executor, self._recorder, is_requested)
+            delay_s = await repair.run(planner)
+            return self._plan_next_check(planner, check.decision) if delay_s is None else delay_s
         if check.decision.trigger == "Drift":
             await self._deps.events.flush()  # drift is announced before it is gone
 
@@ -291,6 +300,7 @@ class ConfigPipeline:
         ):
             writer = self._create_writer(device, record, planner)
             delay_s = await writer.undo(undone, steps)
+            device.context.samples.add(self._worker.clock.boot_s(), delays_s=NEW_LINK_DELAYS_S)
             await store.update(store.status)
             return delay_s
 

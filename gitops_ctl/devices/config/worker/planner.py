@@ -28,12 +28,11 @@ from gitops_ctl.devices.config.removals import list_done, list_due, render_remov
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.lockouts import ManagementRead, list_plan_risks
-from gitops_ctl.devices.config.worker.model import ConfigBlocked, build_blocker, limit_notes
+from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlannedConfig, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues, list_secret_blockers
 from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.status import list_unsent_blocks
-from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, PreparedChange, RunningConfig
 from gitops_ctl.devices.config.worker.undeclared import count_undeclared
 from gitops_ctl.devices.config.worker.undo import UndoRecord
@@ -117,7 +116,7 @@ class ConfigPlanner:
 
     def __init__(
         self,
-        store: ConfigStore,
+        store: PlannedConfig,
         secrets: SecretValues,
         *,
         mask_key: bytes,
@@ -518,8 +517,10 @@ class ConfigPlanner:
         return ownership
 
     def _plan(self, payload: Payload | None, ownership: Ownership, reported_lists: Iterable[str]) -> ConfigPlan:
+        return self._plan_tree(self._parse(payload), ownership, reported_lists)
+
+    def _plan_tree(self, observed: ConfigNode, ownership: Ownership, reported_lists: Iterable[str]) -> ConfigPlan:
         desired = self._render()
-        observed = self._parse(payload)
         policy = self._build_list_policy(ownership, reported_lists)
         kinds = self._profile.dialect.modes.whole_lists
         ownership, given_up = retry_changed_lists(ownership, desired, observed, kinds, policy.signed)

@@ -84,7 +84,10 @@ class NetworkSampler:
             device.uid, self._cached.rollouts(), policy_s=self._deps.freshness_s, is_ready=is_ready
         )
         requirements = replace(requirements, has_routing=requirements.has_routing or device.samples_routing)
-        if (left_s := self._get_seconds_left(device, credentials, requirements)) > 0:
+        requests = self._context.samples
+        now_s = self._deps.clock.boot_s()
+        left_s = min(self._get_seconds_left(device, credentials, requirements), requests.get_seconds_left(now_s))
+        if left_s > 0:
             return left_s
         if not is_ready and (wait_s := self._compute_wait_s(requirements, overdue_s=-left_s)):
             return wait_s
@@ -93,12 +96,16 @@ class NetworkSampler:
                 # The device or its login may have changed during the wait.
                 return await self._sample_if_due(has_turn=True)
 
+        if requests.is_by_user:
+            self._mac_table = MacTablePoller(self._deps.clock)
+        previous = self._get_previous(device)
         sample = await self._collect(device, credentials, requirements)
         await self._write_what_fits(device, sample)
+        requests.note_sample(now_s, old=previous, new=sample)
         self._latest = sample
         self._has_routing = requirements.has_routing
         self._deps.count_result("sample", bool(sample["complete"]))
-        return requirements.freshness_s / 3
+        return min(requirements.freshness_s / 3, requests.get_seconds_left(self._deps.clock.boot_s()))
 
     def _compute_wait_s(self, requirements: SampleRequirements, *, overdue_s: float) -> float:
         """Return how long a due sample waits for a large configuration change; 0 if it does not.
