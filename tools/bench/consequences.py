@@ -1,4 +1,4 @@
-"""The CPU that `plan` spends on the consequences of a change, beside a release without them.
+"""The CPU that `plan` spends on the consequences of a change, beside a release without them and beside 0.5.0.
 
 The campus has two cores, a distribution switch for each 48 closets, and 48 desks in each closet. Its CiscoDevices are
 on a real API server, with samples of real size. No manager runs. Each release has its own caches, which are warm.
@@ -18,6 +18,7 @@ from tools.bench.nac_resolve import ACCESS_TEMPLATE, PROGRAM, run_command, start
 from tools.bench.releases import extract_release
 
 REFERENCE = "7cd7c37e5"
+LAST_RELEASE = "05ffde19d"
 _ROOT = Path(__file__).resolve().parents[2]
 _NAMESPACE = "campus"
 _CLOSETS_PER_DIST = 48
@@ -163,7 +164,7 @@ def measure_plan(checkout: Path, source: Path, kubeconfig: Path, edit: str) -> f
     program = ("env", *variables, sys.executable, "-P", "-m", "gitops_ctl")
     seconds, output = run_command(checkout, *program, "plan", "--kubeconfig", str(kubeconfig), code=2)
     file.write_text(text)
-    assert ("outage: closet-0: 48 ports" in output) == (source == _ROOT and edit == "one trunk"), output
+    assert ("outage: closet-0: 48 ports" in output) == (source.name != REFERENCE and edit == "one trunk"), output
     return seconds
 
 
@@ -179,19 +180,23 @@ async def measure_size(directory: Path, released: Path, *, switches: int, rounds
         async def measure(source: Path, edit: str) -> float:
             return await asyncio.to_thread(measure_plan, checkout, source, kubeconfig, edit)
 
+        last = released.with_name(LAST_RELEASE)
         for source in (released, _ROOT):
             await measure(source, "a description")
+        await measure(last, "one trunk")
         times = {"first": [await measure(_ROOT, "one trunk")]}
         for _ in range(rounds):
             for edit in _EDITS:
                 times.setdefault(f"{edit}, released", []).append(await measure(released, edit))
                 times.setdefault(edit, []).append(await measure(_ROOT, edit))
+            times.setdefault(LAST_RELEASE, []).append(await measure(last, "one trunk"))
     return times
 
 
 async def measure_consequences(directory: Path, report: Report, *, switches: int, rounds: int) -> None:
     released = directory / REFERENCE
     extract_release(REFERENCE, released)
+    extract_release(LAST_RELEASE, directory / LAST_RELEASE)
     large = await measure_size(directory / "large", released, switches=switches, rounds=rounds)
     small = await measure_size(directory / "small", released, switches=switches // 4, rounds=rounds)
 
@@ -199,6 +204,9 @@ async def measure_consequences(directory: Path, report: Report, *, switches: int
         name = f"plan of {edit} among {switches} switches, CPU"
         reference = tuple(large[f"{edit}, released"])
         report.add(Figure(name, "s", tuple(large[edit]), reference, REFERENCE, target=Target(bound, of_ratio=True)))
+    name = f"plan of one trunk among {switches} switches, CPU"
+    no_slower = Target(1, of_ratio=True)
+    report.add(Figure(name, "s", tuple(large["one trunk"]), tuple(large[LAST_RELEASE]), LAST_RELEASE, target=no_slower))
     report.add(Figure("the first plan of a trunk in a checkout, CPU", "s", tuple(large["first"])))
 
     growth = Target(4, of_ratio=True)

@@ -35,6 +35,7 @@ class DirectoryFiles:
 
     def __init__(self, checkout: Path) -> None:
         self.checkout = checkout.resolve()
+        self._prefix = os.path.join(self.checkout, "")
 
     def is_file(self, path: str) -> bool:
         return os.path.isfile(self.checkout / path)
@@ -44,7 +45,7 @@ class DirectoryFiles:
 
     def list_directory(self, path: str) -> list[str]:
         directory = self._locate(path)
-        if directory != self.checkout / path:
+        if Path(directory) != self.checkout / path:
             hint = "name the directory that the link points to"
             raise NacError("a symlink to a directory is not followed", Origin(path), hint=hint)
         try:
@@ -57,15 +58,17 @@ class DirectoryFiles:
         if not os.path.isfile(file):  # opening a named pipe would block
             raise NacError("this is not a regular file", Origin(path))
         try:
-            with file.open("rb") as stream:
+            with open(file, "rb") as stream:
                 return stream.read(MAX_FILE_BYTES + 1)
         except OSError as error:
             raise NacError(f"the file cannot be read: {error.strerror}", Origin(path)) from None
 
-    def _locate(self, path: str) -> Path:
-        target = Path(os.path.realpath(self.checkout / path))
+    def _locate(self, path: str) -> str:
+        # A plan reads two files for each switch, and pathlib would take longer than the reads.
+        target = os.path.realpath(os.path.join(self._prefix, path))
+        is_inside = f"{target}{os.sep}".startswith(self._prefix)
         # .git is not part of the checkout, and its config can hold a token.
-        if not target.is_relative_to(self.checkout) or ".git" in target.relative_to(self.checkout).parts:
+        if not is_inside or ".git" in target[len(self._prefix) :].split(os.sep):
             hint = "put the file itself into the checkout"
             raise NacError("the path leads out of the checkout", Origin(path), hint=hint)
         return target

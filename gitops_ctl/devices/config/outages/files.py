@@ -8,7 +8,7 @@ from msgspec import Struct, field
 
 from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.core.repository.tree_entries import DIRECTORY, FILE, TreeEntry
@@ -212,22 +212,27 @@ class NetworkFiles:
         if old.get("spec") == new.get("spec"):
             return SpecEdit()
 
-        # Ports are most of a switch. They are read only if the edit can concern them.
+        return SpecEdit(
+            changes_spec=True,
+            may_worsen=self._may_worsen(write, old, new),
+            is_enforced=get_str(new, "spec", "driftPolicy") == "revert",
+            group=get_str(new, "spec", "checks", "group", "name"),
+        )
+
+    def _may_worsen(self, write: ConfigWrite, old: JsonObject, new: JsonObject) -> bool:
+        """Ports are most of a switch. They are read only if the edit can concern them."""
         old_data, new_data = (get_inline(view_config(obj)) for obj in (old, new))
         changed = {key for key in {*old_data, *new_data} if old_data.get(key) != new_data.get(key)}
+        if not changed or (changed == {"vlan"} and _only_adds_vlans(old_data, new_data)):
+            return False
+
         if changed <= _KEYS_WITHOUT_PORTS:
             before = _read_switch(old, {key: value for key, value in old_data.items() if key != _PORTS_KEY})
             after = _read_switch(new, {key: value for key, value in new_data.items() if key != _PORTS_KEY})
         else:
             before = self.read_switch([write.old])
             after = self.read_switch([write.new])
-
-        return SpecEdit(
-            changes_spec=True,
-            may_worsen=before is not None and after is not None and may_worsen(before, after),
-            is_enforced=get_str(new, "spec", "driftPolicy") == "revert",
-            group=get_str(new, "spec", "checks", "group", "name"),
-        )
+        return before is not None and after is not None and may_worsen(before, after)
 
     def read_states(
         self, versions: Iterable[ConfigVersion], writes: Iterable[ConfigWrite]
@@ -247,6 +252,19 @@ class NetworkFiles:
 
     def _read_switches(self, versions: Mapping[str, Sequence[ConfigVersion]]) -> Iterator[tuple[str, Switch]]:
         return ((device, switch) for device, own in versions.items() if (switch := self.read_switch(own)) is not None)
+
+
+def _only_adds_vlans(old: JsonObject, new: JsonObject) -> bool:
+    """Return True if the VLAN sections of two versions differ only in further VLANs with a number and a name."""
+    old_section = get_object(old, "vlan")
+    new_section = get_object(new, "vlan")
+    known = {str(item.get("id")) for item in get_objects(old_section, "vlans")}
+    kept = [
+        item
+        for item in get_objects(new_section, "vlans")
+        if str(item.get("id")) in known or not item.keys() <= {"id", "name"}
+    ]
+    return {**new_section, "vlans": kept} == {"vlans": [], **old_section}
 
 
 def _to_entry(blob: str) -> TreeEntry:
