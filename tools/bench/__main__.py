@@ -34,6 +34,7 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, log, table
+from tools.bench.first_write import measure_first_write
 from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth
 from tools.bench.fleet_storage import measure_first_comparison, measure_packed_change, measure_stacks
 from tools.bench.history import measure_history
@@ -205,6 +206,10 @@ async def fleet_change(report: Report, sizes: Sizes, directory: Path) -> None:
     )
 
 
+async def first_write(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_first_write, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
+
+
 async def fleet_ports(report: Report, sizes: Sizes, directory: Path) -> None:
     variants = ("ports", "ports-slow")
     await asyncio.to_thread(
@@ -307,6 +312,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "history": history,
     "search": search,
     "fleet-change": fleet_change,
+    "first-write": first_write,
     "fleet-packed": fleet_packed,
     "stacks": partial(stacks, is_packed=False),
     "stacks-packed": partial(stacks, is_packed=True),
