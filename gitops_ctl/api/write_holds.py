@@ -116,6 +116,12 @@ def get_owning_sync(obj: JsonObject) -> NamespacedName | None:
     return parse_owning_sync(get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID))
 
 
+def get_owning_source(obj: JsonObject) -> NamespacedName | None:
+    """Return the GitSource in an object's owner annotation, or None. That proves nothing either."""
+    parts = get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID).partition(":")[0].split("/")
+    return NamespacedName(parts[1], parts[2]) if len(parts) == 4 else None
+
+
 def parse_owning_sync(owner_id: str) -> NamespacedName | None:
     """Return the namespace and name of the Sync in an `owner-id` annotation value, or None if it is malformed."""
     parts = owner_id.partition(":")[0].split("/")

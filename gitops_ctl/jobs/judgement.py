@@ -1,7 +1,9 @@
 """The verdict on one object, and the form in which the manager stores it for kubectl. No I/O."""
 
+import shlex
 from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import takewhile
 from typing import Final
 
 from gitops_ctl.api.fields import DueConsent
@@ -115,12 +117,16 @@ def _describe_steps(steps: tuple[NextStep, ...], cause: str) -> list[str]:
 
 
 def _has_command(cause: str, step: NextStep) -> bool:
-    """Return True if a cause has the command of a step. It may name the file, or resume more than one device."""
+    """Return True if a cause has the command of a step.
+
+    The cause may name the file, leave out the namespace, or resume more than one device.
+    """
     if not step.words:
         return False
     if step.words[1] == "resume":
         return "`gitops-ctl resume " in cause
-    return f"`{step.format_command().partition(FILE)[0]}" in cause
+    start = takewhile(lambda word: word not in (FILE, "-n"), step.words)
+    return f"`{shlex.join(start)}" in cause
 
 
 def _describe_consents(consents: tuple[DueConsent, ...]) -> list[str]:

@@ -343,8 +343,10 @@ def _report(
     `secrets` are keys of a Secret, or a network controller's secret aliases.
     """
     files = {
-        action: [show(name) for plan in plans for name in getattr(plan, action)]
-        for action in ("created", "changed", "removed", "unchanged")
+        "created": [show(name) for plan in plans for name in plan.created],
+        "changed": [show(name) for plan in plans for name in plan.changed],
+        "removed": [show(name) for plan in plans for name in plan.removed],
+        "unchanged": [show(name) for plan in plans for name in plan.unchanged],
     }
     is_device = request.is_for_devices or not request.product
     if request.output is not None:

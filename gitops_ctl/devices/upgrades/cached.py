@@ -5,7 +5,6 @@ They only decide what to enqueue. A reconcile reads its rollout from the API ser
 
 from typing import NamedTuple
 
-from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
@@ -35,7 +34,6 @@ class CachedRollout(NamedTuple):
     devices: frozenset[str]
     secrets: frozenset[str]
     source: NamespacedName | None
-    summary: ObjectSummary = NO_SUMMARY
 
 
 def trim_rollout(obj: JsonObject) -> CachedRollout:
@@ -51,7 +49,6 @@ def trim_rollout(obj: JsonObject) -> CachedRollout:
         devices=frozenset(get_str(target, "deviceName") for target in targets),
         secrets=frozenset(list_source_secrets(obj)),
         source=None if owner is None else NamespacedName(owner.namespace, owner.source),
-        summary=summarize(obj),
     )
 
 

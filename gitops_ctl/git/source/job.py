@@ -7,6 +7,7 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import RESOLVED_FILES_STALE
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.view import view_as
+from gitops_ctl.api.write_holds import get_owning_source
 from gitops_ctl.core.conditions import format_list, get_condition, is_true
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import (
@@ -28,7 +29,6 @@ from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.repository import build_retry_step, build_suspended_finding, omit_revision, summarize_object
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
-from gitops_ctl.trust.attribution.declared import parse_owner
 
 
 class SourceDescription(KindDescription):
@@ -69,8 +69,7 @@ def _describe_written(source: JsonObject, live: LiveObjects) -> str:
     for resource in DEVICE_CONFIGS.values():
         configs = live.get_objects(resource)
         for key in [key for key in configs if key[1] in stale.configs]:
-            owner = parse_owner(configs[key])
-            if owner and (owner.namespace, owner.source) == get_key(source):
+            if get_owning_source(configs[key]) == get_key(source):
                 times[key[1]] = _find_last_change(configs[key])
 
     written = sort_names(name for name, at in times.items() if at >= stale.since)
@@ -78,7 +77,8 @@ def _describe_written(source: JsonObject, live: LiveObjects) -> str:
         return ""
     verb = "has" if len(written) == 1 else "have"
     first = min(times[name] for name in written)
-    return f"{format_list(written, limit=3)} {verb} already got the stale files, from {first} on"
+    advice = "to take back what only a working tree has, resolve with `--staged`"
+    return f"{format_list(written, limit=3)} {verb} already got the stale files, from {first} on ({advice})"
 
 
 def _find_last_change(config: JsonObject) -> str:

@@ -60,8 +60,7 @@ def test_an_edit_that_is_not_staged_and_an_untracked_draft_reach_no_switch(resol
     assert git("status", "-s").stdout.splitlines() == [f" M {DEVICES}", "?? nac/data/draft.yaml"]
 
 
-@pytest.mark.ci
-@pytest.mark.parametrize(("hook", "code"), [(TAUGHT, 0), (TAUGHT_UP_TO_0_5_0, 1)])
+@pytest.mark.parametrize(("hook", "code"), [pytest.param(TAUGHT, 0, marks=pytest.mark.ci), (TAUGHT_UP_TO_0_5_0, 1)])
 def test_an_unstaged_setting_of_a_resolved_file_is_neither_committed_nor_lost(resolved, hook, code):
     install_hook(hook)
     resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
