@@ -5,7 +5,6 @@ from dataclasses import astuple
 from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef, NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition
-from gitops_ctl.api.summary import summarize
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import is_terminating
@@ -39,7 +38,6 @@ def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigS
         owner=astuple(owner) if (owner := parse_owner(obj)) else (),
         spec_digest=known or digest_spec(NetworkControllerConfigSpec, obj) if applies else "",
         generation=generation,
-        summary=summarize(obj),
     )
 
 

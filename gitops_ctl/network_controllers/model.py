@@ -9,7 +9,6 @@ from urllib.parse import urlsplit
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
-from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
@@ -74,7 +73,6 @@ class ConfigState:
     owner: tuple[str, ...] = ()
     spec_digest: str = ""
     generation: int = field(default=0, compare=False)
-    summary: ObjectSummary = field(default=NO_SUMMARY, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
