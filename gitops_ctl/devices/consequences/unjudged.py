@@ -10,16 +10,24 @@ _NAMED_SUBJECTS: Final = 6
 
 
 class UnjudgedEdit(NamedTuple):
-    """A setting that a change removes or replaces. `subject` completes "not judged:", and `pointer` finds its key."""
+    """A setting that a change removes or replaces.
+
+    Attributes:
+        subject: completes "not judged:".
+        is_partly_judged: the model follows it to what hosts need, so an outage that its switch causes says more.
+    """
 
     subject: str
     pointer: str
+    is_partly_judged: bool = False
 
 
 def build_unjudged(device: str, edits: Iterable[UnjudgedEdit], found: Sequence[Consequence]) -> Consequence | None:
     """Return one `unknown` for the edits of a switch; None if each is already a cause of something that was `found`."""
     blamed = [cause.pointer for item in found for cause in item.causes if cause.device == device]
     open_edits = [edit for edit in edits if not any(pointer.startswith(edit.pointer) for pointer in blamed)]
+    if any(cause.device == device for item in found if item.level is Level.OUTAGE for cause in item.causes):
+        open_edits = [edit for edit in open_edits if not edit.is_partly_judged]
     if not open_edits:
         return None
 

@@ -95,3 +95,11 @@ def test_edits_make_one_unknown_unless_they_are_the_cause_of_another_consequence
     assert (found.level, found.effect, found.device) == (Level.UNKNOWN, Effect.NOT_MODELLED, "core")
     assert [edit.subject in found.detail for edit in edits] == [True, True]
     assert build_unjudged("core", edits, [outage]) is None
+
+
+def test_route_of_a_switch_that_causes_an_outage_needs_no_further_line():
+    edits = list(list_unjudged(enter({}, "ip route 0.0.0.0 0.0.0.0 192.0.2.9"), {}))
+    outage = Consequence(Level.OUTAGE, Effect.WAY_OUT_LOST, "access-1", causes=(Cause(Fault.OTHER, "core", "Vlan9"),))
+
+    assert build_unjudged("core", edits, [outage]) is None
+    assert build_unjudged("core", edits, [outage._replace(level=Level.RISK)]).level is Level.UNKNOWN

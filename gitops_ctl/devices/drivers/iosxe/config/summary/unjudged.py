@@ -76,7 +76,7 @@ def _check_subject(subject: Subject, device: _Edit, interfaces: Sequence[_Edit])
             new = _select(edit.new, keys)
             is_restricted = subject.restricts and not _is_kept(new, old, subject.skipped)
             if is_restricted or not _is_kept(old, new, subject.skipped):
-                yield UnjudgedEdit(subject.words, "/".join((edit.pointer, *keys)))
+                yield UnjudgedEdit(subject.words, "/".join((edit.pointer, *keys)), subject.is_partly_judged)
 
 
 def _select(value: JsonValue, keys: Sequence[str]) -> list[JsonValue]:

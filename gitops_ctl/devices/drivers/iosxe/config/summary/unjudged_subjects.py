@@ -14,6 +14,7 @@ class Subject(NamedTuple):
         example: a ticket that has such a setting.
         restricts: a new setting can stop traffic too. Otherwise only one that is removed or replaced counts.
         skipped: the keys below `paths` that are judged, or have no effect.
+        is_partly_judged: the model follows it to what hosts need, but not to every address.
     """
 
     words: str
@@ -21,6 +22,7 @@ class Subject(NamedTuple):
     example: str
     restricts: bool = False
     skipped: tuple[str, ...] = ()
+    is_partly_judged: bool = False
 
 
 _JUDGED_IN_PROCESSES: Final = (
@@ -35,18 +37,21 @@ SUBJECTS: Final = (
         "routing.static_routes",
         "ip route 198.18.0.0 255.255.0.0 192.0.2.9",
         skipped=("name", "tag"),
+        is_partly_judged=True,
     ),
     Subject(
         "who uses the routes of OSPF",
         "routing.ospf_processes",
         "router ospf 1; network 192.0.2.0 0.0.0.255 area 0",
         skipped=_JUDGED_IN_PROCESSES,
+        is_partly_judged=True,
     ),
     Subject(
         "who uses the routes of EIGRP",
         "routing.eigrp_processes",
         "router eigrp 1; network 192.0.2.0 0.0.0.255",
         skipped=_JUDGED_IN_PROCESSES,
+        is_partly_judged=True,
     ),
     Subject("BGP", "routing.bgp", "router bgp 64500; neighbor 192.0.2.9 remote-as 64501"),
     Subject("IS-IS", "routing.isis_processes interface.isis", "router isis CORE; net 49.0001.0000.0000.0001.00"),
