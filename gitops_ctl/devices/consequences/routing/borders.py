@@ -67,7 +67,7 @@ class Borders:
             return True
 
         # Nothing shows who is there. A link has a router if no managed one explains it, or if a pair shares an address.
-        is_link = bool(interface.port) or subnet.length >= TRANSIT_LENGTH
+        is_link = not interface.vlan or subnet.length >= TRANSIT_LENGTH
         return (is_link and bool(interface.virtual)) or (not has_peer and (is_link or expects_neighbor))
 
     def _has_peer(self, attachment: Attachment) -> bool:

@@ -1,6 +1,6 @@
 """Finds the settings by which a change takes routes away, so that a loss names the edit and not only its symptom."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import cached_property
 from typing import Final, NamedTuple
 
@@ -54,14 +54,10 @@ class Differences:
         ]
         return list(dict.fromkeys(causes))[:_MAX_CAUSES]
 
-    def edits_uncomputed(self, causes: Iterable[Cause]) -> bool:
-        """Return True if a cause is on a router at which routes begin that are not computed."""
+    def removes_uncomputed(self, causes: Iterable[Cause]) -> bool:
+        """Return True if the router of a cause loses a source of routes that is not computed."""
         devices = {cause.device for cause in causes}
-        for device in devices:
-            old = self._before.network.switches[device].forwarding
-            if old.other_routes or any(route.is_tracked or route.uncomputed for route in old.static_routes):
-                return True
-        return any(item.device in devices for item in self._before.borders.attachments)
+        return any(_collect_uncomputed(self._before, name) - _collect_uncomputed(self._after, name) for name in devices)
 
     @cached_property
     def _lost_interfaces(self) -> Mapping[_Key, Cause]:
@@ -162,6 +158,15 @@ class Differences:
             if old.other_routes and not new.other_routes:
                 edits.append(RouteEdit(None, _blame(device, "/routing", f"no longer has {old.other_routes}")))
         return edits
+
+
+def _collect_uncomputed(state: RoutedNetwork, device: str) -> Set[object]:
+    """Return a router's sources of routes that are not computed. A tracked route with a plain one behind it is none."""
+    forwarding = state.network.switches[device].forwarding
+    routes = forwarding.static_routes
+    plain = {item.prefix for item in routes if not item.is_tracked and not item.uncomputed}
+    borders = (item.attachment.key for item in state.tables.border_speakers if item.attachment.device == device)
+    return {forwarding.other_routes, *(item.prefix for item in routes if item.prefix not in plain), *borders} - {""}
 
 
 def _may_route(prefix: Prefix | None, target: Target) -> bool:

@@ -11,9 +11,8 @@ from gitops_ctl.devices.consequences.routing.borders import Borders
 from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Neighbors
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
-from gitops_ctl.devices.consequences.routing.summary import CONNECTED, DEFAULT_ROUTE, Prefix, format_address
+from gitops_ctl.devices.consequences.routing.summary import CONNECTED, DEFAULT_ROUTE, STATIC, Prefix, format_address
 from gitops_ctl.devices.consequences.routing.tables import BGP_DISTANCE, RouteTables
-from gitops_ctl.devices.model.interfaces import shorten_interface
 
 HOST_LENGTH: Final = 32
 
@@ -45,6 +44,7 @@ class Choice(NamedTuple):
 
     hops: Sequence[Hop]
     label: tuple[Prefix, str] | None = None
+    is_static: bool = False
 
 
 class RoutedNetwork:
@@ -109,7 +109,7 @@ class Paths:
         if router not in self._choices:
             choice = self._choose_inside(router)
             if self.target.is_inside and any(hop.end is PathEnd.OUTSIDE for hop in choice.hops):
-                choice = choice._replace(hops=[item for hop in choice.hops for item in self._come_back(hop, choice)])
+                choice = choice._replace(hops=[item for hop in choice.hops for item in self._come_back(router, hop)])
             self._choices[router] = choice
         return self._choices[router]
 
@@ -143,7 +143,7 @@ class Paths:
         if label is None:
             name = "default route" if self.target.subnet == DEFAULT_ROUTE else f"route to {self.target}"
             hops.append(drop(Cause(Fault.NO_ROUTE, router.device, "", "/routing", f"has no {name}"), doubt))
-        return Choice(hops, label)
+        return Choice(hops, label, is_static=any(route.source == STATIC for route in routes))
 
     def _select_uncomputed(self, router: Router, prefix: Prefix | None, known: Sequence[Route]) -> Sequence[Route]:
         """Return the uncomputed routes that may beat the best known one, which is for `prefix`.
@@ -203,28 +203,27 @@ class Paths:
         else:
             yield Hop(end=PathEnd.UNKNOWN, doubt=doubt)
 
-    def _come_back(self, hop: Hop, choice: Choice) -> Iterator[Hop]:
+    def _come_back(self, router: Router, hop: Hop) -> Iterator[Hop]:
         """Yield what becomes of a packet for a managed subnet that leaves to an unmanaged router.
 
         It may come back in at any border. If none leads to the subnet, a default route has only sent it astray.
         """
-        if hop.end is not PathEnd.OUTSIDE or hop.out is None:
+        if hop.end is not PathEnd.OUTSIDE:
             yield hop
             return
 
-        is_default = choice.label is not None and choice.label[0] == DEFAULT_ROUTE
-        has_home_here = any(item.router.vrf == hop.out.router.vrf for item in self.target.homes)
-        doubt = hop.doubt
-        if not is_default or not has_home_here or self._is_reached_from_outside or doubt:
-            name = f"{hop.out.device} {shorten_interface(hop.out.interface.name)}"
-            doubt = doubt or f"the router behind {name} is not managed"
+        is_default = any(hop in route.hops for route in self._state.tables.find_routes(router, DEFAULT_ROUTE))
+        has_home_here = any(item.router.vrf == router.vrf for item in self.target.homes)
+        doubt = ""
+        if not is_default or not has_home_here or self._is_reached_from_outside:
+            doubt = hop.doubt or f"{router.device} sends it to a router that is not managed"
             yield from self.bypass(doubt)
         detail = f"has no route to {self.target} but that to a router which is not managed"
-        yield drop(Cause(Fault.NO_ROUTE, hop.out.device, "", "/routing", detail), doubt)
+        yield drop(Cause(Fault.NO_ROUTE, router.device, "", "/routing", detail), doubt)
 
     @cached_property
     def _is_reached_from_outside(self) -> bool:
-        borders = [item.router for item in self._state.borders.attachments]
+        borders = [*(item.router for item in self._state.borders.attachments), *self._state.tables.hidden_borders]
         reached = _follow(borders, self._choose_inside)
         ends = (hop.end for router in reached for hop in self._choose_inside(router).hops)
         return any(end in (PathEnd.SUBNET, PathEnd.ROUTER, PathEnd.UNKNOWN) for end in ends)
@@ -233,12 +232,15 @@ class Paths:
         """Return the routers to which a packet may get from some others, if no list stops it."""
         return _follow(starts, self.choose, avoiding)
 
+    def _choose_certain(self, router: Router) -> Choice:
+        return Choice([hop for hop in self.choose(router).hops if not hop.doubt])
+
     def may_loop(self, router: Router, hop: Hop) -> bool:
         """Return True if the next router follows other routes, and may send the packet back."""
         if hop.router is None:
             return False
         if hop.router not in self._reachable:
-            self._reachable[hop.router] = self.select_reached([hop.router])
+            self._reachable[hop.router] = _follow([hop.router], self._choose_certain)
         return router in self._reachable[hop.router]
 
 

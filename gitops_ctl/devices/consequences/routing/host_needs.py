@@ -5,7 +5,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Final, TypeAlias
 
-from gitops_ctl.devices.consequences.filters.model import PROTOCOLS, TCP, UDP
+from gitops_ctl.devices.consequences.filters.model import ICMP, PROTOCOLS, TCP, UDP
 from gitops_ctl.devices.consequences.filters.packets import (
     ALL_PACKETS,
     PacketSet,
@@ -40,10 +40,16 @@ WAY_OUT: Final = Target(parse_address("203.0.113.1"), DEFAULT_ROUTE, is_range=Tr
 
 _DHCP_PORT: Final = 67
 _DNS_PORT: Final = 53
+_HTTPS_PORT: Final = 443
 _VRRP: Final = 112
 _CONTROL_PORTS: Final = ((67, 68), (1985, 1985))
 """Of DHCP and HSRP."""
 _UNICAST: Final = ((parse_address("1.0.0.0"), parse_address("223.255.255.255")),)
+_PRIVATE: Final = unite_packets(
+    build_packets(destination=item) for item in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
+)
+_ICMP_ANSWERS: Final = build_packets(protocol=ICMP) - build_packets(protocol=ICMP, destination_port=8)
+"""Every type but the echo request."""
 _PAYLOAD: Final = build_packets(destination=_UNICAST) - unite_packets(
     (
         *(build_packets(protocol=PROTOCOLS[name]) for name in ("igmp", "eigrp", "ospf", "pim")),
@@ -153,8 +159,8 @@ class HostNeeds:
 
     def follow_dns(self) -> Servers:
         """Follow the servers that a managed pool hands out. A pool inherits those of a larger one around it."""
-        pools = sorted(self._list_pools(), key=lambda found: -found[1].subnet.length)
-        servers = next((pool.name_servers for _, pool in pools if pool.name_servers), ())
+        pools = self._pools
+        servers = self._name_servers
         if servers or not pools:
             return {server: self._ask_name_server(server) for server in servers}
 
@@ -162,6 +168,19 @@ class HostNeeds:
         outcome = Outcome()
         outcome.add_drop(Drop(Cause(Fault.OTHER, device, "", pool.pointer, f"names no DNS server for {pool.subnet}")))
         return {0: outcome}
+
+    @cached_property
+    def _pools(self) -> Sequence[tuple[str, Pool]]:
+        return sorted(self._list_pools(), key=lambda found: -found[1].subnet.length)
+
+    @cached_property
+    def _name_servers(self) -> Sequence[int]:
+        return next((pool.name_servers for _, pool in self._pools if pool.name_servers), ())
+
+    def list_servers(self) -> Iterator[int]:
+        """Yield the addresses of the DNS and DHCP servers."""
+        yield from self._name_servers
+        yield from (parse_address(ip) for item in self.gateways for ip in item.interface.helpers)
 
     def _list_pools(self) -> Iterator[tuple[str, Pool]]:
         network = self.state.network
@@ -201,17 +220,61 @@ class HostNeeds:
         outcome.is_certain = outcome.is_possible and not outcome.doubt
         return outcome, answered
 
-    def follow_way_out(self, target: Target, requests: PacketSet) -> Outcome:
+    def follow_way_out(self, target: Target) -> Outcome:
         """Follow a route out. What the gateway's own lists take is their purpose, as long as they admit anything."""
+        # If no list on the way stops the web, that stands for all traffic, and costs much less.
+        if self._web and (outcome := self._send_out(target, self._web)).is_whole:
+            return outcome
+        return self._send_out(target, self.passage[1])
+
+    def _send_out(self, target: Target, requests: PacketSet) -> Outcome:
         return self.send(target, Exchange(requests & OPENING, ANSWERING), skips_gateway_lists=True)
 
+    @cached_property
+    def _web(self) -> PacketSet | None:
+        """The hosts' HTTPS requests to one public address; None unless the gateways admit all of them and their replies."""
+        hosts = ((self.subnet.first, self.subnet.last),)
+        server = ((WAY_OUT.address, WAY_OUT.address),)
+        requests = build_packets(
+            protocol=TCP,
+            source=hosts,
+            destination=server,
+            source_port=HIGH_PORTS,
+            destination_port=_HTTPS_PORT,
+            is_established=False,
+        )
+        for gateway in self.gateways:
+            if gateway.inbound and apply_filter(gateway.inbound, requests).passing is not requests:
+                return None
+            if gateway.outbound and not apply_filter(gateway.outbound, build_replies(requests) & ANSWERING).passing:
+                return None
+        return requests
+
+    def follow_internet(self) -> Outcome:
+        """Follow the default route with only the traffic to public addresses."""
+        return self._send_out(WAY_OUT, self.passage[1] - _PRIVATE)
+
+    def may_open(self) -> bool:
+        """Return True if the gateways let the hosts begin an exchange, and not only answer one."""
+        return self._web is not None or bool((self.passage[1] & OPENING) - _ICMP_ANSWERS)
+
+    def explain_silence(self) -> tuple[Cause, ...]:
+        """Return the entries that keep the hosts from beginning an exchange."""
+        opening = (select_beyond(self.subnet) & OPENING) - _ICMP_ANSWERS
+        return tuple(explain_denial(item.device, item.inbound, opening) for item in self.gateways if item.inbound)
+
+    @cached_property
     def may_leave(self) -> bool:
-        """Return True if the gateways admit traffic to an address outside the managed subnets."""
-        _, requests = self.passage
-        if not any(item.inbound or item.outbound for item in self.gateways):
+        """True if the gateways admit traffic to an address outside the managed subnets."""
+        if self._web:
             return True
         inside = join_ranges((subnet.first, subnet.last) for subnet in self.state.segments.by_subnet)
-        return bool((requests & OPENING) - build_packets(destination=inside))
+        wanted = (item for match in (self.passage[1] & OPENING).list_matches() for item in match.destinations)
+        return join_ranges((*inside, *wanted)) != inside
+
+    @property
+    def lists(self) -> list[tuple[Filter | None, Filter | None]]:
+        return [(item.inbound, item.outbound) for item in self.gateways]
 
     def reach_other_subnet(self) -> Outcome:
         """Return the outcome for the first managed subnet that answers, or else all failures."""

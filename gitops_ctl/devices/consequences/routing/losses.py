@@ -10,9 +10,10 @@ from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
 from gitops_ctl.devices.consequences.routing.port_lists import list_port_losses
+from gitops_ctl.devices.consequences.routing.scope import Scope, edits_only_routes_and_lists
 from gitops_ctl.devices.consequences.routing.segments import is_router
 from gitops_ctl.devices.consequences.routing.subnets import NEED_NAMES, list_host_losses
-from gitops_ctl.devices.consequences.routing.summary import ServerGroup
+from gitops_ctl.devices.consequences.routing.summary import ServerGroup, parse_address, parse_subnet
 from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
 from gitops_ctl.devices.consequences.routing.weakenings import list_lost_hellos, list_lost_neighbors, list_lost_routes
@@ -50,11 +51,21 @@ class RouteJudge:
             return
 
         if self._affects_routers:
-            yield from list_host_losses(self._paths, self._before, self._after, self._differences)
+            yield from list_host_losses(self._paths, self._before, self._after, self._differences, self._scope)
         before = SwitchNeeds(self._before)
         after = SwitchNeeds(self._after)
         for device in self._change.before.switches if self._affects_routers else self._edited:
-            yield from self._judge_switch(device, before, after)
+            if device in self._edited or self._concerns_switch(device):
+                yield from self._judge_switch(device, before, after)
+
+    def _concerns_switch(self, device: str) -> bool:
+        switch = self._change.after.switches[device]
+        servers = [address for group in switch.forwarding.server_groups for address, _ in group.servers]
+        servers += filter(None, [parse_address(self._change.after.get_sample(device).session_source)])
+        subnets = (parse_subnet(address.text) for item in switch.interfaces for address in item.ipv4)
+        return bool(servers) and (
+            any(map(self._scope.concerns_server, servers)) or any(map(self._scope.concerns, subnets))
+        )
 
     def add_risks(self, known: Sequence[Consequence]) -> list[Consequence]:
         """Return the `known` consequences, and what gets weaker without cutting off a need. No cause gets two lines."""
@@ -92,7 +103,17 @@ class RouteJudge:
             versions = (self._change.before.switches[name], self._change.after.switches[name])
             if any(map(is_router, versions)) or versions[0].forwarding.pools != versions[1].forwarding.pools:
                 return True
+        return self._changes_segments
+
+    @cached_property
+    def _changes_segments(self) -> bool:
         return _describe_segments(self._before) != _describe_segments(self._after)
+
+    @cached_property
+    def _scope(self) -> Scope:
+        versions = ((self._change.before.switches[name], self._change.after.switches[name]) for name in self._edited)
+        is_narrow = all(edits_only_routes_and_lists(*pair) for pair in versions) and not self._changes_segments
+        return Scope(self._before, self._after, self._differences, is_narrow=is_narrow)
 
     @cached_property
     def _excess(self) -> str:

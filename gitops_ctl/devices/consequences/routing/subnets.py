@@ -13,9 +13,11 @@ from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
 from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT, HostNeeds, Servers
+from gitops_ctl.devices.consequences.routing.scope import Scope
 from gitops_ctl.devices.consequences.routing.segments import POINT_TO_POINT_LENGTH, TRANSIT_LENGTH, Attachment, Segment
 from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
+from gitops_ctl.devices.consequences.vlans import ALL_VLANS
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _MAX_WAYS_OUT: Final = 8
@@ -34,12 +36,26 @@ class _Finding(NamedTuple):
     detail: str = ""
 
 
+class _Hosts:
+    """The ports with hosts on each switch, which all its VLANs ask for."""
+
+    def __init__(self, paths: VlanPaths) -> None:
+        self.paths = paths
+        self._ports: dict[str, Mapping[int, tuple[str, ...]]] = {}
+
+    def group(self, device: str) -> Mapping[int, tuple[str, ...]]:
+        if device not in self._ports:
+            self._ports[device] = group_hosts(self.paths.change, device, ALL_VLANS, self.paths.select_served(device))
+        return self._ports[device]
+
+
 def list_host_losses(
-    paths: VlanPaths, before: RoutedNetwork, after: RoutedNetwork, differences: Differences
+    paths: VlanPaths, before: RoutedNetwork, after: RoutedNetwork, differences: Differences, scope: Scope
 ) -> Iterator[Consequence]:
     """Yield what the hosts of each subnet lose. A switch that is cut off from its gateway has its outage already."""
     old = _attach(before, paths.gateways)
     new = _attach(after, paths.kept)
+    hosts = _Hosts(paths)
     for segment, first in {item.segment: item for item in reversed(new)}.items():
         if segment is None or _is_transit(after, first):
             continue
@@ -52,8 +68,8 @@ def list_host_losses(
                 differences,
             )
             doubt = _doubt_hosts([old[item] for item in earlier], subnet, is_secondary=position > 0)
-            for finding in _select_worst(judge.list_findings(), doubt):
-                yield from _name_ports(paths, after, segment, first, finding)
+            for finding in _select_worst(judge.list_findings(scope), doubt):
+                yield from _name_ports(hosts, after, segment, first, finding)
 
 
 def _attach(state: RoutedNetwork, gateways: Sequence[Gateway]) -> dict[Attachment, Gateway]:
@@ -113,18 +129,15 @@ def _select_worst(findings: Iterator[_Finding], doubt: str) -> list[_Finding]:
 
 
 def _name_ports(
-    paths: VlanPaths, state: RoutedNetwork, segment: Segment, gateway: Attachment, finding: _Finding
+    hosts: _Hosts, state: RoutedNetwork, segment: Segment, gateway: Attachment, finding: _Finding
 ) -> Iterator[Consequence]:
     effect, loss, detail = finding
     vlans = 1 << segment.vlan
     found = Consequence(loss.level, effect, gateway.device, vlans, (), loss.causes, detail, loss.doubt)
     devices = [node for node in state.segments.list_nodes(segment) if node in state.network.switches]
-    ports = {
-        device: group_hosts(paths.change, device, vlans, served=paths.select_served(device)).get(segment.vlan)
-        for device in devices
-    }
+    ports = {device: hosts.group(device).get(segment.vlan) for device in devices}
     for device, own in ports.items():
-        if own and not paths.select_harmed(device) & vlans:
+        if own and not hosts.paths.select_harmed(device) & vlans:
             yield found._replace(device=device, ports=own)
     if not any(ports.values()):
         level = Level.RISK if loss.level is Level.OUTAGE else loss.level
@@ -140,15 +153,25 @@ class _SubnetJudge:
         self._differences = differences
         self._gateways = {item.device for item in after.gateways}
 
-    def list_findings(self) -> Iterator[_Finding]:
+    def list_findings(self, scope: Scope) -> Iterator[_Finding]:
         """Yield what is lost. The loss of all traffic includes the way out and DNS."""
-        traffic = self._judge_gateway_lists() or self._judge_isolation()
+        is_concerned = scope.concerns(self._after.subnet)
+        concerns_way_out = is_concerned or scope.concerns_way_out()
+        concerns_servers = is_concerned or any(map(scope.concerns_server, self._after.list_servers()))
+
+        traffic = self._judge_gateway_lists()
+        if traffic is None and (concerns_way_out or not self._after.may_leave):
+            traffic = self._judge_isolation()
         if traffic:
             yield _Finding(Effect.TRAFFIC_LOST, traffic)
-        if traffic is None or traffic.level is not Level.OUTAGE:
+
+        has_traffic = traffic is None or traffic.level is not Level.OUTAGE
+        if has_traffic and concerns_way_out:
             yield from self._judge_way_out()
-            if loss := self._judge(Need(self._after.follow_dns(), self._before.follow_dns)):
-                yield _Finding(Effect.DNS_LOST, loss)
+        if not concerns_servers:
+            return
+        if has_traffic and (loss := self._judge(Need(self._after.follow_dns(), self._before.follow_dns))):
+            yield _Finding(Effect.DNS_LOST, loss)
         if loss := self._judge(Need(self._after.follow_dhcp(), self._before.follow_dhcp)):
             yield _Finding(Effect.DHCP_LOST, loss)
 
@@ -156,14 +179,21 @@ class _SubnetJudge:
         return judge_need(need._replace(gateways=self._gateways), self._differences)
 
     def _judge_gateway_lists(self) -> Loss | None:
-        return self._judge(Need({0: self._after.passage[0]}, lambda: {0: self._before.passage[0]}))
+        if self._before.lists == self._after.lists:
+            return None
+        loss = self._judge(Need({0: self._after.passage[0]}, lambda: {0: self._before.passage[0]}))
+        return loss or self._judge_isolation() or self._judge_silence()
+
+    def _judge_silence(self) -> Loss | None:
+        """Judge hosts that may only answer. That is meant for some servers, and cuts off any other host."""
+        if self._after.may_open() or not self._before.may_open() or not (causes := self._after.explain_silence()):
+            return None
+        return Loss(Level.RISK, causes, "they can still answer others")
 
     def _judge_isolation(self) -> Loss | None:
         """Judge hosts that reach neither a way out nor any other subnet."""
-        if not self._after.passage[0].is_possible:
-            return None
-        ways_out = self._ways_out.values()
-        if any(item.is_possible for item in ways_out) and self._after.may_leave():
+        ways_out = self._ways_out.values() if self._after.may_leave else ()
+        if any(item.is_possible for item in ways_out) or not self._after.passage[0].is_possible:
             return None
         inside = self._after.reach_other_subnet()
         if inside.is_possible or self._keeps_server():
@@ -173,42 +203,49 @@ class _SubnetJudge:
 
     def _keeps_server(self) -> bool:
         """Return True if the hosts may reach an address outside the managed subnets by a route of its own."""
-        _, requests = self._after.passage
-        outcomes = (self._after.follow_way_out(target, requests) for target in _list_static_exits(self._after.state))
-        return self._after.may_leave() and any(item.is_possible for item in outcomes)
+        outcomes = (self._after.follow_way_out(target) for target in _list_static_exits(self._after.state))
+        return self._after.may_leave and any(item.is_possible for item in outcomes)
 
     def _reach_anything_before(self) -> Servers:
-        ways_out = self._old_ways_out.values() if self._before.may_leave() else ()
+        ways_out = self._old_ways_out.values() if self._before.may_leave else ()
         return {0: join_outcomes((self._before.reach_other_subnet(), *ways_out))}
 
     @cached_property
     def _old_ways_out(self) -> Mapping[Target, Outcome]:
         """The default route if the hosts had one, or else the static routes to routers that are not managed."""
-        _, requests = self._before.passage
-        default = self._before.follow_way_out(WAY_OUT, requests)
+        default = self._before.follow_way_out(WAY_OUT)
         if default.is_possible:
             return {WAY_OUT: default}
-        return {item: self._before.follow_way_out(item, requests) for item in _list_static_exits(self._before.state)}
+        return {item: self._before.follow_way_out(item) for item in _list_static_exits(self._before.state)}
 
     @cached_property
     def _ways_out(self) -> Mapping[Target, Outcome]:
-        _, requests = self._after.passage
-        default = self._after.follow_way_out(WAY_OUT, requests)
+        default = self._after.follow_way_out(WAY_OUT)
         if default.is_possible or WAY_OUT in self._old_ways_out:
             return {WAY_OUT: default}
-        return {item: self._after.follow_way_out(item, requests) for item in self._old_ways_out}
+        return {item: self._after.follow_way_out(item) for item in self._old_ways_out}
 
     def _judge_way_out(self) -> Iterator[_Finding]:
-        if not self._after.may_leave():
+        if not self._after.may_leave:
             return
         need = Need(_key_by_prefix(self._ways_out), lambda: _key_by_prefix(self._old_ways_out), is_named=False)
-        loss = self._judge(need)
-        if loss is None or not self._before.may_leave():
+        loss = self._judge(need) or self._judge_internet()
+        if loss is None or not self._before.may_leave:
             return
         is_by_lists = all(cause.fault == Fault.LIST_DENIES for cause in loss.causes)
         if loss.level is Level.OUTAGE and is_by_lists and loss.is_aimed:
             loss = loss._replace(level=Level.RISK, doubt="the entry names addresses, so that may be meant")
         yield _Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
+
+    def _judge_internet(self) -> Loss | None:
+        """Judge a list on the way out that leaves only the traffic to private addresses."""
+        if all(item.is_whole for item in self._ways_out.values()):
+            return None
+        outcome = self._after.follow_internet()
+        loss = self._judge(Need({0: outcome}, lambda: {0: self._before.follow_internet()})) if outcome.drops else None
+        if loss is None or loss.level is not Level.OUTAGE:
+            return loss
+        return loss._replace(level=Level.RISK, doubt="traffic to private addresses still passes")
 
     def _name_way_out(self) -> str:
         for outcome in self._old_ways_out.values():

@@ -137,7 +137,8 @@ class Process(_Summary, frozen=True):
         redistributed: for `CONNECTED`, `STATIC` or the name of a process, whether a route map filters its routes.
         networks: the static routes to an interface that EIGRP announces, because a `network` line covers them.
         restriction: a setting that may hold routes back, such as `a distribute list`.
-        addition: a setting that may announce further routes, such as `a summary`.
+        summaries: what it may announce in the place of other routes, as the default route of a stub area.
+        addition: a source from which it may announce any route, such as `BGP`.
     """
 
     protocol: str
@@ -153,6 +154,7 @@ class Process(_Summary, frozen=True):
     redistributed: dict[str, bool] = field(default_factory=dict)
     networks: tuple[Prefix, ...] = ()
     restriction: str = ""
+    summaries: tuple[Prefix, ...] = ()
     addition: str = ""
 
 

@@ -13,7 +13,7 @@ from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.announcements import Announcements, Origin, Preference, Way
 from gitops_ctl.devices.consequences.routing.borders import Borders
 from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
-from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Instance, Neighbors
+from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Instance, Neighbors, Speaker
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
 from gitops_ctl.devices.consequences.routing.summary import (
     CONNECTED,
@@ -77,6 +77,9 @@ class RouteTables:
         for instance in neighbors.instances:
             for prefix in instance.process.networks:
                 self.origins[prefix].append(Origin(instance, ""))
+            for prefix in instance.process.summaries:
+                doubt = f"{instance.router.device} has {instance.process.restriction}, which is not computed"
+                self.origins[prefix].append(Origin(instance, None, doubt))
 
         self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, DEFAULT_ROUTE}
         self._lengths = sorted({prefix.length for prefix in self.prefixes}, reverse=True)
@@ -198,7 +201,31 @@ class RouteTables:
         if facing:
             yield from self._list_next_hops(facing[0], static)
         elif not static.interface:
-            yield from self._list_recursive_hops(router, static.next_hop)
+            yield from list(self._list_recursive_hops(router, static.next_hop)) or self._list_hidden_hops(
+                router, static
+            )
+
+    def _list_hidden_hops(self, router: Router, static: StaticRoute) -> Iterator[Hop]:
+        if static.prefix == DEFAULT_ROUTE and static.next_hop in self.hidden_borders.get(router, ()):
+            doubt = f"the data of {router.device} has no interface towards {format_address(static.next_hop)}"
+            yield Hop(end=PathEnd.OUTSIDE, doubt=doubt)
+
+    @cached_property
+    def hidden_borders(self) -> Mapping[Router, Sequence[int]]:
+        """The routers none of whose default routes had a next hop in one of their subnets, with those next hops.
+
+        The data has no keys for some interfaces, such as serial ones.
+        """
+        network = (self._segments.before or self._segments).network
+        found = {}
+        for router in self._segments.by_router:
+            switch = network.switches[router.device]
+            routes = switch.forwarding.static_routes
+            hops = [item.next_hop for item in routes if item.prefix == DEFAULT_ROUTE and item.vrf == router.vrf]
+            known = (not ip or item.has_subnet_of(format_address(ip)) for ip in hops for item in switch.interfaces)
+            if hops and not any(known):
+                found[router] = hops
+        return found
 
     def _name_unknown_interface(self, router: Router, name: str) -> str:
         """Name the interface of a static route if the summary does not say whether it is up, as of a tunnel."""
@@ -251,6 +278,18 @@ class RouteTables:
             yield from route.hops
 
     @cached_property
+    def border_speakers(self) -> Sequence[Speaker]:
+        """The interfaces on which a process may have a neighbor that is not managed."""
+        speakers = (item for own in self._neighbors.speakers.values() for item in own if not item.is_silent)
+        return [
+            item
+            for item in speakers
+            if self._borders.may_face_router(
+                item.attachment, expects_neighbor=item.member.is_tuned and not item.may_be_exempt
+            )
+        ]
+
+    @cached_property
     def uncomputed_routes(self) -> Mapping[Router, Sequence[Route]]:
         """The routes to any prefix that a router may have from what is not computed, such as an unmanaged neighbor."""
         routes: dict[Router, list[Route]] = defaultdict(list)
@@ -260,15 +299,12 @@ class RouteTables:
                 routes[router].append(Route(BGP_DISTANCE, name, (Hop(end=PathEnd.UNKNOWN, doubt=doubt),), doubt))
 
         origins = []
-        for speaker in (item for speakers in self._neighbors.speakers.values() for item in speakers):
-            attachment = speaker.attachment
-            expects_neighbor = speaker.member.is_tuned and not speaker.may_be_exempt
-            if not speaker.is_silent and self._borders.may_face_router(attachment, expects_neighbor=expects_neighbor):
-                process = speaker.instance.process
-                doubt = f"{speaker} may get routes from a neighbor that is not managed"
-                hop = Hop(attachment, end=PathEnd.OUTSIDE, doubt=doubt)
-                routes[attachment.router].append(Route(process.distance, process.name, (hop,), doubt))
-                origins.append(Origin(speaker.instance, None, doubt))
+        for speaker in self.border_speakers:
+            process = speaker.instance.process
+            doubt = f"{speaker} may get routes from a neighbor that is not managed"
+            hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE, doubt=doubt)
+            routes[speaker.attachment.router].append(Route(process.distance, process.name, (hop,), doubt))
+            origins.append(Origin(speaker.instance, None, doubt))
 
         for instance in self._neighbors.instances:
             if name := instance.process.addition:

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.devices.consequences.model import Cause, Fault, Level
 from gitops_ctl.devices.consequences.routing.delivery import Drop, Outcome
 from gitops_ctl.devices.consequences.routing.differences import Differences
+from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
 from gitops_ctl.devices.consequences.routing.summary import format_address
 
@@ -25,7 +26,7 @@ class Need(NamedTuple):
     """What becomes of a need after a change, and how to find out the same before it.
 
     Attributes:
-        is_named: the data names its servers, which shows that they were reached.
+        is_named: the data names its servers, which shows that they were reached. A static route names a way out.
         gateways: the devices of which one is the active gateway.
     """
 
@@ -57,7 +58,8 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
 
     if is_lost:
         # Without a certain path before, the change may remove what is not computed, or the need was never met.
-        is_evident = is_by_lists or (need.is_named and not differences.edits_uncomputed(loss.causes))
+        is_named = need.is_named or any(map(_leaves_by_static_route, working))
+        is_evident = is_by_lists or (is_named and not differences.removes_uncomputed(loss.causes))
         was_met = is_evident or any(item.is_certain for item in working)
         return loss if was_met else loss._replace(level=Level.UNKNOWN, doubt=working[0].doubt)
     if found[0].doubt or not any(item.is_certain for item in after.values()):
@@ -66,6 +68,14 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
     return loss._replace(
         level=Level.RISK, doubt=_describe_rest(need, [s for s in drops if not after[s].is_possible], found[0])
     )
+
+
+def _leaves_by_static_route(outcome: Outcome) -> bool:
+    for trip in outcome.trips:
+        for router, hop, _, _ in trip.arrivals:
+            if router and hop.end in (PathEnd.OUTSIDE, PathEnd.UNKNOWN) and trip.paths.choose(router).is_static:
+                return True
+    return False
 
 
 def _list_new_drops(before: Outcome | None, after: Outcome) -> list[Drop]:

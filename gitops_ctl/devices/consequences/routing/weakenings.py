@@ -30,7 +30,8 @@ def list_lost_neighbors(differences: Differences) -> Iterator[Consequence]:
     ):
         own = adjacency.own.attachment
         peer = adjacency.peer.attachment
-        if (pair := frozenset((own.key, peer.key))) not in seen:
+        is_unlikely = adjacency.own.may_be_exempt and own.interface.is_svi
+        if (pair := frozenset((own.key, peer.key))) not in seen and not is_unlikely:
             seen.add(pair)
             detail = f"{adjacency.own.protocol} neighbor {peer.device}"
             yield Consequence(Level.RISK, Effect.NEIGHBOR_LOST, own.device, causes=tuple(causes), detail=detail)

@@ -21,6 +21,7 @@ from gitops_ctl.devices.drivers.iosxe.config.summary.processes import (
     ProcessReader,
     find_classful_length,
     read_interface_name,
+    read_prefix,
 )
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 
@@ -60,13 +61,9 @@ def _follow_pointer(configuration: JsonObject, pointer: str) -> JsonObject:
     return item
 
 
-def _read_prefix(address: JsonValue, mask: JsonValue) -> Prefix:
-    return build_prefix(parse_address(str(address)), parse_address(str(mask)).bit_count())
-
-
 def _list_static_routes(configuration: JsonObject) -> Iterator[StaticRoute]:
     for position, item in enumerate(get_objects(configuration, "routing", "static_routes")):
-        prefix = _read_prefix(item.get("prefix"), item.get("mask"))
+        prefix = read_prefix(item.get("prefix"), item.get("mask"))
         pointer = f"/routing/static_routes/{position}"
         vrf = str(item.get("vrf", ""))
         if item.get("dhcp") is True:

@@ -15,6 +15,7 @@ from gitops_ctl.devices.consequences.routing.summary import (
     Prefix,
     Process,
     StaticRoute,
+    build_prefix,
     parse_address,
     parse_subnet,
 )
@@ -34,6 +35,11 @@ def read_interface_name(item: JsonObject, key: str) -> str:
     """Return the interface that the keys `KEY_type` and `KEY_id` name; "" if there is none."""
     kind = get_str(item, f"{key}_type")
     return f"{ALIASES.get(kind, kind).removesuffix('-subinterface')}{item.get(f'{key}_id')}" if kind else ""
+
+
+def read_prefix(address: JsonValue, mask: JsonValue) -> Prefix:
+    """Return the prefix of an address and its mask."""
+    return build_prefix(parse_address(str(address)), parse_address(str(mask)).bit_count())
 
 
 def find_classful_length(address: int) -> int:
@@ -86,9 +92,6 @@ class ProcessReader:
             distance = read_number(item.get("distance"), _OSPF_DISTANCE)
             found = (self._read_ospf_member(item, pointer, interface) for interface in self._select_interfaces(item))
             members = tuple(filter(None, found))
-            summary = _name_ospf_summary(item)
-            # A stub area gets its default route, and a range its summary, from a router that is in several areas.
-            summarizes = "summary_addresses" in item or len({member.area for member in members}) > 1
             yield Process(
                 protocol=OSPF,
                 name=f"{OSPF} {number}",
@@ -101,8 +104,9 @@ class ProcessReader:
                 hides_exceptions=item.get("passive_interface_default") is True and "non_passive_interfaces" not in item,
                 originates_default=_read_default_origin(item),
                 redistributed=_read_redistributed(item),
-                restriction=_name_ospf_filter(item) or summary,
-                addition=(summary if summarizes else "") or _name_bgp(item) or self._other_links,
+                restriction=_name_ospf_restriction(item),
+                summaries=tuple(_list_ospf_summaries(item, members)),
+                addition=_name_bgp(item) or self._other_links,
             )
 
     def _select_interfaces(self, process: JsonObject) -> Iterator[Interface]:
@@ -156,9 +160,7 @@ class ProcessReader:
             item.prefix for item in self._routes if item.vrf == vrf and item.interface and not item.next_hop
         )
 
-        settings = [item for data in self._data.values() for item in _select_system(data, number)]
-        has_summary = any("summary_addresses" in item for item in (*settings, *get_objects(process, "af_interfaces")))
-        summary = "a summary" if has_summary or process.get("auto_summary") is True else ""
+        summaries = tuple(self._list_eigrp_summaries(process, number))
         restrictions = {"a stub router": "stub" in process, "a distribute list": bool(process.get("distribute_lists"))}
         return Process(
             protocol=EIGRP,
@@ -171,9 +173,19 @@ class ProcessReader:
             hides_exceptions=process.get("passive_interface_default") is True,
             redistributed=_read_redistributed(process),
             networks=tuple(prefix for prefix in to_interfaces if _is_in_eigrp(process, prefix.first)),
-            restriction=_select_first(restrictions) or summary,
-            addition=summary or _name_bgp(process) or self._other_links,
+            restriction=_select_first(restrictions | {"a summary": bool(summaries)}),
+            summaries=summaries,
+            addition=_name_bgp(process) or self._other_links,
         )
+
+    def _list_eigrp_summaries(self, process: JsonObject, number: str) -> Iterator[Prefix]:
+        classic = (item for data in self._data.values() for item in _select_system(data, number))
+        for settings in (*classic, *get_objects(process, "af_interfaces")):
+            for item in get_objects(settings, "summary_addresses"):
+                yield read_prefix(item.get("prefix") or item.get("ip"), item.get("mask"))
+        if process.get("auto_summary") is True:
+            addresses = (parse_address(item.ipv4[0].ip) for item in self._select_interfaces(process))
+            yield from {build_prefix(address, find_classful_length(address)) for address in addresses}
 
     def _read_eigrp_member(self, process: JsonObject, pointer: str, interface: Interface) -> Member | None:
         if not _is_in_eigrp(process, parse_address(interface.ipv4[0].ip)):
@@ -319,22 +331,29 @@ def _name_bgp(process: JsonObject) -> str:
     return "BGP" if get_list(process, "redistribute", "bgp") else ""
 
 
-def _name_ospf_summary(process: JsonObject) -> str:
+def _is_stub(area: JsonObject) -> bool:
+    return any(value is True for key, value in area.items() if key.startswith(("stub", "nssa")))
+
+
+def _list_ospf_summaries(process: JsonObject, members: Sequence[Member]) -> Iterator[Prefix]:
+    """Yield the summaries of a process. Only a router in several areas announces a range, or the default of a stub area."""
+    yield from (read_prefix(item.get("ip"), item.get("mask")) for item in get_objects(process, "summary_addresses"))
+    if len({member.area for member in members}) < 2:
+        return
+    for area in get_objects(process, "areas"):
+        yield from (read_prefix(item.get("ip"), item.get("mask")) for item in get_objects(area, "ranges"))
+        if _is_stub(area):
+            yield DEFAULT_ROUTE
+
+
+def _name_ospf_restriction(process: JsonObject) -> str:
     areas = get_objects(process, "areas")
-    summaries = {
-        "a stub area": any(
-            value is True for area in areas for key, value in area.items() if key.startswith(("stub", "nssa"))
-        ),
-        "a summary": "summary_addresses" in process or any("ranges" in area for area in areas),
-    }
-    return _select_first(summaries)
-
-
-def _name_ospf_filter(process: JsonObject) -> str:
     restrictions = {
         "a distribute list": "distribute_list_in" in process or "distribute_list_out" in process,
-        "an area filter": any("filter_lists" in area for area in get_objects(process, "areas")),
+        "an area filter": any("filter_lists" in area for area in areas),
         "a route map": "default_information_originate_route_map" in process,
         "prefix suppression": process.get("prefix_suppression") is True,
+        "a stub area": any(map(_is_stub, areas)),
+        "a summary": "summary_addresses" in process or any("ranges" in area for area in areas),
     }
     return _select_first(restrictions)
