@@ -13,12 +13,14 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.objects import get_base_commit
 from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, NetworkFiles
+from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Level
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.workflows.changes.cluster_view import ClusterView, get_accepted_commit
 from gitops_ctl.workflows.changes.forecast import list_replaced
 from gitops_ctl.workflows.changes.network import DraftJudgement, NetworkAnswer, NetworkJudge, is_in_history
 from gitops_ctl.workflows.changes.network_report import NetworkReport
+from gitops_ctl.workflows.changes.statuses import read_live_status
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
 
@@ -70,11 +72,18 @@ class NetworkPreviewer:
                 samples=view.samples.get(namespace, {}),
                 checkout=self.checkout,
             )
-            # The live configuration of a replaced device is that of the old chassis.
-            replaced = {key.name for key in self._replaced if key.namespace == namespace}
-            statuses = {name: item for name, item in view.statuses.get(namespace, {}).items() if name not in replaced}
+            statuses = self._collect_statuses(view, namespace)
             judged.append(judge.judge_draft(edits, statuses, history=self.history, accepted=base))
         return judged
+
+    def _collect_statuses(self, view: ClusterView, namespace: str) -> dict[str, SwitchStatus]:
+        statuses = view.statuses.get(namespace)
+        if statuses is None:  # the user may get the changed configurations, but not list all
+            statuses = {
+                key.name: read_live_status(obj) for key, obj in view.configs.items() if key.namespace == namespace
+            }
+        # The live configuration of a replaced device is that of the old chassis.
+        return {name: status for name, status in statuses.items() if (namespace, name) not in self._replaced}
 
     def build_report(
         self, judged: Sequence[DraftJudgement], diffs: Sequence[DeviceDiff], waves: Sequence[Sequence[NamespacedName]]

@@ -213,7 +213,10 @@ def _describe_hold(outage: str, void_reason: str) -> str:
 def _describe_later(outage: str, commits: tuple[str, ...]) -> str:
     """Return the message for a change that only waits behind others. Their outage is not its author's to accept."""
     names = format_list([commit[:12] for commit in commits])
-    return f"the change waits behind the commit {names}, which would cause an {outage}; revert that, or ask its author"
+    return (
+        f"the change waits behind the commit {names}, which would cause an {outage}; "
+        "revert that commit, or ask its author to consent to the outage"
+    )
 
 
 def _describe_wait(wait: WriteWait, obstacles: Mapping[str, str]) -> str:

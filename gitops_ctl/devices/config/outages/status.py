@@ -1,9 +1,13 @@
 """What the judge of outages needs to know of a live device configuration. No I/O."""
 
+from typing import Final
+
 from msgspec import Struct, structs
 
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, WriteWindow
+
+_LASTING_REASONS: Final = (GrantReason.CONFLICT, GrantReason.DEVICE_NOT_MANAGED, GrantReason.RESTORED)
 
 
 class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
@@ -50,9 +54,11 @@ def _describe_obstacle(config: ConfigState) -> str:
         return "it is not reachable"
 
     grant = config.current_grant
-    if grant is None or config.plan is None:
+    if grant is None:
         return ""
-    if grant.reason == GrantReason.DEVICE_BLOCKED and config.plan.blockers:
+    if grant.reason in _LASTING_REASONS:
+        return f"it waits with {grant.reason}"
+    if grant.reason == GrantReason.DEVICE_BLOCKED and config.plan and config.plan.blockers:
         return f"it is blocked with {config.plan.blockers[0].reason}"
     if grant.reason == GrantReason.CONSENT_REQUIRED and not grant.outage_commits:
         return "its plan needs a consent"

@@ -21,6 +21,7 @@ from gitops_ctl.app.checks import live_state, pull_request
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.app.checks.live_state import LiveStateReader
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, REMOVED_NOTE
 from gitops_ctl.git.source.checks.check import check_pull
@@ -73,6 +74,7 @@ class Campus:
         spec = {"sourceRef": {"name": "network"}, "devicesAtOnce": 2}
         self.sync = {"metadata": {"name": "site", "namespace": "demo"}, "spec": spec}
         self.given = ""
+        self.clock = SystemClock()
 
     async def collect(self, path, *, keep, field_selector=None, **_options):
         objects = {"iosxeconfigs": self.configs, "ciscodevices": self.devices}.get(path.rpartition("/")[2], [])
