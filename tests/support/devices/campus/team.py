@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from tests.support.devices.campus.differences import (
     is_harmless_in_any_order,
     list_differences,
@@ -397,7 +398,9 @@ class CampusTeam:
 
     def _consent(self, followed: CommandResult) -> None:
         """Type the command that the hold names, and then the steps that it prints."""
-        hint = re.search(r"`gitops-ctl (consent [^`]+)`", followed.text)
+        # A commit on top of the held one is not told the command. The author of that one was.
+        told = followed.text + (f"`{CONSENT_COMMAND}`" if self.counts["held, and committed on top"] else "")
+        hint = re.search(r"`gitops-ctl (consent [^`]+)`", told)
         require(Rule.STEP_WORKS, hint, followed.text)
         done = self._system.run(*shlex.split(hint[1]))
         require(Rule.STEP_WORKS, done.code == _HAS_CHANGES, done.text)
