@@ -2,6 +2,7 @@
 
 import shlex
 from dataclasses import replace
+from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_PAUSES, ANNOTATION_REOPEN_AT, ANNOTATION_REQUESTED_AT, REQUEST_WITH_LOGIN
 from gitops_ctl.api.write_holds import WRITES_PAUSED, get_owning_sync
@@ -11,7 +12,7 @@ from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.jobs.state import Finding, get_key
 from gitops_ctl.kube.resources import SYNC
 
-_NEW_VALUE = "$(date +%s)"
+_NEW_VALUE: Final = "$(date +%s)"
 """A request counts if its value differs from the last one."""
 
 

@@ -62,7 +62,8 @@ class Verdict:
         if finding and (not cause or (self.ready == "True" and finding.reason != self.reason)):
             cause = finding.message
 
-        ways_on = (*_describe_steps(self.steps, cause), *_describe_consents(self.consents))
+        offered = self.consents if all(item.offers_consents for item in self.findings) else ()
+        ways_on = (*_describe_steps(self.steps, cause), *_describe_consents(offered))
         advice = "".join(f"; {text}" for text in ways_on)
         message = truncate(cause, limit=MESSAGE_LIMIT - len(advice)) + advice
         stored: JsonObject = {

@@ -48,6 +48,7 @@ class Finding:
         steps: what a person can do, the best first. Empty if it goes on unattended, or waits for another object.
         is_failure: something went wrong, as opposed to a decision that is due.
         commit: the commit that was rejected, or that failed.
+        offers_consents: False if the due consents are for a colleague's change, so that no message invites them.
     """
 
     reason: str
@@ -56,6 +57,7 @@ class Finding:
     is_failure: bool = False
     since: str = ""
     commit: str = ""
+    offers_consents: bool = True
 
 
 class CommitStage(enum.StrEnum):

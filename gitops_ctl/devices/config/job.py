@@ -71,7 +71,8 @@ class ConfigDescription(KindDescription):
         verdict = judge_device(obj, now=live.now)
         if verdict.ready not in ("True", PARTIAL):
             reason = verdict.reason or NO_STATUS
-            yield Finding(reason, verdict.message, verdict.steps, verdict.is_failure, verdict.since, verdict.commit)
+            finding = Finding(reason, verdict.message, verdict.steps, verdict.is_failure, verdict.since, verdict.commit)
+            yield replace(finding, offers_consents=not LiveConfig(obj).grant.waits_behind)
 
     def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterable[DueConsent]:
         listed = LiveConfig(obj).grant.due_consents or ()

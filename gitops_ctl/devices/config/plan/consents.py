@@ -1,6 +1,7 @@
 """Lists the consents that a configuration waits for, each with the value that its annotation needs. No I/O."""
 
 from collections.abc import Iterator
+from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
 from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Halt
@@ -14,7 +15,7 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.state import FleetState
 
-_WAITS_FOR_CONSENT = (GrantReason.CONSENT_REQUIRED, GrantReason.WINDOW_CLOSED, GrantReason.SUPERSEDED)
+_WAITS_FOR_CONSENT: Final = (GrantReason.CONSENT_REQUIRED, GrantReason.WINDOW_CLOSED, GrantReason.SUPERSEDED)
 
 
 def list_missing_types(config: ConfigState, declaration: DeclaredConfig) -> list[ConsentType]:

@@ -89,3 +89,12 @@ def test_a_message_that_has_the_command_of_its_step_prints_it_once():
     fleet.reconcile()
     verdict = judge("IOSXEConfig", {"grant": fleet.grant("a").to_dict(), "plan": plan.to_dict()}).verdict
     assert verdict.to_json()["message"].count(verdict.steps[0].format_command()) == 1
+
+
+@pytest.mark.parametrize("is_behind", [False, True])
+def test_the_author_of_a_later_commit_is_not_offered_the_consent_to_an_outage(is_behind):
+    fleet = Fleet("a")
+    fleet.outages = {key("a"): OutageHold("an outage", (FIRST,), "a:vlan-10", is_behind=is_behind)}
+    verdict = read_verdict(fleet)
+    assert list_values(verdict) == {names.ANNOTATION_ALLOW_OUTAGE: "a:vlan-10"}
+    assert (names.ANNOTATION_ALLOW_OUTAGE in verdict["message"]) is not is_behind
