@@ -65,6 +65,7 @@ WARNING_REASONS: Final = frozenset(
         GrantReason.DEVICE_BLOCKED,
         GrantReason.DEVICE_NOT_FOUND,
         GrantReason.DEVICE_NOT_MANAGED,
+        GrantReason.HELD_REPAIR,
         GrantReason.NOT_DECLARED,
         GrantReason.NOT_STARTED,
         GrantReason.OTHER_WRITE_BLOCKED,

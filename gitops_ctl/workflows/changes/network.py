@@ -11,6 +11,7 @@ from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
+from gitops_ctl.devices.config.outages.consent import has_window_consent
 from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, FileSummary, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus
@@ -222,6 +223,7 @@ class NetworkJudge:
             statuses=statuses,
             choose_base=lambda base: base if is_in_history(store, base, history) else fallback or base,
             is_signed=lambda version, consent: consent != statuses[version.name].void_consent,
+            ignores_window=lambda version: has_window_consent(self._files.read_object(version)),
             read_cabling=lambda: self._cabling,
             with_risks=True,
         )

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.consequences.model import Consequence
@@ -43,16 +43,22 @@ def get_consent(config: JsonObject) -> str:
     return get_str(config, "metadata", "annotations", ANNOTATION_ALLOW_OUTAGE)
 
 
+def has_window_consent(config: JsonObject) -> bool:
+    """Return True if a configuration names its own spec in a consent to be written outside the window."""
+    consent = get_str(config, "metadata", "annotations", ANNOTATION_ALLOW_OUTSIDE_WINDOW)
+    return bool(consent) and consent == _digest_spec(config)
+
+
 def format_consent(outages: Iterable[Consequence], config: JsonObject, *, parent: str) -> str:
     """Return the annotation by which a configuration consents to outages. `parent` is the commit that it builds on."""
-    return f"{' '.join(_list_names(outages))}; spec {digest_config(config)}; after {parent[:12]}"
+    return f"{' '.join(_list_names(outages))}; spec {_digest_spec(config)}; after {parent[:12]}"
 
 
 def read_terms(old: JsonObject, new: JsonObject, *, is_signed: bool = True) -> WriteTerms:
     """Return the terms of the write that takes a device from the configuration `old` to `new`."""
     text = get_consent(new)
     names, _, rest = text.partition("; spec ")
-    is_valid = is_signed and text not in ("", get_consent(old)) and rest.partition(";")[0] == digest_config(new)
+    is_valid = is_signed and text not in ("", get_consent(old)) and rest.partition(";")[0] == _digest_spec(new)
     return WriteTerms(is_guarded(new), frozenset(names.split() if is_valid else ()))
 
 
@@ -101,6 +107,5 @@ def _list_names(outages: Iterable[Consequence]) -> list[str]:
     return names if len(" ".join(names)) <= _MAX_NAMES_LENGTH else [digest(names)]
 
 
-def digest_config(config: JsonObject) -> str:
-    """Return the digest of a configuration's spec, as a consent names it."""
+def _digest_spec(config: JsonObject) -> str:
     return digest_spec(CONFIG_SPECS[get_str(config, "kind")], config)

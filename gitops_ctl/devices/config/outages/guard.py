@@ -41,6 +41,7 @@ class _BehindConfig(NamedTuple):
     commit: str
     is_enforced: bool
     is_consent_signed: bool
+    has_window_consent: bool
     void_reason: str
 
 
@@ -139,6 +140,7 @@ class OutageGuard:
                 is_signed=lambda version, _consent: behind[version].is_consent_signed,
                 # The clone ends at the trust root, which can be moved.
                 choose_base=lambda base: base if store.contains(base) else revision.provenance.root or base,
+                ignores_window=lambda version: behind[version].has_window_consent,
                 read_cabling=inputs.build_cabling,
             )
             judgement = judge_network(files, question)
@@ -161,14 +163,18 @@ def _get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion
 
 
 def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredConfig) -> _BehindConfig:
-    is_protected = fleet.policy is not None and bool(get_protection(fleet.policy, fleet.get_device(config).labels))
+    device = fleet.get_device(config)
+    is_protected = fleet.policy is not None and bool(get_protection(fleet.policy, device.labels))
     status = add_window(read_status(config), fleet.windows.get(config.key, WriteWindow()))
+    if device.is_upgrading:
+        status = structs.replace(status, delay="a software rollout holds it")
     return _BehindConfig(
         version=_get_version(config, declared),
         status=structs.replace(status, is_protected=is_protected),
         commit=declared.commit or "",
         is_enforced=declared.drift_policy == "revert",
         is_consent_signed=declared.has_outage_consent,
+        has_window_consent=declared.has_window_consent,
         void_reason=declared.void_consents.get(OUTAGE, ""),
     )
 

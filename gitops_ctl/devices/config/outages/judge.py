@@ -10,12 +10,9 @@ from dataclasses import dataclass, field
 from functools import cache, cached_property
 from typing import NamedTuple
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
-from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.devices.config.outages.consent import (
     WriteTerms,
-    digest_config,
     format_consent,
     get_consent,
     group_by_culprit,
@@ -40,6 +37,7 @@ class NetworkQuestion:
         statuses: by the name of the configuration. One without a status is taken to have its version.
         choose_base: returns a device's base commit, or what stands in for one that the repository lacks.
         is_signed: tells whether the consent to outages with this text counts for a configuration.
+        ignores_window: tells whether a configuration has the consent to be written outside its window.
         read_cabling: is called only if a write may make something worse.
         with_risks: the caller will ask for all consequences, so that one analysis serves both.
     """
@@ -49,6 +47,7 @@ class NetworkQuestion:
     statuses: Mapping[str, SwitchStatus]
     choose_base: Callable[[str], str]
     is_signed: Callable[[ConfigVersion, str], bool]
+    ignores_window: Callable[[ConfigVersion], bool]
     read_cabling: Callable[[], NetworkCabling]
     with_risks: bool = False
 
@@ -154,7 +153,7 @@ def judge_network(files: NetworkFiles, question: NetworkQuestion) -> NetworkJudg
     if not harmful:
         return NetworkJudgement(files=files, writes=writes, kept=kept, unjudged=unjudged)
 
-    obstacles = {new.device: text for _, new in writes if (text := _describe_obstacle(files, question, new))}
+    obstacles = {new.device: text for _, new in writes if (text := _describe_obstacle(question, new))}
     due = _build_due_writes(files, question, history, writes=writes, kept=kept, obstructed=obstacles.keys())
     consequences = []
     if question.with_risks:
@@ -176,13 +175,10 @@ def judge_network(files: NetworkFiles, question: NetworkQuestion) -> NetworkJudg
     )
 
 
-def _describe_obstacle(files: NetworkFiles, question: NetworkQuestion, version: ConfigVersion) -> str:
+def _describe_obstacle(question: NetworkQuestion, version: ConfigVersion) -> str:
     status = question.statuses[version.name]
-    if status.obstacle or not status.closed_window:
-        return status.obstacle
-    config = files.read_object(version)
-    consent = get_str(config, "metadata", "annotations", ANNOTATION_ALLOW_OUTSIDE_WINDOW)
-    return "" if consent and consent == digest_config(config) else status.closed_window
+    is_closed = bool(status.closed_window) and not question.ignores_window(version)
+    return status.obstacle or status.delay or (status.closed_window if is_closed else "")
 
 
 class _SpecHistory:
@@ -251,7 +247,7 @@ def _build_due_writes(
         compared=files.read_states((item for item in question.versions if item.device in compared), kept)[1],
         stalled={new.device for _, new in writes if history.has_failed(new)},
         obstructed=obstructed,
-        closed=set(obstructed) - {new.device for _, new in writes if question.statuses[new.name].obstacle},
+        delayed=set(obstructed) - {new.device for _, new in writes if question.statuses[new.name].obstacle},
         protected={new.device for _, new in writes if question.statuses[new.name].is_protected},
         groups={write.new.device: group for write in writes if (group := files.compare(write).group)},
         terms=join_terms(_list_terms(files, question, writes)),

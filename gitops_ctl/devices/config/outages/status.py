@@ -6,8 +6,16 @@ from msgspec import Struct, structs
 
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, WriteWindow
+from gitops_ctl.devices.config.reasons import ConfigReason
 
 _LASTING_REASONS: Final = (GrantReason.CONFLICT, GrantReason.DEVICE_NOT_MANAGED, GrantReason.RESTORED)
+_PASSING_REASONS: Final = (
+    GrantReason.DEVICE_BLOCKED,
+    GrantReason.DEVICE_DIFFERS,
+    GrantReason.DEVICE_NOT_FOUND,
+    GrantReason.NOT_DECLARED,
+)
+"""These often end by themselves, as when the Sync has applied the rest of a commit."""
 
 
 class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
@@ -17,6 +25,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
         base: the commit whose spec the device has.
         failed_commit: that of the live spec, if this has failed or is halted.
         obstacle: why no spec is written until somebody acts, such as a pause.
+        delay: the same for a cause that may pass by itself, such as a lock or an upgrade.
         closed_window: why its window is closed.
         void_consent: a consent to outages with which the controller still holds it. The manager knows that from Git.
         is_protected: the fleet policy wants its device written last.
@@ -25,6 +34,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
     base: str
     failed_commit: str = ""
     obstacle: str = ""
+    delay: str = ""
     closed_window: str = ""
     void_consent: str = ""
     is_protected: bool = False
@@ -39,6 +49,7 @@ def read_status(config: ConfigState) -> SwitchStatus:
         base=live_commit if has_live_spec and live_commit else config.base_commit,
         failed_commit=live_commit if config.has_failed or config.is_halted else "",
         obstacle=_describe_obstacle(config),
+        delay=f"it waits with {grant.reason}" if grant and grant.reason in _PASSING_REASONS else "",
     )
 
 
@@ -58,8 +69,13 @@ def _describe_obstacle(config: ConfigState) -> str:
         return ""
     if grant.reason in _LASTING_REASONS:
         return f"it waits with {grant.reason}"
-    if grant.reason == GrantReason.DEVICE_BLOCKED and config.plan and config.plan.blockers:
-        return f"it is blocked with {config.plan.blockers[0].reason}"
-    if grant.reason == GrantReason.CONSENT_REQUIRED and not grant.outage_commits:
-        return "its plan needs a consent"
-    return ""
+
+    # The reason of the grant would hide these while the device itself waits for another.
+    plan = config.plan
+    if plan is None:
+        return ""
+    for blocker in plan.blockers or ():
+        if not (blocker.reason == ConfigReason.OPT_IN_MISSING and grant.allow_unconfirmed_writes):
+            return f"it is blocked with {blocker.reason}"
+    has_consents = all(grant.has_consent(consent, plan.digest) for consent in plan.consents_needed)
+    return "" if has_consents else "its plan needs a consent"

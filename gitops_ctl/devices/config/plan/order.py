@@ -25,7 +25,7 @@ class WriteWait(NamedTuple):
     Attributes:
         first: the devices that are written before it.
         obstructed: the devices that cannot be written now, among these and those that they rely on.
-        is_blocked: one of those needs a person, and not just its window.
+        is_blocked: one of those needs a person, and not just time.
         outage: one that its write would cause now.
     """
 
@@ -164,7 +164,7 @@ class _Reliance:
             return None
         behind = first.union(*(self._reached[part] for part in first)) - {own}
         obstructed = self._list_obstructed(behind)
-        is_blocked = not obstructed.issubset(self._due.closed)
+        is_blocked = not obstructed.issubset(self._due.delayed)
         return WriteWait(sort_names(_unite(first)), sort_names(obstructed), is_blocked, self._outages[device][0])
 
     def _is_overruled(self, device: str, part: _Part) -> bool:

@@ -26,7 +26,7 @@ class DueWrites:
         compared: what Git declares for those that are only compared, and lack it.
         stalled: those of them whose write has failed or is halted.
         obstructed: those of them that cannot be written for now, as in a pause.
-        closed: those of the obstructed ones that only wait for their window.
+        delayed: those of the obstructed ones that may go on without a person, as when their window opens.
         protected: those of them that the fleet policy wants written last.
         groups: for each member of a `checks.group`, the name of that group.
         terms: of those whose write may make something worse.
@@ -40,7 +40,7 @@ class DueWrites:
     compared: Mapping[str, Switch] = field(default_factory=dict)
     stalled: Collection[str] = ()
     obstructed: Collection[str] = ()
-    closed: Collection[str] = ()
+    delayed: Collection[str] = ()
     protected: Collection[str] = ()
     groups: Mapping[str, str] = field(default_factory=dict)
     terms: Mapping[str, WriteTerms]

@@ -51,7 +51,7 @@ def test_a_write_waits_only_for_what_it_relies_on():
 def test_a_wait_names_the_write_that_cannot_go_and_whether_that_needs_a_person():
     paused = order(GATEWAY, MOVE, obstructed=["dist-1"]).waits["access-1"]
     assert (paused.obstructed, paused.is_blocked, paused.outage.name) == (["dist-1"], True, "access-1:vlan-50")
-    closed = order(GATEWAY, MOVE, obstructed=["dist-1"], closed=["dist-1"]).waits["access-1"]
+    closed = order(GATEWAY, MOVE, obstructed=["dist-1"], delayed=["dist-1"]).waits["access-1"]
     assert (closed.obstructed, closed.is_blocked) == (["dist-1"], False)
 
 
