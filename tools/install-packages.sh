@@ -10,11 +10,12 @@ command -v ssh >/dev/null 2>&1 || packages="$packages openssh-client"
 command -v git >/dev/null 2>&1 || packages="$packages git"
 command -v npm >/dev/null 2>&1 || packages="$packages npm"
 [ -x /usr/sbin/ovs-vswitchd ] || packages="$packages openvswitch-switch"
+[ -x /usr/lib/frr/ospfd ] || packages="$packages frr iproute2"
+[ -x /usr/sbin/nft ] || packages="$packages nftables"
 if [ "${1:-}" != ci ]; then
     command -v promtool >/dev/null 2>&1 || packages="$packages prometheus"
     command -v chromium >/dev/null 2>&1 || packages="$packages chromium"
     command -v chromedriver >/dev/null 2>&1 || packages="$packages chromium-driver"
-    [ -x /usr/lib/frr/bgpd ] || packages="$packages frr iproute2"
     # For the node of `make test-pods`. A container engine brings its own containerd, which Debian's must not replace.
     if ! docker info >/dev/null 2>&1; then
         for package in containerd runc containernetworking-plugins buildah mmdebstrap iptables iproute2; do

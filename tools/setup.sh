@@ -63,6 +63,7 @@ if [ "$MODE" = test-tools ]; then
     need ovs-vswitchd openvswitch-switch openvswitch openvswitch openvswitch
     need promtool prometheus golang-github-prometheus prometheus prometheus
     [ "$(id -u)" != 0 ] || need vtysh frr frr frr frr
+    [ "$(id -u)" != 0 ] || need nft nftables nftables nftables nftables
     need npm npm npm npm node
     command -v chromium-browser >/dev/null 2>&1 || need chromium chromium chromium chromium chromium
     need chromedriver chromium-driver chromedriver chromium-chromedriver chromedriver
