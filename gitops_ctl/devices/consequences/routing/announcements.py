@@ -15,7 +15,7 @@ _AreaGraph: TypeAlias = Mapping[Instance, Sequence[Adjacency]]
 
 
 class Preference(IntEnum):
-    """The kinds of routes of one process. An earlier one wins, whatever the metrics (RFC 2328, section 11)."""
+    """The kinds of routes of one process. An earlier one wins, whatever the metrics."""
 
     WITHIN_AREA = 0
     BETWEEN_AREAS = 1
@@ -80,7 +80,7 @@ class Announcements:
 
         def learn(area: str, sources: Collection[Instance], preference: Preference) -> None:
             for instance, adjacencies in _flood(graphs.get(area, {}), sources).items():
-                # A border router with a neighbor in the backbone reads only the summaries of the backbone (RFC 3509).
+                # A border router with a neighbor in the backbone reads only the summaries of the backbone.
                 is_summary = preference is Preference.BETWEEN_AREAS and area != BACKBONE
                 if instance is source or (is_summary and instance in graphs.get(BACKBONE, {})):
                     continue

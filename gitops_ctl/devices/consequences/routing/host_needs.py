@@ -35,7 +35,7 @@ DISCOVER: Final = build_packets(
     source_port=68,
     destination_port=67,
 )
-"""The first request of a host that has no address yet (RFC 2131, section 4.1)."""
+"""The first request of a host that has no address yet."""
 WAY_OUT: Final = Target(parse_address("203.0.113.1"), DEFAULT_ROUTE, is_range=True)
 
 _DHCP_PORT: Final = 67
@@ -143,7 +143,7 @@ class HostNeeds:
         if not server or gateway.features.relays_elsewhere:
             relayed = build_success()
         else:
-            # The relay writes its primary address into the request, and the server answers to that (RFC 1542).
+            # The relay writes its primary address into the request, and the server answers to that.
             own = gateway.addresses[0]
             requests = build_packets(
                 protocol=UDP,

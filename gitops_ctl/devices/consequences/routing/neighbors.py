@@ -1,7 +1,6 @@
 """Decides which ends become neighbors in OSPF or EIGRP, and says why two do not.
 
-The rules of OSPF are those of RFC 2328, sections 8.2, 10.5 and 10.6. Those of EIGRP are from RFC 7868, section 5.3: its
-timers need not agree.
+FRR judges those for OSPF in tests/peers/consequences/test_frr.py. The timers of EIGRP need not agree.
 """
 
 from collections import defaultdict

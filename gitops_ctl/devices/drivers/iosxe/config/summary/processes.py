@@ -135,7 +135,7 @@ class ProcessReader:
         prefixes = [
             parse_subnet(item.text) for item in interface.ipv4 if _find_area(process, pointer, ospf, own, item.ip)
         ]
-        if interface.name.startswith("Loopback") and kind != "point-to-point":  # RFC 2328, section 12.4.1
+        if interface.name.startswith("Loopback") and kind != "point-to-point":  # OSPF announces it as one host
             prefixes[0] = Prefix(parse_address(interface.ipv4[0].ip), 32)
 
         key_ids = tuple(read_number(key.get("id")) for key in get_objects(ospf, "message_digest_keys"))
