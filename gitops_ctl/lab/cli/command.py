@@ -123,8 +123,12 @@ def _start_from(path: Path, output: OutputFormat, *, has_other_option: bool) -> 
 def _start_backups(path: Path, output: OutputFormat) -> None:
     twins, cabling, report = load_twins(path)
     directory = LabDirectory("backups")
+    earlier = directory.read_plan()
     run_async(stop_lab(directory))
     _serve_switches(directory, tuple(connect_twin(twin, cabling) for twin in twins), cabling.cables)
+    if earlier is not None and set(map(tuple, earlier.cables)) != set(cabling.cables):
+        advice = "run `gitops-ctl reconcile SWITCH` for those at their ends, or wait up to 20 minutes"
+        echo(f"note: the cables have changed; if these twins are onboarded, {advice}", err=True)
     if output.is_table:
         echo(*describe_twins(twins), *describe_cabling([twin.ports for twin in twins], cabling), "")
     suggestion = f"gitops-ctl ticket {twins[0].switch.name} 'vlan 30' 'name printers'  # then commit --enforce"

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
+from typing import Final
 
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
@@ -24,6 +25,9 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.lab.devices.twins import find_secrets
 from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.tickets.sections import GLOBAL
+
+_OUTPUT_SUFFIXES: Final = (".cdp", ".lldp", ".mac", ".csv", ".xlsx")
+"""A file such as `dist-1.cdp` belongs to a switch, and is not meant as its configuration."""
 
 
 @dataclass(frozen=True)
@@ -142,22 +146,32 @@ def pair_switches(before: SwitchFolder, after: SwitchFolder) -> dict[str, Backup
     A switch is the same if its host name is. One that gets another host name is known by its file.
 
     Raises:
-        Refused: the new text of a switch cannot be read. Taking it for unchanged would hide its change.
+        Refused: the new text of a switch cannot be read, or is cut off. Taking it for unchanged would hide its change.
     """
     by_file = {_get_relative(before, switch.backup.file): name for name, switch in before.switches.items()}
     for file, cause in {**after.files.skipped, **after.unread}.items():
-        name = by_file.get(_get_relative(after, file))
-        if name is not None and name not in after.switches:
-            hint = "correct the file, or remove it to leave that switch as it is"
-            message = f"the new text of {name} cannot be read: {cause}"
-            raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=hint)
+        name = by_file.get(_get_relative(after, file)) or build_object_name(file.stem)
+        if name in before.switches and name not in after.switches and file.suffix not in _OUTPUT_SUFFIXES:
+            raise _build_text_error(file, f"the new text of {name} cannot be read: {cause}")
 
     paired = {}
     for name, switch in after.switches.items():
         former = by_file.get(_get_relative(after, switch.backup.file), name)
         is_renamed = name not in before.switches and former not in after.switches
         paired[former if is_renamed else name] = switch
+
+    for name in paired.keys() & before.switches.keys():
+        backup = paired[name].backup
+        if before.switches[name].backup.configuration.is_complete and not backup.configuration.is_complete:
+            raise _build_text_error(
+                backup.file, f"the new text of {name} lacks its last line, `end`, so it may be cut off"
+            )
     return paired
+
+
+def _build_text_error(file: Path, message: str) -> Refused:
+    hint = "give the whole configuration, or remove the file to leave that switch as it is"
+    return Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=hint)
 
 
 def _get_relative(folder: SwitchFolder, file: Path) -> Path:

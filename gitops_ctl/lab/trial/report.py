@@ -13,6 +13,7 @@ from gitops_ctl.devices.consequences.filters.text import describe_list_edits, en
 from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.consequences.text import describe_consequences
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
+from gitops_ctl.lab.devices.cabling.records import ProblemKind
 from gitops_ctl.lab.devices.cabling.report import describe_cabling, encode_cabling, list_uncabled
 from gitops_ctl.lab.trial.changes import SwitchChange
 from gitops_ctl.lab.trial.places import LineFinder
@@ -82,17 +83,24 @@ class TrialReport:
         consequences = self._verdict.consequences
         if victims := list(dict.fromkeys(item.device for item in consequences if item.level is Level.OUTAGE)):
             return f"This would cause an outage on {format_list(victims)}. Nothing was changed."
-        if not any(change.diff.changes or change.unjudged for change in changes):
-            return "No change was found. Secrets are not compared."
-
-        levels = Counter(item.level for item in consequences)
-        doubts = [f"{level}: {count}" for level, count in levels.items()]
-        if unjudged := sum(len(change.unjudged) for change in changes):
-            doubts.append(f"changed lines that are not judged: {unjudged}")
-        if uncabled := list_uncabled(self._site.ports, self._site.cabling):
-            doubts.append(f"switches without a cable: {len(uncabled)}")
+        doubts = self._list_doubts(changes)
         caveat = f" ({', '.join(doubts)})" if doubts else ""
+        if not any(change.diff.changes or change.unjudged for change in changes):
+            return f"No change was found{caveat}. Secrets are not compared."
         return f"No outage was found{caveat}. Nothing was changed."
+
+    def _list_doubts(self, changes: Sequence[SwitchChange]) -> list[str]:
+        """Return the counts of all that keeps an answer without an outage from being certain."""
+        site = self._site
+        failed = [item for item in site.cabling.problems if item.reason is not ProblemKind.NOT_CONNECTED]
+        counts = {
+            **Counter(str(item.level) for item in self._verdict.consequences),
+            "changed lines that are not judged": sum(len(change.unjudged) for change in changes),
+            "switches without a second text": len(site.uncompared),
+            "switches without a cable": len(list_uncabled(site.ports, site.cabling)),
+            "doubtful lines about cables": len(failed),
+        }
+        return [f"{what}: {count}" for what, count in counts.items() if count]
 
     def to_json(self) -> JsonObject:
         verdict = self._verdict

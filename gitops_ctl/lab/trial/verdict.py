@@ -32,6 +32,7 @@ class BackupSite:
 
     Attributes:
         skipped: for each file without effect, why it has none.
+        uncompared: the switches of which a second folder has no text.
         notes: what else the answer rests on.
     """
 
@@ -39,6 +40,7 @@ class BackupSite:
     ports: Sequence[TwinPorts]
     cabling: TwinCabling
     skipped: Mapping[Path, str]
+    uncompared: Sequence[str] = ()
     notes: Sequence[str] = ()
 
     def build_cabling(self) -> NetworkCabling:
@@ -115,7 +117,7 @@ def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:
 
     if missing := [name for name in first.switches if name not in paired]:
         note = f"{second.path} has no text of {format_list(missing)}, so nothing changes there"
-        site = replace(site, notes=[*site.notes, note])
+        site = replace(site, uncompared=missing, notes=[*site.notes, note])
     return judge_changes(site, changes)
 
 

@@ -74,6 +74,10 @@ class CampusDriver(DemoDriver):
         """Return the IOSXEConfigs by name."""
         return {get_str(config, "metadata", "name"): config for config in (await self.client.list_all(_CONFIGS)).items}
 
+    def show(self, text: str) -> None:
+        """Leave out empty lines, so that the whole story fits on two screens."""
+        super().show("\n".join(filter(None, text.splitlines())))
+
     def forget_requests(self) -> None:
         for switch in self.switches.values():
             switch.requests.clear()

@@ -65,6 +65,8 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
             planner.add(listed)
         except _Unusable as error:
             problems.append(CablingProblem(listed.file, listed.line, error.reason, str(error)))
+            if listed.neighbor.source == TABLE and error.reason not in _UNDERSTOOD:
+                planner.keep_links(listed)
     _require_cables(sources, problems)
     learned = _match_hosts(twins, sources.hosts, problems)
 
@@ -147,11 +149,23 @@ class _CablePlanner:
             raise _Unusable(ProblemKind.NO_TWIN, f"no twin is named {' or '.join(names)}")
 
         near = self._find_end(_select_one(listed.device, owners), listed.neighbor.interface)
-        self._named.add(near)  # it has a link, even if the far end is mistyped
+        self._named.add(near)
         if peers := self._find_peers(near, listed.neighbor):
             self._add_cable(near, _select_one(listed.neighbor.id, peers), listed)
         else:
             self._add_outside(near, listed)
+
+    def keep_links(self, listed: ListedCable) -> None:
+        """Take no trunk for spare that a failed row may have meant. Without its link, its outage would not be found."""
+        ends = [(item.device, item.neighbor.interface) for item in (listed, _swap_ends(listed))]
+        has_twin = any(self._directory.find(device) for device, _ in ends)
+        for device, port in ends:
+            named = self._directory.find(device)
+            for name in named if has_twin else self._twins:
+                if found := self._directory.find_interface(name, port):
+                    self._named.add(_End(name, found))
+                elif named:
+                    self._named.update(_End(name, trunk) for trunk in self._twins[name].trunks)
 
     def find_unlinked(
         self, planned: Sequence[ListedCable], learned: Mapping[str, Collection[str]]

@@ -12,7 +12,7 @@ from gitops_ctl.devices.access.config_text.neighbors import NeighborListing, rea
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES
 from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
 from gitops_ctl.lab.devices.cabling.records import CableSources, CablingProblem, ListedCable, ListedHosts, ProblemKind
-from gitops_ctl.lab.devices.cabling.table import read_cable_table
+from gitops_ctl.lab.devices.cabling.table import OTHER_WORKBOOKS, read_cable_table
 
 
 def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSources:
@@ -21,7 +21,9 @@ def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSourc
     backups = [backup.file for backup in folder.backups]
     for file in (*backups, *folder.skipped):
         try:
-            has_output = file.suffix.lower() not in WORKBOOK_SUFFIXES and _read_outputs(file, folder, sources)
+            has_output = file.suffix.lower() not in (*WORKBOOK_SUFFIXES, *OTHER_WORKBOOKS) and _read_outputs(
+                file, folder, sources
+            )
             if not has_output and file in folder.skipped:
                 read_cable_table(file, twins, sources)
         except Refused as error:

@@ -24,6 +24,7 @@ from gitops_ctl.lab.devices.cabling.records import (
     ProblemKind,
 )
 
+OTHER_WORKBOOKS: Final = (".xls", ".ods", ".numbers")
 _SHEET_SUFFIXES: Final = (".csv", ".tsv", *WORKBOOK_SUFFIXES)
 """These are meant as tables. Any other file may be prose that happens to name a switch and a port."""
 _HOST_ROLE: Final = re.compile(r"\b(?:host|server|pc|printer|camera|ap|access.?point)\b", re.IGNORECASE)
@@ -32,6 +33,8 @@ _MARKDOWN: Final = re.compile(r"[-:+= ]+|```\w*")
 _END_IN_ONE_CELL: Final = re.compile(r"(\S+?)(?: *: *| +| - )([A-Za-z-]{1,30} ?[0-9]+(?:/[0-9]+)+)")
 """`dist-1 Te1/0/1` or `dist-1:Te1/0/1`."""
 _ENDS: Final = 2
+_STATUS_HEADING: Final = r"status|^(?:cable|link|connection|port)?state$|^connected$"
+_DITTO: Final = re.compile(r"[\"\u201d\u3003]+|ditto|same", re.IGNORECASE)
 _NO_DEVICE: Final = re.compile(
     r"[-\u2013\u2014?]+|n/?a|none|spare|free|unused|empty|reserved|not ?(?:used|connected)", re.IGNORECASE
 )
@@ -41,7 +44,7 @@ _CONNECTED: Final = re.compile(
     r"(?:connected|decommissioning|active|up|installed|patched|in use|in service|live|done|ok|yes)?"
 )
 _NOT_CONNECTED: Final = re.compile(
-    r"(?:plan\w*|future|proposed|ordered|pending|reserved|spare|unused|not ?\w+|disconnected|unplugged|removed|retired"
+    r"(?:plan\w*|future|proposed|ordered|pending|reserved|spare|unused|not[ -]\w+|notconnect\w*|disconnected|unplugged|removed|retired"
     r"|decommissioned|inactive|down|no)\b"
 )
 
@@ -49,6 +52,8 @@ _NOT_CONNECTED: Final = re.compile(
 def read_cable_table(file: Path, twins: TwinDirectory, sources: CableSources) -> None:
     """Add the rows of a file to `sources`, if it is a table of cables. Raises Refused if it is no text or workbook."""
     suffix = file.suffix.lower()
+    if suffix in OTHER_WORKBOOKS:
+        raise Refused("this kind of workbook is not read; save it as .xlsx or CSV", code=ErrorCode.USAGE)
     if suffix in WORKBOOK_SUFFIXES:
         _add_sheets(file, read_workbook(file, code=ErrorCode.USAGE), twins, sources)
     else:
@@ -83,7 +88,7 @@ def _add_sheets(file: Path, sheets: Sequence[Sequence[CsvRow]], twins: TwinDirec
 
         if columns is not None:
             sources.files.add(file)
-            for row in rows:
+            for row in _fill_devices(rows, columns):
                 _add_row(sources, file, row, header, columns)
         elif with_port and is_sheet:
             sources.files.add(file)
@@ -158,6 +163,20 @@ def _names_port(row: CsvRow, twins: TwinDirectory) -> bool:
     return any(twins.has_port(name, port) for name in row.cells if twins.find(name) for port in row.cells)
 
 
+def _fill_devices(rows: Sequence[CsvRow], columns: CableColumns) -> Iterator[CsvRow]:
+    """Yield the rows with the device of the row above, where they have a ditto mark or were a merged cell."""
+    above = CsvRow(0, ())
+    for row in rows:
+        cells = [row.get(column) for column in range(max(len(row.cells), columns.device + 1, columns.neighbor + 1))]
+        if not cells[columns.device] and row.get(columns.port) and cells[columns.neighbor]:
+            cells[columns.device] = above.get(columns.device)
+        for column in (columns.device, columns.neighbor):
+            if _DITTO.fullmatch(cells[column]):
+                cells[column] = above.get(column)
+        above = CsvRow(row.line, tuple(cells))
+        yield above
+
+
 def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[str], columns: CableColumns) -> None:
     device, port, name, far_port = (_clean_cell(row.get(column)) for column in columns)
     if _NO_DEVICE.fullmatch(name) and not re.search("[0-9]", far_port):
@@ -167,7 +186,8 @@ def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[
         sources.problems.append(CablingProblem(file, row.line, ProblemKind.UNREADABLE, message))
         return
 
-    roles = _select_cells(row, headings, "role")
+    others = ["" if column in columns else heading for column, heading in enumerate(headings)]
+    roles = _select_cells(row, others, "role")
     role = roles[-1] if roles else ""
     neighbor = ObservedNeighbor(
         TABLE, name, port, role=_read_role(role), remote_interface=far_port, capability=_read_capability(role)
@@ -176,7 +196,7 @@ def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[
 
     # `Planned` is clear under any heading.
     statuses = [
-        *_select_cells(row, headings, "status|state"),
+        *_select_cells(row, others, _STATUS_HEADING),
         *(cell for cell in row.cells if _fold_status(cell) == "planned"),
     ]
     if status := next((text for text in statuses if _NOT_CONNECTED.match(_fold_status(text))), ""):

@@ -172,7 +172,8 @@ def test_a_sheet_that_names_a_port_and_gives_no_cable_is_refused(tmp_path, text,
         ("Decommissioning", True, []),
         ("Planned", False, ["NotConnected"]),
         ("planned (Q3)", False, ["NotConnected"]),
-        ("Labelled", True, ["UnknownStatus"]),
+        ("Not connected", False, ["NotConnected"]),
+        ("Noted", True, ["UnknownStatus"]),
     ],
 )
 def test_the_status_decides_whether_a_cable_is_a_path(tmp_path, status, is_path, reasons):

@@ -134,9 +134,32 @@ def test_a_changed_line_without_data_is_named_as_not_judged(candidate, try_json)
     assert [line.split()[:2] for line in device["notJudged"]] == [["+", "energywise"]]
 
 
-def test_a_second_text_that_cannot_be_read_is_not_taken_for_unchanged(candidate, try_json):
-    (candidate / "dist-1.cfg").write_text("% Authorization failed.\n")
-    assert "dist-1.cfg" in try_json("--after", candidate, code=1)
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("dist-1.cfg", "% Authorization failed.\n"),
+        ("DIST-1.txt", "% Authorization failed.\n"),
+        ("dist-1.cfg", "version 17.12\nhostname dist-1\nvlan 10\n"),
+    ],
+)
+def test_a_second_text_that_cannot_be_read_or_is_cut_off_is_refused(candidate, try_json, name, text):
+    (candidate / "dist-1.cfg").unlink()
+    (candidate / name).write_text(text)
+    assert name in try_json("--after", candidate, code=1)
+
+
+@pytest.mark.parametrize("row", ["dist-1,Te1/0/22,access-2,Te1/1/1", "dist1,Te1/0/2,acces-2,Te1/1/1"])
+def test_a_mistyped_row_does_not_make_its_trunks_spare(folder, try_json, row):
+    edit(folder / "cables.csv", "dist-1,Te1/0/2,access-2,Te1/1/1", row)
+    result = try_json(*FORGOT_ADD, code=0)
+    assert result["portsWithoutLink"] == []
+    assert {item["level"] for item in result["consequences"]} == {"unknown"}
+
+
+@pytest.mark.parametrize("cell", ["", '""""'])
+def test_an_empty_cell_or_a_ditto_mark_is_the_switch_above(folder, try_json, cell):
+    edit(folder / "cables.csv", "dist-1,Te1/0/2,", f"{cell},Te1/0/2,")
+    assert list_outages(try_json(*FORGOT_ADD, code=2)) == CUT_OFF
 
 
 def test_a_cable_of_the_second_folder_counts(folder, candidate, try_json):

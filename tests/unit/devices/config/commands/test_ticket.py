@@ -57,6 +57,7 @@ def test_a_ticket_changes_only_its_lines_and_nothing_the_second_time(site):
     assert site.run(*ticket).code == 0
     assert read_data(site)[DEVICES] == PORTS.replace("uplink", "core").replace("10,20", "10,20,30")
     assert json.loads(site.run(*ticket, "-o", "json").out)["files"] == []
+    assert site.run("ticket", "SW1", *ticket[2:]).code == 0
 
 
 @pytest.mark.ci
