@@ -93,7 +93,8 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     after = {change.name: IOS_XE.read_switch(change.after) for change in changes}
     found = find_consequences(before, after, site.build_cabling())
     unjudged = (_find_unjudged(change, found) for change in changes)
-    consequences = sort_consequences([*found, *filter(None, unjudged)])
+    # Each subnet of a VLAN may give the same consequence.
+    consequences = sort_consequences(dict.fromkeys([*found, *filter(None, unjudged)]))
     return TrialVerdict(site, changes, consequences, find_list_edits(before, after))
 
 
