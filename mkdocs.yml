@@ -84,6 +84,7 @@ nav:
           - reference/previews.md
           - reference/consequences.md
           - reference/link-rules.md
+          - reference/routes-and-lists.md
           - reference/access-lists.md
           - reference/not-judged.md
           - reference/waves.md

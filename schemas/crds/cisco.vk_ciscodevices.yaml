@@ -926,6 +926,11 @@ spec:
                         maxItems: 1024
                         type: array
                         description: The VLANs that had hosts on each port in the last day, by the MAC address table.
+                      sessionSource:
+                        maxLength: 64
+                        type: string
+                        description: The address from which the device sees the worker's NETCONF session come, if it reports
+                          one.
                     required:
                     - workerPodUID
                     - collectionStartedAt
@@ -1291,6 +1296,11 @@ spec:
                         maxItems: 1024
                         type: array
                         description: The VLANs that had hosts on each port in the last day, by the MAC address table.
+                      sessionSource:
+                        maxLength: 64
+                        type: string
+                        description: The address from which the device sees the worker's NETCONF session come, if it reports
+                          one.
                     required:
                     - workerPodUID
                     - collectionStartedAt

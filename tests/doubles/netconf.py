@@ -77,6 +77,7 @@ class DirectSession:
         self.known = known
         self._over = False
         self.name = name
+        self.id = 1
         datastore = "candidate" if device.read().get("candidate") else "writable-running"
         self.capabilities = frozenset({f"urn:ietf:params:netconf:capability:{datastore}:1.0"})
         self.limits, self.login_secrets = NetconfLimits(), known

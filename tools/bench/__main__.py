@@ -50,6 +50,7 @@ from tools.bench.proposal import measure_opening
 from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
 from tools.bench.router_apply import measure_router_apply
+from tools.bench.routes import measure_routes
 from tools.bench.scaling import USUAL_SIZES, measure_growth
 from tools.bench.search import measure_search
 from tools.bench.server import measure_server
@@ -147,6 +148,10 @@ async def list_edits(report: Report, sizes: Sizes, _folder: Path) -> None:
 
 async def consequences(report: Report, sizes: Sizes, directory: Path) -> None:
     await measure_consequences(directory, report, switches=sizes.of(1000), rounds=sizes.rounds)
+
+
+async def routes(report: Report, sizes: Sizes, directory: Path) -> None:
+    await measure_routes(directory, report, switches=sizes.of(1000), rounds=sizes.rounds)
 
 
 async def rendering(report: Report, sizes: Sizes, directory: Path) -> None:
@@ -323,6 +328,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "campus": campus,
     "consequences": consequences,
     "list-edits": list_edits,
+    "routes": routes,
     "controller-report": controller_report,
     "many-syncs": many_syncs,
     "image-size": image_size,
@@ -337,6 +343,7 @@ HEADLINE = (
     "nac-resolve",
     "consequences",
     "list-edits",
+    "routes",
     "onboard",
     "backups",
     "try",

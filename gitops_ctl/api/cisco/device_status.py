@@ -185,6 +185,8 @@ class NetworkSample(CiscoModel):
     """The interfaces without a link for which `interfaces` has no room, as ranges such as `GigabitEthernet2/0/1-12`."""
     learned_vlans: Annotated[tuple[LearnedVlansSample, ...], Field(max_length=1024)] | None = None
     """The VLANs that had hosts on each port in the last day, by the MAC address table."""
+    session_source: AddressText | None = None
+    """The address from which the device sees the worker's NETCONF session come, if it reports one."""
 
     @rule(
         "self.complete || (has(self.unknownReason) && self.unknownReason != '')",

@@ -7,7 +7,7 @@ from functools import cache
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_fields import get_strings
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
 from gitops_ctl.devices.model.interfaces import is_management_port, is_same_interface
@@ -22,6 +22,7 @@ from gitops_ctl.devices.model.neighbors import (
 )
 from gitops_ctl.devices.model.port_lists import expand_port_ranges, read_learned_vlans
 
+_NETCONF_PORT: Final = 830
 _CAPABILITIES: Final = {item.value: item for item in Capability}
 
 
@@ -54,7 +55,7 @@ class DeviceSample(NamedTuple):
     is_read: bool = False
     learned: Mapping[str, VlanSet] = {}
     session_source: str = ""
-    port: int = 830
+    port: int = _NETCONF_PORT
 
 
 class Cable(NamedTuple):
@@ -105,6 +106,8 @@ def read_sample(device: JsonObject) -> DeviceSample:
         down=frozenset(down),
         is_read=get_bool(sample, "complete"),
         learned={port: build_vlan_set(vlans) for port, vlans in read_learned_vlans(sample).items()},
+        session_source=get_str(sample, "sessionSource"),
+        port=get_int(device, "spec", "netconfPort", default=_NETCONF_PORT),
     )
 
 

@@ -132,6 +132,7 @@ def a_sample(**members: Any) -> dict[str, Any]:
         "addressing": {"complete": True, "hostname": "access-1", "addresses": ["192.0.2.2"], "gateways": ["192.0.2.1"]},
         "otherDownPorts": ["GigabitEthernet2/0/1-48"],
         "learnedVlans": [{"vlans": "10,20", "ports": ["Gi1/0/1-3"], "lastSeen": MOMENT}],
+        "sessionSource": "192.0.2.80",
     }
     return {key: value for key, value in {**least, **members}.items() if value is not None}
 

@@ -41,9 +41,10 @@ from gitops_ctl.devices.worker.network.rollout_requests import (
     SampleRequirements,
     get_sample_requirements,
 )
+from gitops_ctl.devices.worker.network.session_source import SessionSourcePoller
 from gitops_ctl.kube.errors import ServerRefused
 
-OPTIONAL_FIELDS = ("unknownReason", "otherHosts", "lastNeighbors", "otherDownPorts", "learnedVlans")
+OPTIONAL_FIELDS = ("unknownReason", "otherHosts", "lastNeighbors", "otherDownPorts", "learnedVlans", "sessionSource")
 """Fields that a sample may omit. The patch clears them, so that no old value remains."""
 _ADDRESSING_MAX_AGE_S = 900.0
 """The interfaces of a stack are a long reply, so their configuration is not read for each sample."""
@@ -62,6 +63,7 @@ class NetworkSampler:
         self._addressing: JsonObject = {}
         self._addressing_read_s = -math.inf
         self._mac_table = MacTablePoller(deps.clock)
+        self._session_source = SessionSourcePoller(deps.clock)
 
     async def run_once(self) -> float | None:
         """Collect and write a network health sample if one is due, and return the seconds until the next one.
@@ -168,6 +170,8 @@ class NetworkSampler:
         previous = self._get_previous(device)
         if learned := encode_learned_vlans(previous, self._mac_table.take(), links=links, now=run.ended):
             sample = {**sample, "learnedVlans": learned}
+        if self._session_source.address:
+            sample = {**sample, "sessionSource": self._session_source.address}
         return {**sample, "addressing": self._addressing} if self._addressing else sample
 
     def _get_previous(self, device: Device) -> JsonObject:
@@ -193,6 +197,7 @@ class NetworkSampler:
                     reading = add_routing_neighbors(reading, await state.read_health(session))
                 if isinstance(state, AddressingReader):
                     await self._refresh_addressing(state, session)
+                await self._session_source.read_if_due(session)
                 if isinstance(state, MacTableReader):
                     await self._mac_table.read_if_due(state, session)
                 return reading, serial
