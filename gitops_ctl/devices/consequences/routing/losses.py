@@ -15,6 +15,7 @@ from gitops_ctl.devices.consequences.routing.segments import is_router
 from gitops_ctl.devices.consequences.routing.subnets import NEED_NAMES, list_host_losses
 from gitops_ctl.devices.consequences.routing.summary import ServerGroup, parse_address, parse_subnet
 from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
+from gitops_ctl.devices.consequences.routing.trunk_lists import list_trunk_losses
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
 from gitops_ctl.devices.consequences.routing.weakenings import list_lost_hellos, list_lost_neighbors, list_lost_routes
 from gitops_ctl.devices.consequences.switch import Switch
@@ -42,6 +43,7 @@ class RouteJudge:
 
     def _list_losses(self) -> Iterator[Consequence]:
         yield from list_port_losses(self._change)
+        yield from list_trunk_losses(self._paths)
         if not self._edited and not self._affects_routers:
             return
         if self._excess:

@@ -91,7 +91,13 @@ def _select_causes(edits: Sequence[Cause], drops: Sequence[Drop]) -> tuple[Cause
     places = {(cause.device, cause.pointer) for cause in telling}
     causes = [*(cause for cause in edits if (cause.device, cause.pointer) not in places), *telling[:_NAMED_DROPS]]
     loops = [item.cause for item in drops if item.cause.fault == Fault.ROUTING_LOOP]
-    return tuple(dict.fromkeys([*causes, *loops[:1]] or (item.cause for item in drops[:_NAMED_DROPS])))
+    chosen = [*causes, *loops[:1]] or [item.cause for item in drops[:_NAMED_DROPS]]
+
+    # One setting can drop the traffic to several servers.
+    by_place: dict[Cause, Cause] = {}
+    for cause in chosen:
+        by_place.setdefault(cause._replace(detail=""), cause)
+    return tuple(by_place.values())
 
 
 def _describe_rest(need: Need, lost_servers: Sequence[int], first: Drop) -> str:

@@ -62,6 +62,11 @@ OUTAGES = {
         {"dhcp-10"},
     ),
     "the list of a desk's port admits only DHCP": (f"acc-1: {apply_list(BOOTP, 'gi1/0/1')}", {"vlan-10"}),
+    "the list of both uplinks admits only SSH": (
+        f"acc-1: {apply_list('permit tcp any any eq 22', 'range te1/1/1 - 2')}",
+        {"dhcp-10", "dhcp-20"},
+    ),
+    "the list of both downlinks admits only DHCP": (on_pair(apply_list(BOOTP, "te1/0/1")), {"vlan-10", "vlan-20"}),
     "one end has a key": (f"core: {UPLINKS}; ip ospf authentication message-digest", EVERYTHING),
     "one end's area has a key": ("core: router ospf 1; area 0 authentication message-digest", EVERYTHING),
     "the network types differ": (f"core: {UPLINKS}; ip ospf network point-to-point", EVERYTHING),
@@ -113,6 +118,7 @@ RISKS = {
 SOUND = {
     "replies are admitted by `established`": f"core: {apply_list('permit tcp any any established', 'te1/0/20')}",
     "a VLAN is kept inside": on_pair(apply_list(f"{BOOTP}; permit ip any 192.0.2.64 0.0.0.31")),
+    "a trunk blocks telnet": on_pair(apply_list("deny tcp any any eq 23; permit ip any any", "te1/0/1")),
     "one host is blocked": on_pair(apply_list("deny ip host 198.51.100.77 any; permit ip any any")),
     "one host is routed away": "core: ip route 198.51.100.77 255.255.255.255 Null0",
     "an outbound list does not filter OSPF": on_pair(

@@ -1,0 +1,92 @@
+"""Judges the access lists on the links between switches, which filter a VLAN on its way to the gateway and back."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final, NamedTuple
+
+from gitops_ctl.devices.consequences.filters.model import UDP
+from gitops_ctl.devices.consequences.filters.packets import PacketSet, build_packets, build_replies, unite_packets
+from gitops_ctl.devices.consequences.flood import Hop, Reach
+from gitops_ctl.devices.consequences.host_ports import group_hosts
+from gitops_ctl.devices.consequences.links import End
+from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Level
+from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.consequences.paths import VlanPaths
+from gitops_ctl.devices.consequences.routing.host_needs import DISCOVER, select_beyond
+from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
+from gitops_ctl.devices.consequences.routing.segments import Filter, find_filter
+from gitops_ctl.devices.consequences.routing.summary import Prefix, parse_subnet
+from gitops_ctl.devices.consequences.vlans import VlanSet, has_vlan, list_vlans, unite
+
+_OFFERS: Final = build_packets(protocol=UDP, source_port=67, destination_port=68)
+
+
+class _Exchange(NamedTuple):
+    requests: PacketSet
+    replies: PacketSet
+
+
+def list_trunk_losses(paths: VlanPaths) -> Iterator[Consequence]:
+    """Yield the hosts on whose every path to a gateway a list newly stops DHCP, or all traffic beyond their subnet."""
+    change = paths.change
+    ends = (end for name in change.edited for end, _, _ in change.after.ends.get(name, {}).values())
+    if all(_find_list(change.before, end) == _find_list(change.after, end) for end in ends):
+        return
+
+    for effect, exchanges in _collect_exchanges(paths).items():
+        before, _ = _flood(change.before, paths.sources_before, exchanges)
+        after, stopped = _flood(change.after, paths.sources_after, exchanges)
+        for device in change.after.switches:
+            lost = before.get(device) & paths.flow.after.get(device) & ~after.get(device) & ~paths.select_harmed(device)
+            if not lost:
+                continue
+            for vlan, ports in group_hosts(change, device, lost, paths.select_served(device)).items():
+                way = set(paths.flow.after.trace(device, vlan))
+                causes = tuple(dict.fromkeys(cause for node in sorted(way) for cause in stopped[node, vlan]))
+                found = Consequence(Level.OUTAGE, effect, device, 1 << vlan, ports, causes)
+                if any(has_vlan(port.allowed, vlan) for _, port in change.after.list_silent_trunks(device)):
+                    found = found._replace(
+                        level=Level.UNKNOWN, doubt="a path may remain through a trunk without a neighbor"
+                    )
+                yield found
+
+
+def _find_list(network: Network, end: End) -> Filter | None:
+    """Return the list of a switch port, which filters only inbound. One that admits nothing has stopped its link already."""
+    if end.switch is None or end.settings.mode == "routed" or end.settings.closed_list:
+        return None
+    return find_filter(network.switches[end.device], end.interface, "in")
+
+
+def _collect_exchanges(paths: VlanPaths) -> Mapping[Effect, Mapping[int, _Exchange]]:
+    """Return what the hosts of each VLAN send and get. Several sites may use its number, each with its subnet."""
+    subnets: dict[int, set[Prefix]] = defaultdict(set)
+    for gateway in paths.kept:
+        subnets[gateway.vlan].update(parse_subnet(address.text) for address in gateway.interface.ipv4)
+    beyond = {vlan: unite_packets(map(select_beyond, own)) for vlan, own in subnets.items()}
+    return {
+        Effect.TRAFFIC_LOST: {vlan: _Exchange(packets, build_replies(packets)) for vlan, packets in beyond.items()},
+        Effect.DHCP_LOST: {item.vlan: _Exchange(DISCOVER, _OFFERS) for item in paths.kept if item.serves_dhcp},
+    }
+
+
+def _flood(
+    network: Network, sources: Mapping[str, VlanSet], exchanges: Mapping[int, _Exchange]
+) -> tuple[Reach, Mapping[tuple[str, int], Sequence[Cause]]]:
+    """Flood from the gateways over the links that pass an exchange. Also return what stops it before each node."""
+    judged = unite(1 << vlan for vlan in exchanges)
+    graph = defaultdict(list)
+    stopped = defaultdict(list)
+    for link in network.links:
+        for upper, lower in link.directions:
+            vlans = link.vlans
+            for end in (upper, lower):
+                if (applied := _find_list(network, end)) is None:
+                    continue
+                for vlan in list_vlans(link.vlans & judged):
+                    packets = exchanges[vlan].requests if end is upper else exchanges[vlan].replies
+                    if not apply_filter(applied, packets).passing:
+                        vlans &= ~(1 << vlan)
+                        stopped[lower.node, vlan].append(explain_denial(end.device, applied, packets))
+            graph[upper.node].append(Hop(lower.node, vlans))
+    return Reach(graph, sources), stopped
