@@ -65,6 +65,9 @@ def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -
     """Yield the plan of each NetworkControllerConfig that a commit changes, also through its ConfigMap."""
     for name, old, new in _list_changed_configs(change):
         live = change.live.get_object(NETWORK_CONTROLLER_CONFIG, name.namespace or change.namespace, name.name)
+        if refusal := find_refused_edit(old, new, live):
+            yield ObjectPlan(f"Network controller config {name.name}", refusal=refusal)
+            continue
         try:
             declared = parse_revision(name, new, change.read_after, adapters)
         except Refused as error:
@@ -82,7 +85,7 @@ def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -
                 continue
         observed = cast("Mapping[Key, Observed] | None", change.observed.get(name))
         plan = plan_config(ConfigRevisions(name.name, earlier, declared, live, observed))
-        yield replace(plan, risks=(*plan.risks, *doubts), refusal=find_refused_edit(old, new, live))
+        yield replace(plan, risks=(*plan.risks, *doubts))
 
 
 def _list_changed_configs(change: DeclaredChange) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:

@@ -50,7 +50,7 @@ def test_three_replicas_of_eight_pods_give_three_admitted_workloads(plane, run, 
     plane.request("POST", "/api/v1/namespaces/serving/serviceaccounts", {"metadata": {"name": "default"}})
     assert "credentials" in run(enable.replace("serving", "gitops-ctl-system"), code=1)
     run(enable)
-    ((name, text),) = re.findall(r'(?s)```yaml title="(.*?)"\n(.*?)```', PAGE)
+    (name, text), _service = re.findall(r'(?s)```yaml title="(.*?)"\n(.*?)```', PAGE)
     (tmp_path / "racks" / name).write_text(text)
     run(add)
     run(commit)

@@ -9,7 +9,13 @@ from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.policy.template import render_initial_policy
 from gitops_ctl.workflows.forge.policy import add_forge_key
-from gitops_ctl.workflows.upgrade.rule import blocks_pull_request, build_missing_rule, offer_upgrade_rule
+from gitops_ctl.workflows.upgrade.rule import (
+    SOLE_ADMIN_RULE,
+    blocks_pull_request,
+    build_missing_rule,
+    describe_own_approvals,
+    offer_upgrade_rule,
+)
 from tests.unit.workflows.upgrade.test_proposals import FILE, make_key
 
 
@@ -49,3 +55,12 @@ def test_a_rule_for_some_paths_is_not_widened():
     narrow = {"paths": ["clusters/lab/**"], "verbs": ["plan", "approve", "control"], "roles": ["author"]}
     text = turn_review_on(add_rule(start_alone(), narrow, policy_path=POLICY_PATH))
     assert offer(text).text == text
+
+
+def test_a_second_admin_is_told_of_the_rule_that_onboard_wrote_and_review_ends_its_exception():
+    alone = add_rule(start_alone(), SOLE_ADMIN_RULE, policy_path=POLICY_PATH)
+    texts = (alone, turn_review_on(alone), offer(turn_review_on(alone)).text)
+    before, joined, reviewed = (load_policy(text, path=POLICY_PATH) for text in texts)
+
+    assert len(list(describe_own_approvals(before, joined))) == 1
+    assert reviewed.find_rule(path=FILE, verb="approve", kind=ROLLOUT).is_distinct("approve")

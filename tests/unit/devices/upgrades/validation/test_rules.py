@@ -265,3 +265,10 @@ def test_what_a_worker_cannot_use_in_a_device_is_a_warning(members, expected):
     problems = CHECKER.check(document)
     assert [(problem.code.name, problem.pointer) for problem in problems] == expected
     assert not any(problem.is_error or "MARK" in problem.render() for problem in problems)
+
+
+def test_recreate_on_a_rollout_is_named_as_having_no_effect() -> None:
+    rollout = from_git(a_rollout())
+    rollout["metadata"]["annotations"] = {"gitops-ctl.dev/recreate": "6f1d1f5e-7f1c-4a5e-9d2c-0d8f5b7a1c2e"}
+    places = [pointer for _, pointer, _ in said(rollout, severity="warning")]
+    assert "/metadata/annotations/gitops-ctl.dev~1recreate" in places
