@@ -74,10 +74,15 @@ class FabricHistory(History):
     def read_objects(self, simulator):
         east = simulator.configuration.get_fabric("east")
         objects = {f"{kind} east/{name}": record for (kind, name), record in east.definitions.items()}
-        for (kind, name, _), item in east.attachments.items():
+        for (kind, name, serial), item in east.attachments.items():
             if item.state != "NA":
                 loopback = json.loads(item.details["instanceValues"] or "{}").get("loopbackIpAddress") or None
-                objects[f"{kind}_attachment east/{name}/leaf-3"] = [item.state, item.vlan, item.ports, loopback]
+                objects[f"{kind}_attachment east/{name}/leaf-{serial[-1]}"] = [
+                    item.state,
+                    item.vlan,
+                    item.ports,
+                    loopback,
+                ]
         return objects
 
     def list_pushed(self, simulator):
