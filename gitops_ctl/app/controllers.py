@@ -164,7 +164,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         client,
         SharedCaches(sources.informer, syncs.informer, git, clones, revisions),
         events=events,
-        check=RightsChecker(LiveStateChecker(sandbox, client), client),
+        check=RightsChecker(LiveStateChecker(sandbox, client), client, system_namespace),
         http=http,
         options=ChecksOptions(
             allow_file=allow_file,

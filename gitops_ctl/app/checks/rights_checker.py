@@ -22,6 +22,7 @@ class RightsChecker:
 
     checker: PullChecker
     client: KubeClient
+    manager_namespace: str
 
     async def check(self, request: PullCheckRequest) -> PullReport:
         report = await self.checker.check(request)
@@ -33,7 +34,9 @@ class RightsChecker:
         source = NamespacedName(*request.source)
         objects = [DeclaredObject(ObjectId(*name), file) for name, file in report.applied]
         try:
-            lines = await list_missing_rights(self.client, source, objects, self._ask)
+            lines = await list_missing_rights(
+                self.client, source, objects, self._ask, manager_namespace=self.manager_namespace
+            )
         except GitopsError as error:
             log.warning("rights not read for a pull request", source=str(source), error=error.message)
             lines = ["Not known: whether the Sync has the rights for these objects."]

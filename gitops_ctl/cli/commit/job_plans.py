@@ -78,9 +78,11 @@ def _plan_rights(
         return []
 
     async def read(client: KubeClient) -> list[str]:
+        manager_namespace = await client.fetch_system_namespace()
+        ask = partial(_ask_about, client)
         lines = []
         for source in map(NamespacedName.from_object, view.sources):
-            lines += await list_missing_rights(client, source, objects, partial(_ask_about, client))
+            lines += await list_missing_rights(client, source, objects, ask, manager_namespace=manager_namespace)
         return lines
 
     try:

@@ -33,7 +33,12 @@ class DeclaredObject(NamedTuple):
 
 
 async def list_missing_rights(
-    client: KubeClient, source: NamespacedName, objects: Collection[DeclaredObject], ask: AskServer
+    client: KubeClient,
+    source: NamespacedName,
+    objects: Collection[DeclaredObject],
+    ask: AskServer,
+    *,
+    manager_namespace: str,
 ) -> list[str]:
     """Return a sentence for the rights that each Sync of a GitSource lacks for `objects`, with the command that adds them.
 
@@ -42,7 +47,6 @@ async def list_missing_rights(
     """
     listed = (view_as(Sync, obj) for obj in (await client.list_all(SYNC.path(source.namespace))).items)
     syncs = [sync for sync in listed if sync.spec.source_ref.name == source.name]
-    manager_namespace = await client.fetch_system_namespace()
     served = (await RestMapper(client).get_discovery()).preferred
     lines: list[str] = []
 

@@ -181,7 +181,9 @@ async def test_a_pull_request_names_the_missing_right_with_a_command_that_adds_i
     await admin.grant()
     names = [("", "Service", "", "chat"), ("", "ConfigMap", "", "b"), ("gitops-ctl.dev", "GitSource", "", "other")]
     applied = [*((name, "site/new.yaml") for name in names), (("", "Secret", "", "unread"), "elsewhere/secret.yaml")]
-    checker = RightsChecker(AsyncMock(**{"check.return_value": PullReport(applied=tuple(applied))}), harness.admin)
+    checker = RightsChecker(
+        AsyncMock(**{"check.return_value": PullReport(applied=tuple(applied))}), harness.admin, "gitops-ctl-system"
+    )
     request = SimpleNamespace(source=(harness.namespace, harness.source_path.rpartition("/")[2]))
 
     missing, refused = (await checker.check(request)).risks

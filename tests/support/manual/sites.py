@@ -192,6 +192,13 @@ async def _start_talos(stack: AsyncExitStack, home: Path) -> JobSite:
         saved = {name: json.loads(machine.state_file.read_text()) for name, machine in cluster.machines.items()}
         return {name: list(yaml.safe_load_all(b64decode(state["persistent"]))) for name, state in saved.items()}
 
+    def report_boots() -> None:
+        """Do what each kubelet would after a reboot."""
+        for name, machine in cluster.machines.items():
+            status = {"status": {"nodeInfo": {"bootID": machine.state()["boot_id"]}}}
+            patch = cluster.api.client.patch_merge(f"{NODE.path(name=name)}/status", status, manager="kubelet")
+            asyncio.run_coroutine_threadsafe(patch, loop).result()
+
     def import_cluster() -> None:
         terminal.enter("git config --global user.name admin && git config --global user.email admin@example.net")
         terminal.enter("git init -qb main && git commit -q --allow-empty -m Start")
@@ -204,6 +211,8 @@ async def _start_talos(stack: AsyncExitStack, home: Path) -> JobSite:
         site.commit("Shorten the rollouts")
         site.follow()
 
+    loop = asyncio.get_running_loop()
+    await _enter_in_thread(stack, repeat(report_boots, period_s=1))
     site = JobSite(terminal, read_outside)
     await asyncio.to_thread(import_cluster)
     return site
