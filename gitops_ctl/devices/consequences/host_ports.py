@@ -11,7 +11,14 @@ from typing import NamedTuple
 from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.switch import Port
-from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, list_vlans, select_single
+from gitops_ctl.devices.consequences.vlans import (
+    ALL_VLANS,
+    DEFAULT_VLAN,
+    VlanSet,
+    build_vlan_set,
+    list_vlans,
+    select_single,
+)
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 
@@ -63,7 +70,11 @@ def _select_desk_vlans(old: Port, new: Port, learned: VlanSet) -> VlanSet:
 
 def _select_listed(port: Port) -> VlanSet:
     """Return the VLANs that someone has put on a trunk one by one. A range often has spare ones."""
-    return select_single(port.allowed) if port.is_list_known else 0
+    if not port.is_list_known:
+        return 0
+    # An access point has its own address in the native VLAN.
+    native = 0 if port.native_vlan == DEFAULT_VLAN else 1 << port.native_vlan
+    return select_single(port.allowed) | (native & port.allowed)
 
 
 def _list_host_trunks(network: Network, device: str) -> Iterator[tuple[str, Port, bool]]:
@@ -93,7 +104,8 @@ def _has_network_device(network: Network, device: str, name: str, port: Port) ->
 def _has_next_hop(network: Network, device: str, name: str, port: Port) -> bool:
     """Return True if a port has an address in the VLAN of its switch's next hop, as a firewall without CDP does."""
     switch = network.switches[device]
-    hops = [ip for ip in switch.routing.next_hops if not network.find_owners(ip)]
+    routing = switch.routing
+    hops = [ip for ip in (*routing.next_hops, routing.default_gateway) if ip and not network.find_owners(ip)]
     if not hops:
         return False
     vlans = build_vlan_set(item.vlan for item in switch.interfaces if any(map(item.has_subnet_of, hops)))

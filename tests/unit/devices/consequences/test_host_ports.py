@@ -246,3 +246,14 @@ def test_a_move_to_a_vlan_that_has_only_a_router_left_is_named():
     campus = campus.cable("dist-1", f"{TE}1/0/9", "router-1", "1")
     found = campus.judge("dist-1: no int vlan30 + access-2: int gi1/0/1; switchport access vlan 30")
     assert ("unknown", "VlanLeadsNowhere", "access-2") in summarize(found)
+
+
+def test_the_native_vlan_of_a_hosts_trunk_is_in_use_until_it_is_changed():
+    campus = build_wifi(trunk("all", EDGE, "switchport trunk native vlan 30"))
+    assert name_outages(campus.judge(PRUNE)) == WIFI
+    assert not name_outages(campus.judge(f"{PRUNE} + {AP}switchport trunk native vlan 10"))
+
+
+def test_a_silent_trunk_with_the_default_gateway_on_it_leads_to_a_firewall():
+    campus = build_wifi(trunk("30,99")).sample("access-2", learned={"Gi1/0/41": build_vlan_set((30, 99))})
+    assert not name_outages(campus.judge(PRUNE))
