@@ -34,6 +34,7 @@ class ListDifference(NamedTuple):
             An entry comes once for each entry that decided them before. It is None if the list decides implicitly.
         dead: the entries that newly match no packet.
         rare: the entries that came or went, and match no ordinary packet.
+        conditional: the removed entries that had a condition. What their packets got before is not known.
         is_too_long: the edit is past a limit, and was not compared.
     """
 
@@ -41,10 +42,11 @@ class ListDifference(NamedTuple):
     admitted: tuple[Decision, ...] = ()
     dead: tuple[DeadEntry, ...] = ()
     rare: tuple[Entry, ...] = ()
+    conditional: tuple[Entry, ...] = ()
     is_too_long: bool = False
 
     def __bool__(self) -> bool:
-        return any(self)
+        return any((self.denied, self.admitted, self.dead, self.rare, self.is_too_long))
 
     @property
     def may_admit_less(self) -> bool:
@@ -69,6 +71,7 @@ def compare_lists(old: AccessList, new: AccessList, within: PacketSet = ALL_PACK
         admitted=tuple(decision for permits, decision in decisions if permits),
         dead=tuple(comparison.list_dead()),
         rare=(*_select_rare(old, unless_in=new), *_select_rare(new, unless_in=old)),
+        conditional=tuple(entry for entry in comparison.list_removed() if entry.condition),
     )
 
 
@@ -94,8 +97,11 @@ class _Comparison:
         self._removed = [index for index in range(len(old)) if index not in self._new_indexes]
         self._added = [index for index in range(len(new)) if index not in self._old_indexes]
 
+    def list_removed(self) -> list[Entry]:
+        return [self._old.entries[index] for index in self._removed]
+
     def count_overlaps(self) -> int:
-        edited = [self._old.entries[index] for index in self._removed]
+        edited = self.list_removed()
         edited += (self._new.entries[index] for index in self._added)
         return sum(side.select_overlapping(entry).bit_count() for entry in edited for side in (self._old, self._new))
 

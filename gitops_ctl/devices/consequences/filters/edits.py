@@ -55,8 +55,13 @@ def list_replacements(before: Switch, after: Switch) -> Iterator[Replacement]:
     old_places = _index_uses(before)
     new_places = _index_uses(after)
 
+    # An SVI that comes or goes has no traffic on the other side of the change.
+    one_sided = _list_svis(before) ^ _list_svis(after)
+
     seen = set()
     for place in new_places | old_places:
+        if place[0] in one_sided:
+            continue
         for old_use, new_use in _pair_uses(old_places.get(place, {}), new_places.get(place, {})):
             old = before.access_lists[old_use.name] if old_use else NO_LIST
             new = after.access_lists[new_use.name] if new_use else NO_LIST
@@ -64,6 +69,10 @@ def list_replacements(before: Switch, after: Switch) -> Iterator[Replacement]:
             if use and old.entries != new.entries and (use, old.name) not in seen:
                 seen.add((use, old.name))  # the lines of a range have the same
                 yield Replacement(use, old, new)
+
+
+def _list_svis(switch: Switch) -> set[str]:
+    return {interface.name for interface in switch.interfaces if interface.is_svi}
 
 
 def _index_uses(switch: Switch) -> dict[tuple[str | int, str], dict[str, ListUse]]:

@@ -20,7 +20,13 @@ from gitops_ctl.devices.consequences.filters.model import (
     Match,
     Ranges,
 )
-from gitops_ctl.devices.consequences.filters.packets import PacketSet, invert_ranges, join_ranges, unite_packets
+from gitops_ctl.devices.consequences.filters.packets import (
+    PacketSet,
+    invert_ranges,
+    join_ranges,
+    select_matching,
+    unite_packets,
+)
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _SHOWN_LISTS: Final = 6
@@ -106,7 +112,10 @@ def _list_findings(edit: ListEdit) -> Iterator[_Finding]:
 def _describe_decisions(edit: ListEdit, entry: Entry | None, parts: Sequence[PacketSet]) -> list[str]:
     if entry is None and edit.new.entries and not edit.old.entries:
         return ["all that no entry permits (the implicit deny)"]
-    return [f"{text} ({_name_decider(edit, entry)})" for text in _describe_packets(entry, parts)]
+
+    unknown_before = unite_packets(select_matching(old.matches) for old in edit.difference.conditional)
+    doubt = "perhaps " if any(part & unknown_before for part in parts) else ""
+    return [f"{doubt}{text} ({_name_decider(edit, entry)})" for text in _describe_packets(entry, parts)]
 
 
 def _name_decider(edit: ListEdit, entry: Entry | None) -> str:
@@ -125,7 +134,8 @@ def _describe_packets(entry: Entry | None, parts: Sequence[PacketSet]) -> list[s
         return [f"part of {describe_match(whole)}"]
 
     matches = list(unite_packets(parts).list_matches())
-    if len(matches) <= _EXACT_MATCHES:
+    # "All protocols but UDP" is exact, but says less than what contains it.
+    if len(matches) <= _EXACT_MATCHES and all(len(match.protocols) == 1 for match in matches):
         return [describe_match(match) for match in matches]
     return [f"part of {describe_match(_join_matches(matches))}"]
 

@@ -78,6 +78,8 @@ def test_replacement_or_restriction_is_named(before, ticket, pointer):
         (ROUTE_MAP, "ip access-list standard 10; 5 remark the servers"),
         (ROUTE_MAP, "ip access-list standard 10; no 10; 20 permit host 192.0.2.1"),
         ("router ospf 10; exit; ip access-list standard 10; 10 permit any", "no ip access-list standard 10"),
+        (INTERFACES, "int vlan10; ip hello-interval eigrp 100 2"),
+        ("int vlan10; ip helper-address 192.0.2.67", "no int vlan10"),
         (INTERFACES, "int vlan30; ip address 198.18.3.1 255.255.255.0; standby version 2"),
     ],
 )

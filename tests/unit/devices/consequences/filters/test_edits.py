@@ -89,6 +89,22 @@ def test_edit_without_effect_says_nothing(pair, ticket):
     assert find_edits(pair, f"dist-1: {ticket}") == []
 
 
+def test_svi_that_comes_or_goes_has_no_traffic_to_compare(pair):
+    svi = "dist-1: int vlan20; ip address 203.0.113.1 255.255.255.0; ip access-group DESKS in"
+
+    assert find_edits(pair, svi) == []
+    assert find_edits(pair.edit(svi), "dist-1: no int vlan20") == []
+
+
+def test_entry_in_place_of_one_with_a_condition_is_not_told_as_a_fact(pair):
+    campus = pair.edit(f"dist-1: {LIST}; 10 permit tcp any any ack")
+    (edit,) = find_edits(campus, f"dist-1: {LIST}; no 10; 10 permit tcp any any established")
+
+    assert edit.difference.denied == ()
+    assert [entry.condition for entry in edit.difference.conditional] == ["tcp-flags ack"]
+    assert encode_list_edit(edit)["newlyAdmitted"][0]["message"].startswith("perhaps")
+
+
 def test_list_past_the_limit_is_not_judged():
     entries = tuple(Entry(number, number, True, (Match(),)) for number in range(MAX_ENTRIES + 1))
 

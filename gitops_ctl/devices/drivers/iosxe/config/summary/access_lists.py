@@ -35,10 +35,11 @@ from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 _OPERATORS: Final = {"equal": "eq", "not_equal": "neq", "greater_than": "gt", "lesser_than": "lt", "range": "range"}
 _RARE_CONDITIONS: Final = ("fragments", "option")
 """No ordinary packet is a later fragment, or has an IP option."""
+_TCP_FLAGS: Final = ("ack", "fin", "psh", "rst", "syn", "urg")
 _CONDITIONS: Final = (
     *_RARE_CONDITIONS,
     *("time_range", "dscp", "precedence", "tos", "ttl", "ttl_range_from"),
-    *("tcp_flags", "ack", "fin", "psh", "rst", "syn", "urg", "match_all", "match_any"),
+    *("tcp_flags", *_TCP_FLAGS, "match_all", "match_any"),
 )
 
 
@@ -131,12 +132,19 @@ def _read_services(item: JsonObject, groups: JsonObject) -> list[Match]:
         protocols=read_protocol(item.get("protocol")),
         destination_ports=_read_ports(get_object(item, "destination")),
         source_ports=_read_ports(get_object(item, "source")),
-        is_established=True if item.get("established") is True else None,
+        is_established=True if _needs_session(item) else None,
     )
     if "icmp_message_type" in item:
         types, codes = read_icmp(item["icmp_message_type"], item.get("icmp_message_code"))
         match = replace(match, destination_ports=types, source_ports=codes)
     return [match]
+
+
+def _needs_session(item: JsonObject) -> bool:
+    """Return True if an entry matches no first segment of TCP. `established` means the flag ACK or RST."""
+    flags = {key for key in ("established", *_TCP_FLAGS) if item.get(key) is True}
+    flags.update(map(str, get_list(item, "tcp_flags")))
+    return bool(flags) and flags <= {"established", "ack", "rst"}
 
 
 def _read_ports(side: JsonObject) -> Ranges:

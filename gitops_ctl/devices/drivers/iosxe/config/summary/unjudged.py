@@ -72,6 +72,8 @@ def _check_subject(subject: Subject, device: _Edit, interfaces: Sequence[_Edit])
         keys = path.removeprefix("interface.").split(".")
         edits = interfaces if path.startswith("interface.") else [device]
         for edit in edits:
+            if subject.is_partly_judged and not edit.new:  # who loses a deleted interface is judged
+                continue
             old = _select(edit.old, keys)
             new = _select(edit.new, keys)
             is_restricted = subject.restricts and not _is_kept(new, old, subject.skipped)

@@ -63,7 +63,16 @@ SUBJECTS: Final = (
         restricts=True,
     ),
     Subject(
-        "EIGRP on an interface", "interface.eigrp", "interface Vlan10; ip hello-interval eigrp 1 2", restricts=True
+        "the keys and summaries of EIGRP",
+        "interface.eigrp.authentication_md5 interface.eigrp.authentication_key_chain interface.eigrp.summary_addresses",
+        "interface Vlan10; ip authentication mode eigrp 1 md5",
+        restricts=True,
+    ),
+    Subject(
+        "whether a DHCP server answers",
+        "interface.ipv4.helper_addresses",
+        "interface Vlan10; ip helper-address 192.0.2.67",
+        is_partly_judged=True,
     ),
     Subject(
         "IPv6",
@@ -122,6 +131,7 @@ SUBJECTS: Final = (
         "AAA servers",
         "aaa.radius.servers aaa.tacacs.servers aaa.tacacs.key aaa.radius_groups aaa.tacacs_groups",
         "radius server ISE-1; address ipv4 192.0.2.20 auth-port 1812 acct-port 1813",
+        is_partly_judged=True,
     ),
     Subject(
         "who passes 802.1X",
@@ -133,6 +143,7 @@ SUBJECTS: Final = (
         "what DHCP tells the hosts",
         "dhcp_pools.options dhcp_pools.dns_servers dhcp_pools.next_servers",
         "ip dhcp pool PHONES; dns-server 192.0.2.68",
+        is_partly_judged=True,
     ),
     Subject(
         "the MST region",
