@@ -37,11 +37,12 @@ def ask_model(before, after):
     found = find_consequences(old.switches, new, old.cabling)
     # The guard takes the shorter way, and must hold what the plan shows.
     assert find_outages(old.switches, new, old.cabling) == [item for item in found if item.level is Level.OUTAGE]
-    return [item for item in found if item.effect in NEEDS]
+    return found
 
 
-def compare(found, before, after):
+def compare(consequences, before, after):
     """Return the needs of one change by verdict. `before` and `after` are those that the packets showed to be met."""
+    found = [item for item in consequences if item.effect in NEEDS]
     lost = before - after
     # A list that stops the Internet and admits other traffic is no outage.
     outages = {(who, need) for who, need in lost if need not in ("internet", "route out")}
@@ -57,6 +58,9 @@ def compare(found, before, after):
 
     # The plan names one risk for a VLAN, or else its outages.
     warned = {item.vlan or item.device for item in found if item.level is not Level.UNKNOWN}
+    # The lab starts OSPF anew, so what is a risk until its next start is an outage there.
+    if any(item.effect is Effect.NEIGHBOR_LOST and item.doubt for item in consequences):
+        warned = {item.vlan or item.device for item in found}
     risks = {(who, need) for who, need in outages - held if who in warned}
     return {"outage": outages & held, "only a risk": risks, "missed": outages - held - risks, "false": false}
 
@@ -81,6 +85,7 @@ def judge_campus(seed, changes):
                 lab.settle(quiet_s=8)
                 verdicts = compare(found, before, find_met_needs(lab))
             results.append((f"seed {seed}, change {number}, {log}", verdicts))
+            print(results[-1][0], {key: sorted(map(str, needs)) for key, needs in verdicts.items() if needs})
     return results
 
 

@@ -11,7 +11,6 @@ from gitops_ctl.devices.consequences.routing.forwarding import Paths, RoutedNetw
 from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, enter
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial, find_last_denial, is_aimed
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Filter, Router
-from gitops_ctl.devices.consequences.routing.summary import STATIC
 
 
 class Drop(NamedTuple):
@@ -176,23 +175,16 @@ class Trip:
         while self._pending:
             router, doubt = self._pending.pop()
             held = self.held[router, not doubt]
-            choice = self.paths.choose(router)
-            for hop in choice.hops:
-                self._take(router, hop, held, doubt)
-            if choice.label and not doubt:
-                self._check_loops(router, choice.hops, choice.label)
+            for hop in self.paths.choose(router).hops:
+                # Most hops of a large campus lead to a router that has these packets already.
+                if not (hop.router and hop.is_plain and self.held.get((hop.router, not doubt)) is held):
+                    self._take(router, hop, held, doubt)
+            if not doubt and (peer := self.paths.find_loop(router)):
+                self._add_loop(router, peer.device)
 
         if not self.arrivals and len(self._outcome.drops) == known_drops and self.held:
             *_, (router, _) = self.held
             self._add_loop(router)
-
-    def _check_loops(self, router: Router, hops: Sequence[Hop], label: tuple[object, str]) -> None:
-        """A protocol keeps its own routes free of loops. Static routes, and those of several sources, can form one."""
-        for hop in hops:
-            if hop.router and not hop.doubt:
-                is_handed_over = label[1] == STATIC or self.paths.choose(hop.router).label != label
-                if is_handed_over and self.paths.may_loop(router, hop):
-                    self._add_loop(router, hop.router.device)
 
     def _add_loop(self, router: Router, peer: str = "") -> None:
         name = self.paths.target if self.paths.target.subnet is None or self.paths.target.is_inside else "the way out"

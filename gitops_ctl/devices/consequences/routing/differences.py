@@ -54,10 +54,11 @@ class Differences:
         ]
         return list(dict.fromkeys(causes))[:_MAX_CAUSES]
 
-    def removes_uncomputed(self, causes: Iterable[Cause]) -> bool:
-        """Return True if the router of a cause loses a source of routes that is not computed."""
-        devices = {cause.device for cause in causes}
-        return any(_collect_uncomputed(self._before, name) - _collect_uncomputed(self._after, name) for name in devices)
+    @cached_property
+    def removes_uncomputed(self) -> bool:
+        """True if an edited switch loses a source of routes that is not computed."""
+        edited = self._change.edited
+        return any(_collect_uncomputed(self._before, name) - _collect_uncomputed(self._after, name) for name in edited)
 
     @cached_property
     def _lost_interfaces(self) -> Mapping[_Key, Cause]:

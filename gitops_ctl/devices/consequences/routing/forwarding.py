@@ -103,6 +103,7 @@ class Paths:
         self._owners = () if target.is_range else state.segments.by_address.get(target.address, ())
         self._inside: dict[Router, Choice] = {}
         self._choices: dict[Router, Choice] = {}
+        self._loops: dict[Router, Router | None] = {}
         self._reachable: dict[Router, Set[Router]] = {}
 
     def choose(self, router: Router) -> Choice:
@@ -136,7 +137,7 @@ class Paths:
         doubt = next((route.doubt for route in routes if route.doubt), "")
         hops = []
         for hop in (hop for route in routes for hop in route.hops):
-            if hop.end is None and not (hop.out and hop.out.features.translates):
+            if hop.is_plain or (hop.end is None and not (hop.out and hop.out.features.translates)):
                 hops.append(hop)
             else:
                 hops += self._finish(hop, doubt)
@@ -232,16 +233,34 @@ class Paths:
         """Return the routers to which a packet may get from some others, if no list stops it."""
         return _follow(starts, self.choose, avoiding)
 
+    def select_routed(self, starts: Iterable[Router]) -> Set[Router]:
+        """Return the routers to which a packet may get through those that have a computed route for it."""
+
+        def choose(router: Router) -> Choice:
+            has_route = any(self._state.tables.find_routes(router, prefix) for prefix in self._prefixes)
+            return self.choose(router) if has_route else Choice(())
+
+        return _follow(starts, choose)
+
     def _choose_certain(self, router: Router) -> Choice:
         return Choice([hop for hop in self.choose(router).hops if not hop.doubt])
 
-    def may_loop(self, router: Router, hop: Hop) -> bool:
-        """Return True if the next router follows other routes, and may send the packet back."""
-        if hop.router is None:
-            return False
-        if hop.router not in self._reachable:
-            self._reachable[hop.router] = _follow([hop.router], self._choose_certain)
-        return router in self._reachable[hop.router]
+    def find_loop(self, router: Router) -> Router | None:
+        """Return a next router that may send the packet back.
+
+        A protocol keeps its own routes free of loops. Static routes, and those of several sources, can form one.
+        """
+        if router not in self._loops:
+            choice = self.choose(router)
+            peers = (hop.router for hop in choice.hops if hop.router and not hop.doubt)
+            others = (peer for peer in peers if choice.is_static or self.choose(peer).label != choice.label)
+            self._loops[router] = next((peer for peer in others if router in self._find_reachable(peer)), None)
+        return self._loops[router]
+
+    def _find_reachable(self, router: Router) -> Set[Router]:
+        if router not in self._reachable:
+            self._reachable[router] = _follow([router], self._choose_certain)
+        return self._reachable[router]
 
 
 def _follow(

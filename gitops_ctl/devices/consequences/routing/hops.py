@@ -26,6 +26,7 @@ class Hop:
         out, entry: the interfaces by which the packet leaves and arrives, where it passes any.
         cause: of a drop.
         doubt: why the packet may not take this hop.
+        is_plain: it is certain, and its interfaces do nothing to a packet.
     """
 
     out: Attachment | None = None
@@ -34,11 +35,15 @@ class Hop:
     end: PathEnd | None = None
     cause: Cause | None = None
     doubt: str = ""
+    is_plain: bool = False
 
 
 def enter(entry: Attachment, *, out: Attachment | None = None, doubt: str = "") -> Hop:
     """Return the hop into a router's interface."""
-    return Hop(out, entry, entry.router, doubt=doubt)
+    is_filtered = (
+        entry.inbound or entry.features.alters_traffic or (out and (out.outbound or out.features.alters_traffic))
+    )
+    return Hop(out, entry, entry.router, doubt=doubt, is_plain=not doubt and not is_filtered)
 
 
 def drop(cause: Cause, doubt: str = "") -> Hop:

@@ -17,7 +17,12 @@ from gitops_ctl.devices.consequences.routing.summary import ServerGroup, parse_a
 from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
 from gitops_ctl.devices.consequences.routing.trunk_lists import list_trunk_losses
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
-from gitops_ctl.devices.consequences.routing.weakenings import list_lost_hellos, list_lost_neighbors, list_lost_routes
+from gitops_ctl.devices.consequences.routing.weakenings import (
+    list_failing_starts,
+    list_lost_hellos,
+    list_lost_neighbors,
+    list_lost_routes,
+)
 from gitops_ctl.devices.consequences.switch import Switch
 
 MAX_ROUTERS: Final = 200
@@ -57,17 +62,28 @@ class RouteJudge:
         before = SwitchNeeds(self._before)
         after = SwitchNeeds(self._after)
         for device in self._change.before.switches if self._affects_routers else self._edited:
-            if device in self._edited or self._concerns_switch(device):
+            if self._concerns_switch(device):
                 yield from self._judge_switch(device, before, after)
 
     def _concerns_switch(self, device: str) -> bool:
         switch = self._change.after.switches[device]
-        servers = [address for group in switch.forwarding.server_groups for address, _ in group.servers]
-        servers += filter(None, [parse_address(self._change.after.get_sample(device).session_source)])
-        subnets = (parse_subnet(address.text) for item in switch.interfaces for address in item.ipv4)
-        return bool(servers) and (
-            any(map(self._scope.concerns_server, servers)) or any(map(self._scope.concerns, subnets))
-        )
+        if device in self._edited and not is_router(switch):
+            return True
+        groups = switch.forwarding.server_groups
+        servers = [address for group in groups for address, _ in group.servers]
+        if controller := parse_address(self._change.after.get_sample(device).session_source):
+            servers.append(controller)
+        if not servers:
+            return False
+
+        # A switch does not reach an inner server from the address of its border, unless a setting says so.
+        interfaces = list(switch.interfaces)
+        is_source_free = not controller and not any(group.source_interface for group in groups)
+        if is_router(switch) and is_source_free and all(self._after.locate(item).is_inside for item in servers):
+            borders = {item.key for item in self._after.borders.attachments}
+            interfaces = [item for item in interfaces if (device, item.name) not in borders]
+        subnets = (parse_subnet(address.text) for item in interfaces for address in item.ipv4)
+        return any(map(self._scope.concerns_server, servers)) or any(map(self._scope.concerns, subnets))
 
     def add_risks(self, known: Sequence[Consequence]) -> list[Consequence]:
         """Return the `known` consequences, and what gets weaker without cutting off a need. No cause gets two lines."""
@@ -81,6 +97,7 @@ class RouteJudge:
         explained = {_locate(cause) for item in found for cause in item.causes}
         weakened = (
             *list_lost_neighbors(self._differences),
+            *list_failing_starts(self._before, self._after),
             *list_lost_hellos(self._before, self._after),
             *list_lost_routes(self._before, self._after, self._differences),
         )

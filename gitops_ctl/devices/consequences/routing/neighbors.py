@@ -149,11 +149,13 @@ def _describe_doubt(own: Speaker, peer: Speaker) -> str:
         return f"{own.attachment.device} has {process.restriction}, which is not computed"
     if own.may_be_exempt:
         return f"the data does not show whether {own} is passive"
-    return _describe_failing_start(own, peer) if own.protocol == OSPF else ""
+    return describe_failing_start(own, peer)
 
 
-def _describe_failing_start(own: Speaker, peer: Speaker) -> str:
-    """Name a setting that stops a new OSPF adjacency. One that is up stays so until it is reset."""
+def describe_failing_start(own: Speaker, peer: Speaker) -> str:
+    """Name a setting that stops a new OSPF adjacency; "" if `own` has none. One that is up stays so until it is reset."""
+    if own.protocol != OSPF:
+        return ""
     process = own.instance.process
     sizes = [int(item.attachment.interface.settings["MTU"].value) for item in (own, peer)]
     if sizes[0] < sizes[1] and not own.member.ignores_mtu:

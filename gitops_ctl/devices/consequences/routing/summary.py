@@ -173,6 +173,10 @@ class Features(_Summary, frozen=True):
     relays_elsewhere: bool = False
     hellos: Literal["", "HSRP", "HSRPv2", "VRRP"] = ""
 
+    @property
+    def alters_traffic(self) -> bool:
+        return self.translates or self.has_policy or self.has_zone
+
 
 class Pool(_Summary, frozen=True):
     """A DHCP pool with a subnet."""

@@ -48,10 +48,9 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
     if not working or not (drops or is_lost):
         return None
 
-    found = [item for own in drops.values() for item in own] or [
-        d for item in after.values() for d in item.drops.values()
-    ]
-    found.sort(key=lambda item: bool(item.doubt))
+    new_drops = [item for own in drops.values() for item in own]
+    all_drops = [item for outcome in after.values() for item in outcome.drops.values()]
+    found = sorted(new_drops or all_drops, key=lambda item: bool(item.doubt))
     is_by_lists = bool(found) and all(item.cause.fault == Fault.LIST_DENIES for item in found)
     edits = [] if is_by_lists else differences.explain(working, after.values())
     loss = Loss(Level.OUTAGE, _select_causes(edits, found), is_aimed=all(item.is_aimed for item in found))
@@ -59,22 +58,23 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
     if is_lost:
         # Without a certain path before, the change may remove what is not computed, or the need was never met.
         is_named = need.is_named or any(map(_leaves_by_static_route, working))
-        is_evident = is_by_lists or (is_named and not differences.removes_uncomputed(loss.causes))
+        is_evident = is_by_lists or (is_named and not differences.removes_uncomputed)
         was_met = is_evident or any(item.is_certain for item in working)
         return loss if was_met else loss._replace(level=Level.UNKNOWN, doubt=working[0].doubt)
     if found[0].doubt or not any(item.is_certain for item in after.values()):
-        doubt = found[0].doubt or next(item.doubt for item in after.values() if item.doubt)
+        doubt = found[0].doubt or max(item.doubt for item in after.values())
         return loss._replace(level=Level.UNKNOWN, doubt=doubt)
-    return loss._replace(
-        level=Level.RISK, doubt=_describe_rest(need, [s for s in drops if not after[s].is_possible], found[0])
-    )
+    lost_servers = [server for server in drops if not after[server].is_possible]
+    return loss._replace(level=Level.RISK, doubt=_describe_rest(need, lost_servers, found[0]))
 
 
 def _leaves_by_static_route(outcome: Outcome) -> bool:
+    """Return True if known routes lead some traffic to a router that sends it out by a static one."""
     for trip in outcome.trips:
-        for router, hop, _, _ in trip.arrivals:
-            if router and hop.end in (PathEnd.OUTSIDE, PathEnd.UNKNOWN) and trip.paths.choose(router).is_static:
-                return True
+        routed = trip.paths.select_routed(hop.router for hop in trip.sender.hops if hop.router)
+        exits = (item.router for item in trip.arrivals if item.hop.end in (PathEnd.OUTSIDE, PathEnd.UNKNOWN))
+        if any(router and router in routed and trip.paths.choose(router).is_static for router in exits):
+            return True
     return False
 
 

@@ -6,12 +6,13 @@ from typing import Final
 
 from gitops_ctl.devices.consequences.filters.model import UDP
 from gitops_ctl.devices.consequences.filters.packets import PacketSet, build_packets
-from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Level
+from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
 from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
+from gitops_ctl.devices.consequences.routing.neighbors import describe_failing_start
 from gitops_ctl.devices.consequences.routing.segments import POINT_TO_POINT_LENGTH, Attachment, Router
 from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix
 
@@ -35,6 +36,22 @@ def list_lost_neighbors(differences: Differences) -> Iterator[Consequence]:
             seen.add(pair)
             detail = f"{adjacency.own.protocol} neighbor {peer.device}"
             yield Consequence(Level.RISK, Effect.NEIGHBOR_LOST, own.device, causes=tuple(causes), detail=detail)
+
+
+def list_failing_starts(before: RoutedNetwork, after: RoutedNetwork) -> Iterator[Consequence]:
+    """Yield the OSPF neighbors that newly would not come up again after a reset."""
+    known = {
+        (item.own.attachment.key, item.peer.attachment.key)
+        for item in before.neighbors.adjacencies
+        if item.doubt and describe_failing_start(item.own, item.peer)
+    }
+    for item in after.neighbors.adjacencies:
+        own = item.own.attachment
+        peer = item.peer.attachment
+        if item.doubt and (own.key, peer.key) not in known and (doubt := describe_failing_start(item.own, item.peer)):
+            causes = (own.blame(Fault.NEIGHBOR_REFUSED, "no longer fits its neighbor"),)
+            detail = f"OSPF neighbor {peer.device}"
+            yield Consequence(Level.RISK, Effect.NEIGHBOR_LOST, own.device, causes=causes, detail=detail, doubt=doubt)
 
 
 def list_lost_hellos(before: RoutedNetwork, after: RoutedNetwork) -> Iterator[Consequence]:

@@ -21,7 +21,8 @@ HOSTS = (10, 200)
 _CLONE_NEWNET = 0x40000000
 _QUIET_S = 2.5
 """OSPF has no event for its convergence. No timer of the lab is longer, apart from those whose state shows."""
-_DEADLINE_S = 60
+_STUCK_S = 10
+_DEADLINE_S = 90
 _SETTINGS = {"ip_forward": 1, "conf/all/rp_filter": 0, "conf/default/rp_filter": 0, "conf/all/send_redirects": 0}
 _SETTINGS |= {"conf/default/send_redirects": 0, "conf/all/ignore_routes_with_linkdown": 1}
 _libc = ctypes.CDLL(None, use_errno=True)
@@ -151,17 +152,19 @@ class RoutedLab(ExitStack):
         self.settle()
 
     def settle(self, quiet_s=_QUIET_S):
-        """Wait until no OSPF neighbor is between two states, and no route has changed for a while."""
+        """Wait until no route has changed for a while, and OSPF is idle or stuck, as when a list stops its unicast."""
         if not any(switch.runs_ospf for switch in self.campus.switches.values()):
             quiet_s /= 5
-        start = changed = time.monotonic()
+        start = changed = busy = time.monotonic()
         last = None
-        while (now := time.monotonic()) < changed + quiet_s:
-            assert now < start + _DEADLINE_S, f"the routes do not settle: {last}"
-            state = [(_read_routes(node), _read_pending(node)) for node in self.switches.values()]
-            if state != last or any(pending for _, pending in state):
+        while (now := time.monotonic()) < max(changed, min(busy, changed + _STUCK_S)) + quiet_s:
+            assert now < start + _DEADLINE_S, "the routes do not settle"
+            routes = [_read_routes(node) for node in self.switches.values()]
+            if routes != last:
                 changed = time.monotonic()
-            last = state
+            if any(map(_read_pending, self.switches.values())):
+                busy = time.monotonic()
+            last = routes
             time.sleep(0.25)
 
 

@@ -107,6 +107,11 @@ RISKS = {
         "RouteOutLost",
         "acc-1",
     ),
+    "a list stops the unicast of OSPF": (
+        on_pair(apply_list("deny ospf any 198.18.0.0 0.0.0.255; permit ip any any", "te1/0/24")),
+        "NeighborLost",
+        "dist-1",
+    ),
     "a list stops HSRP": (on_pair(apply_list("deny udp any any eq 1985; permit ip any any")), "HellosLost", "dist-1"),
     "a subnet without known hosts": (
         on_pair("router ospf 1; no network 192.0.2.0 0.0.0.255 area 0; exit; no aaa authentication login default")
@@ -228,6 +233,13 @@ def test_without_a_default_route_the_last_route_to_an_unmanaged_router_is_the_wa
 
     assert not name_outages(campus.judge(f"core: no {routes[0]}"))
     assert name_needs(campus.judge(f"core: no {routes[0]}; no {routes[1]}")) == WAY_OUT
+
+
+@pytest.mark.parametrize("ticket", ["core: int te1/0/20; no ip ospf 1 area 0", on_pair("int te1/0/24; shutdown")])
+def test_a_way_out_that_only_an_unmanaged_neighbor_may_have_announced_is_no_outage(ticket):
+    campus = add_firewall(build_ospf()).edit("core: int te1/0/20; ip ospf 1 area 0")
+
+    assert not name_needs(campus.judge(ticket)) & WAY_OUT
 
 
 def test_static_routes_need_their_way_back():

@@ -1,6 +1,6 @@
 """Reads the static routes of a device, the servers that it and its hosts need, and what the model does not compute."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, Literal
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
@@ -187,11 +187,11 @@ def _list_server_groups(configuration: JsonObject) -> Iterator[ServerGroup]:
 
 def _list_words(value: JsonValue) -> Iterator[str]:
     """Yield the values at any depth of some method lists, apart from the names of those lists."""
-    if isinstance(value, dict):
+    if isinstance(value, Mapping):
         for key, child in value.items():
             if key not in ("name", "list_name"):
                 yield from _list_words(child)
-    elif isinstance(value, list):
+    elif isinstance(value, list | tuple):
         for child in value:
             yield from _list_words(child)
     else:
