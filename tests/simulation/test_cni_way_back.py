@@ -71,6 +71,10 @@ class Site:
         await self._harness.until(lambda: self.tick() or reached(), **options)
 
 
+def is_claimed(status):
+    return len(status.get("claims", ())) > len(status.get("receipts", ()))
+
+
 def build_scenario(step, *, moment="entered", real_worker=False):
     """Return the scenario in which the user goes back at a `moment` of `step`."""
     first = step.partition("/")[0]
@@ -80,7 +84,8 @@ def build_scenario(step, *, moment="entered", real_worker=False):
         site = Site(harness, deploy_s=200 if moment in ("merged", "reverted") else 10)
         is_due = {
             "entered": lambda status: True,
-            "claimed": lambda status: len(status.get("claims", ())) > len(status.get("receipts", ())),
+            "claimed": is_claimed,
+            "restoring": lambda status: is_claimed(status) and "restore-kube-proxy" in str(status["requests"]),
             "paused": lambda status: status["phase"] == "Paused",
         }.get(moment)
         arrived = []
@@ -132,16 +137,16 @@ def test_the_way_back_arrives_in_each_step(step, real_worker):
 
 
 @pytest.mark.parametrize(
-    "step",
+    ("step", "moment"),
     [
-        "replaced/5-switch-machines",
-        "replaced/6-remove-kube-proxy",
-        "enabled/3-switch-machines",
-        "enabled/4-verify-kube-proxy",
+        ("replaced/5-switch-machines", "claimed"),
+        ("replaced/6-remove-kube-proxy", "claimed"),
+        ("enabled/3-switch-machines", "claimed"),
+        ("enabled/3-switch-machines", "restoring"),
     ],
 )
-def test_the_way_back_arrives_while_the_worker_makes_a_change(step):
-    end = end_of(build_scenario(step, moment="claimed", real_worker=True))
+def test_the_way_back_arrives_while_the_worker_makes_a_change(step, moment):
+    end = end_of(build_scenario(step, moment=moment, real_worker=True))
     assert sorted(item["phase"] for item in end["operations"].values()) == ["Cancelled", "Succeeded"]
 
 

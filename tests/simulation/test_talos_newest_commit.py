@@ -126,12 +126,11 @@ def test_no_machine_starts_to_boot_a_patch_that_a_commit_took_back_and_no_node_s
         accepted_s, pods = await commit_at(harness, is_due, more=REPAIR if commit == "repair" else {})
         live.protected = set()
 
-        if commit == "revert":
-            await ended(harness, "Cancelled")
-            assert (worker.reboots, POISON in worker.active) == (has_rebooted, has_rebooted)
-            assert (live.list_pods(), get_reasons(harness)) == (pods, ["TargetChanged"])
+        await ended(harness, "Cancelled", "Succeeded")
+        if commit == "revert":  # a machine that has booted the patch boots once more, without it
+            assert (worker.reboots, POISON in worker.active) == (2 * has_rebooted, False)
+            assert (live.list_pods(), get_reasons(harness)) == (pods, ["Succeeded", "TargetChanged"])
         else:
-            await ended(harness, "Cancelled", "Succeeded")
             assert (worker.reboots, POISON in worker.active) == (has_rebooted + 1, False)
         assert (worker.persistent, live.list_cordoned()) == (worker.active, [])
         assert cluster_ready(harness) == ("True", "Observed")
@@ -154,7 +153,7 @@ def test_a_revert_that_the_manager_has_not_recorded_yet_stops_evictions_and_the_
         harness.live.add_pod("database", node="node-1")
         harness.commit(more=BAD)
         _, pods = await commit_at(harness, is_due, unseen_s=60, more={})
-        await ended(harness, "Cancelled")
+        await ended(harness, "Cancelled", "Succeeded")
         assert (worker.reboots, worker.persistent, POISON in worker.active) == (0, worker.active, False)
         assert (harness.live.list_pods(), harness.live.list_cordoned()) == (pods, [])
 
@@ -223,7 +222,7 @@ async def lose_staged_machine(harness):
     await commit_at(harness, is_in_state("Drained"), more={})
     harness.live.machines["node-1"].unreachable = True
     hold(harness, "node-1")
-    await ended(harness, "Cancelled")
+    await ended(harness, "Cancelled", "Succeeded")
     await harness.until(lambda: cluster_ready(harness) == ("False", "CleanupPending"), deadline_s=60)
     assert "node-1" in get_status(harness)["conditions"][0]["message"]
     assert harness.live.list_cordoned() == []
@@ -304,7 +303,7 @@ def test_a_staged_machine_that_does_not_answer_keeps_the_revert_open_but_not_its
         assert (await paused(harness), harness.live.list_cordoned()) == ("MachineUnreachable", [])
         worker.unreachable = False
         harness.commit(steering={"resume": 1})
-        await ended(harness, "Cancelled")
+        await ended(harness, "Cancelled", "Succeeded")
         assert (worker.reboots, worker.persistent) == (0, worker.active)
 
     end_of(scenario_of(play))

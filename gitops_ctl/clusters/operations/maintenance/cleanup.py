@@ -151,7 +151,7 @@ def _describe_remains(context: MachinesContext, observed: ClusterObservation) ->
 
     parts = []
     if changed:
-        parts.append(f"these keep the change until a patch undoes it: {format_list(changed)}")
+        parts.append(f"these keep the change until the next rollout: {format_list(changed)}")
     if unknown:
         parts.append(f"these do not answer, and may have the change, active or staged: {format_list(unknown)}")
     return "; ".join(parts) or "no machine has the change, active or staged"
