@@ -63,12 +63,19 @@ class VlanPaths:
         self._served = dict(reach.vlans)
         self.anchors = _Anchors(gateways, exits, _place_centers(before, reach))
 
-        centers = {name: vlans & after.forwarded[name] for name, vlans in self.anchors.centers.items()}
+        centers = self._select_kept_centers()
         self.sources_before = merge_sources(*self.anchors)
         self.sources_after = merge_sources(collect_vlans(self.kept), exits, centers)
         self.lost_gateways = self._explain_lost_gateways()
         reach_after = Reach(after.get_graph(), self.sources_after)
         self.flow = Flow(change, Traffic.FROM_GATEWAY, reach, reach_after, self.lost_gateways)
+
+    def _select_kept_centers(self) -> dict[str, VlanSet]:
+        """Return the centers after the change. One that it joins to switches with a gateway must not stand in for that."""
+        after = self.change.after
+        centered = unite(self.anchors.centers.values())
+        joined = Reach(after.get_graph(), {node: vlans & centered for node, vlans in self._served.items()})
+        return {name: vlans & after.forwarded[name] & ~joined.get(name) for name, vlans in self.anchors.centers.items()}
 
     def _select_kept(self) -> list[Gateway]:
         used = {(gateway.vlan, ip) for gateway in self.gateways for ip in gateway.addresses}

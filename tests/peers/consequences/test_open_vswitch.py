@@ -72,7 +72,8 @@ def list_hosts(consequences):
     for item in consequences:
         if item.effect is Effect.MANAGEMENT_LOST:
             yield Host(item.device, OWN_PORT, MANAGEMENT)
-        else:
+        # Such hosts still reach their gateway. FRR judges what lies beyond it, in test_frr.py.
+        elif item.effect not in (Effect.TRAFFIC_LOST, Effect.ROUTE_OUT_LOST):
             yield from (Host(item.device, port, item.vlan) for port in item.ports)
 
 

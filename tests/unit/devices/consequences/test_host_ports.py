@@ -257,3 +257,10 @@ def test_the_native_vlan_of_a_hosts_trunk_is_in_use_until_it_is_changed():
 def test_a_silent_trunk_with_the_default_gateway_on_it_leads_to_a_firewall():
     campus = build_wifi(trunk("30,99")).sample("access-2", learned={"Gi1/0/41": build_vlan_set((30, 99))})
     assert not name_outages(campus.judge(PRUNE))
+
+
+def test_a_switch_that_joins_a_vlan_does_not_stand_in_for_its_lost_gateway():
+    joins = "dist-1: int te1/0/1; switchport trunk allowed vlan add 30 + access-1: int te1/1/1; switchport trunk allowed vlan add 30"
+    campus = build_wifi(trunk(30, EDGE))
+    assert campus.judge(joins) == []
+    assert name_outages(campus.judge(f"{joins} + dist-1: int vlan30; shutdown")) == WIFI
