@@ -47,7 +47,8 @@ WITH_SOURCE = (
     "certifi",  # MPL
     "paramiko",  # LGPL
 )
-WITH_DOCSTRINGS = ("gitops_ctl/api", "gitops_ctl/cli")  # descriptions in schemas, and help texts
+# Descriptions in schemas, and help texts.
+WITH_DOCSTRINGS = ("gitops_ctl/api", "gitops_ctl/cli", "gitops_ctl/lab/trial")
 WITH_EMPTY_SOURCE = ("apprise",)  # finds its services by the names of their source files
 ARCHIVED = (
     "dateutil",
