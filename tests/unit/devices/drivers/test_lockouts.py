@@ -150,6 +150,7 @@ def list_switch_risks(before, after):
         ("aaa/authorization/commands=[{level: 15, list_name: default, methods: [ADMINS]}]", "commands 15 default"),
         ("aaa/tacacs_groups/0/server_names=[two]", "a server"),
         ("aaa/tacacs_groups/0/server_names=[two, one]", "a server"),
+        ("aaa/new_model=false", "new-model"),
         ("aaa/tacacs_groups/0/vrf=Mgmt-vrf", "a server"),
         ("aaa/tacacs/servers/0/ip=192.0.2.39", "a server"),
         ("aaa/tacacs/servers/0/key=another-key", "a server"),
@@ -216,6 +217,15 @@ def test_the_first_permit_of_a_list_that_the_lines_name_is_a_risk():
 
 def test_a_block_that_takes_over_lines_is_compared_with_what_they_had():
     assert list_switch_risks(SWITCH, edit(SWITCH, "line/vtys/1=", f"{VTY}/number_to=9"))
+
+
+@pytest.mark.parametrize("missing", ["aaa/tacacs_groups/0/server_names=", "aaa/tacacs_groups=", "aaa/tacacs="])
+def test_the_first_server_of_a_method_is_a_risk(missing):
+    assert list_switch_risks(edit(SWITCH, missing), SWITCH)
+
+
+def test_the_first_server_of_a_method_is_a_risk_on_a_router():
+    assert list_risks(ROUTER_DRIVER, XrProfile(), edit(ROUTER, "aaa/group_servers/tacacs/0/servers="), ROUTER)
 
 
 def test_only_a_further_ssh_key_is_no_risk():

@@ -151,8 +151,10 @@ def _check_method_lists(before: ConfigNode, after: ConfigNode, old: Values, new:
 
         # No source says which list NETCONF uses, so the worker's login may not even try a new key of the default one.
         old_servers, new_servers = (_read_servers(root, methods) for root in (before, after))
-        if list_tightened(old_servers, new_servers, additions=("hosts", "servers", "server-privates")):
-            yield f"a server of `{kind.command} {name}`, which the vty lines use, changes or goes"
+        # The first server is no harmless addition: once it answers, the later methods are not tried.
+        additions = list_filled(old_servers, ("hosts", "servers", "server-privates"))
+        if list_tightened(old_servers, new_servers, additions=additions):
+            yield f"a server of `{kind.command} {name}`, which the vty lines use, comes, changes or goes"
 
 
 def _read_servers(root: ConfigNode, methods: Values) -> Values:

@@ -45,7 +45,7 @@ def check_method_lists(
     before: ConfigNode, after: ConfigNode, old_line: ConfigNode | None, new_line: ConfigNode | None
 ) -> Iterator[str]:
     """Yield a phrase for each method list of a vty line that may admit fewer people."""
-    if find_node(before, "aaa new-model") is None and find_node(after, "aaa new-model") is not None:
+    if (find_node(before, "aaa new-model") is None) != (find_node(after, "aaa new-model") is None):
         yield "`aaa new-model` changes how the vty lines check a login"
 
     for old, new in zip(_list_used(before, old_line), _list_used(after, new_line), strict=True):
@@ -59,6 +59,8 @@ def check_method_lists(
         new_servers = _read_servers(after, old.methods, ignored)
         if any(new_servers.get(name) != values for name, values in old_servers.items()):
             yield f"a server of `{new.command} {new.name}`, which the vty lines use, changes or goes"
+        elif _list_answering(after, old.methods) - _list_answering(before, old.methods):
+            yield f"`{new.command} {new.name}`, which the vty lines use, gets its first server"
 
 
 def _list_used(root: ConfigNode, line: ConfigNode | None) -> Iterator[_MethodList]:
@@ -87,9 +89,26 @@ def _is_used_by_netconf(root: ConfigNode, used: _MethodList) -> bool:
     return used.name == _DEFAULT and ("aaa",) not in services
 
 
+def _list_answering(root: ConfigNode, methods: Values) -> set[str]:
+    """Return the groups among some methods that have a server. Once it answers, the later methods are not tried."""
+    answering: set[str] = set()
+    for protocol in _PROTOCOLS:
+        servers = {entry.keys[0] for entry in list_entries(root, f"{protocol.name} server")}
+        if servers:
+            answering |= protocol.built_in
+        for group in list_entries(root, f"aaa group server {protocol.group_list}"):
+            if any(member.keys[0] in servers for member in list_entries(group, "server name")):
+                answering.add(group.keys[0])
+    return answering & _list_words(methods)
+
+
+def _list_words(methods: Values) -> set[str]:
+    return {word for path, value in methods.items() for word in (path[-1], value)}
+
+
 def _read_servers(root: ConfigNode, methods: Values, ignored: frozenset[str]) -> dict[tuple[str, ...], Values]:
     """Return the settings of each server that some methods ask, of its group, and those for its whole protocol."""
-    words = {word for path, value in methods.items() for word in (path[-1], value)}
+    words = _list_words(methods)
     found: dict[tuple[str, ...], Values] = {}
     for protocol in _PROTOCOLS:
         servers = {entry.keys[0]: entry for entry in list_entries(root, f"{protocol.name} server")}
