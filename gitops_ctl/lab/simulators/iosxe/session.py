@@ -147,7 +147,7 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         if not 0 < len(text) <= _MAX_CLI:
             raise RpcFailure("invalid-value", f"config-clis takes 1 to {_MAX_CLI} characters")
         # Any NETCONF lock blocks the command line, including one held by this session (RFC 6241, 7.5). Cisco imitates
-        # that in tests/mock/mock_device_iosxe.py of https://github.com/CiscoTestAutomation/unicon.plugins.
+        # that in its mock of a switch, mock_device_iosxe of https://github.com/CiscoTestAutomation/unicon.plugins.
         datastores.check_unlocked("running", 0)
         self._device.cli_blocks.append(text)
         return f'<result xmlns="{CLI_RPC}">RPC request successful</result>'
