@@ -8,6 +8,8 @@ owner.
 from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
+import structlog
+
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId, is_terminating
@@ -45,6 +47,8 @@ from gitops_ctl.sync.status import PruneReport, SyncOutcome
 
 _APPLIED = (ApplyMode.SHARED, ApplyMode.OVERRIDE)
 _STUCK = ", for longer than spec.timeout; fix the controller that has to finalize it"
+
+log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -261,7 +265,7 @@ async def remove_unlisted(
     denied: dict[ObjectId, str] = {}
     await _read_unobserved(removal, entries, sync_state=sync_state, denied=denied)
     removal = await _confirm_missing(removal, entries, denied=denied)
-    removal = _forget_uncreated(removal, denied=denied)
+    removal = _forget_uncreated(removal, entries, denied=denied)
 
     plan = await plan_removal(removal, entries, sync_state=sync_state)
     classified = plan.classified
@@ -489,16 +493,23 @@ async def _confirm_missing(
     return replace(removal, inputs=replace(removal.inputs, observe=observe))
 
 
-def _forget_uncreated(removal: RemovalInputs, *, denied: Collection[ObjectId]) -> RemovalInputs:
+def _forget_uncreated(
+    removal: RemovalInputs, entries: Iterable[InventoryEntry], *, denied: Collection[ObjectId]
+) -> RemovalInputs:
     """Return `removal` with the objects counted as missing that were never seen, and that the Sync may not even read.
 
     Such an entry is left by an apply that was forbidden. Waiting for a read would keep its revert from ever ending.
     """
+    unseen = (entry for entry in entries if not entry.uid and entry.id in denied)
+    uncreated = {entry.id for entry in unseen if isinstance(removal.inputs.observe(entry), Unobserved)}
+    if not uncreated:
+        return removal
+
+    # After a crash between a create and its record, such an object may exist all the same.
+    log.info("objects that were never seen are not pruned", objects=format_list(sorted(map(str, uncreated))))
 
     def observe(entry: InventoryEntry) -> LiveObservation:
-        observed = removal.inputs.observe(entry)
-        is_uncreated = not entry.uid and entry.id in denied and isinstance(observed, Unobserved)
-        return None if is_uncreated else observed
+        return None if entry.id in uncreated else removal.inputs.observe(entry)
 
     return replace(removal, inputs=replace(removal.inputs, observe=observe))
 

@@ -57,6 +57,9 @@ async def add_object_rights(client: KubeClient, account: ServiceAccountRef, obje
     for item, resource in resources.items():
         if not is_grantable(item, options.manager_namespace):
             raise Refused(f"{item} controls gitops-ctl itself", code=ErrorCode.USAGE, hint="apply it with kubectl")
+        if item.group == RBAC_GROUP:
+            hint = "commit it, and run `gitops-ctl rights` without --grant, which explains --escalate"
+            raise Refused(f"{item} also needs every right that it grants", code=ErrorCode.USAGE, hint=hint)
         if resource.namespaced != bool(item.namespace):
             form = f"{item.group_kind}/{'NAMESPACE/' if resource.namespaced else ''}{item.name}"
             raise Refused(f"{item} has the wrong scope", code=ErrorCode.USAGE, hint=f"write it as {form}")

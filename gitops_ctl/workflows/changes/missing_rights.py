@@ -5,6 +5,7 @@ from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.conditions import format_list
@@ -105,7 +106,8 @@ def _applies_file(sync: Sync, file: str, syncs: Sequence[Sync]) -> bool:
 def _describe(sync: Sync, denied: dict[ObjectId, list[str]], manager_namespace: str) -> Iterator[str]:
     name = sync.metadata.name
     namespace = sync.metadata.namespace
-    grantable = [item for item in sorted(denied) if is_grantable(item, manager_namespace)]
+    roles = [item for item in sorted(denied) if item.group == RBAC_GROUP]
+    grantable = [item for item in sorted(denied) if item not in roles and is_grantable(item, manager_namespace)]
     for start in range(0, len(grantable), _MAX_NAMED):
         items = grantable[start : start + _MAX_NAMED]
         verbs = ", ".join(verb for verb in _VERBS if any(verb in denied[item] for item in items))
@@ -113,5 +115,10 @@ def _describe(sync: Sync, denied: dict[ObjectId, list[str]], manager_namespace: 
         command = shlex.join(("gitops-ctl", "rights", name, "-n", namespace, *options))
         kinds = format_list([f"{item.kind} {item.name}" for item in items])
         yield f"The Sync {name} may not {verbs} {kinds}. It holds that until an admin runs `{command}`."
-    if others := [str(item) for item in sorted(denied) if item not in grantable]:
+    if roles:
+        # A role also needs every right that it grants, so the right for its kind would not do.
+        command = shlex.join(("gitops-ctl", "rights", name, "-n", namespace))
+        names = format_list([str(item) for item in roles])
+        yield f"The Sync {name} may not apply {names}. Once it holds that, `{command}` prints what roles need."
+    if others := [str(item) for item in sorted(denied) if item not in (*grantable, *roles)]:
         yield f"The Sync {name} may not apply {format_list(others)}. `gitops-ctl rights` never grants that."

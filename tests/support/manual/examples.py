@@ -69,16 +69,6 @@ EXAMPLES = (
         changes_nothing=True,
     ),
     Example(
-        "upgrade by URL",
-        "devices.upgrades",
-        "switches",
-        _ROLLOUTS,
-        "    url: https://",
-        "clusters/network/by-url.yaml",
-        _SWITCHES,
-        changes_nothing=True,
-    ),
-    Example(
         "upgrade from flash",
         "devices.upgrades",
         "switches",
@@ -132,6 +122,7 @@ NOT_COMMITTED = {
         "howto/topology.md",
         "metadata: {name: inventory}",
     ): "it replaces the import's source, and needs an inventory service",
+    (_ROLLOUTS, "    url: https://"): "it needs an image server, and differs from the upgrade from flash only in that",
     ("reference/rack-lists.md", "kind: TopologySource"): "it replaces the import's source",
     ("reference/talos.md", "handover: helmJob"): "it takes Cilium over from another tool, and needs that tool's values",
 }

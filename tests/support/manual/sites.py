@@ -147,7 +147,6 @@ async def _start_switches(stack: AsyncExitStack, home: Path) -> JobSite:
     replaced = {
         checksum: package.sha256,
         f'url: "{url}"': "stored: true",
-        f"url: {url}": "stored: true",
         "\n  targetVersion:": "\n  health: {canarySoakSeconds: 1, waveSoakSeconds: 1}\n  targetVersion:",
         "  deviceRef:\n    name: access-1": "  deviceRef:\n    name: access-2",
     }

@@ -67,3 +67,23 @@ async def test_the_rest_of_a_set_that_passed_the_guards_may_go_without_asking_ag
     assert (await removed(remover, memory, *range(10))).blocked == ""
     assert (await removed(remover, memory, *range(8))).blocked == ""
     assert "10 of 20 objects" in (await removed(remover, memory, *range(10))).blocked, "two of them came back meanwhile"
+
+
+class Unreadable(Refusing):
+    """Stands for an account that may not read anything either."""
+
+    async def read(self, unread: Sequence[InventoryEntry], *, denied: dict[ObjectId, str]) -> dict[ObjectId, LiveView]:
+        denied |= {entry.id: "forbidden" for entry in unread}
+        return {}
+
+
+async def test_an_unreadable_object_fails_the_prune_only_if_it_was_ever_seen() -> None:
+    (created,) = entries(0)
+    never_seen = InventoryEntry(ObjectId("", "Service", "lab", "chat"), "v1")
+    remover: Any = Unreadable()
+    inputs = PruneInputs(OWNER, lambda _entry: None, lambda _item: False)
+    removal = RemovalInputs(inputs, remover, PruneSpec(enabled=True), NamespacedName("lab", "applier"))
+
+    memory = SyncState(NamespacedName("lab", "site"), "u", None)
+    result = await remove_unlisted(removal, [created, never_seen], sync_state=memory)
+    assert (list(result.failed), result.dropped, remover.tried) == ([created.id], (never_seen.id,), [])
