@@ -131,6 +131,14 @@ def has_fewer_methods(old: Values, new: Values) -> bool:
     return old != new and not (old and old.items() <= new.items())
 
 
+def is_newly_undefined(old_name: str, new_name: str, methods: Values) -> bool:
+    """Return True if a line newly names a method list that has no `methods`, as after a typing mistake.
+
+    No source says that such a line acts like one without a list, so it is taken to admit nobody.
+    """
+    return not methods and new_name not in (old_name, "default")
+
+
 def read_list_entries(entries: Sequence[ConfigNode]) -> list[ListEntry]:
     """Return the permits and denies among the numbered entries of an access list, in the order in which they are tried."""
     found = []

@@ -137,12 +137,15 @@ def list_switch_risks(before, after):
         ("line/vtys/1/ipv6_access_classes=[{direction: in, access_list: VTY6}]", "VTY6"),
         (f"{VTY}/transport_input=[telnet]", "transport input"),
         (f"{VTY}/transport_input=", "transport input"),
-        (f"{VTY}/exec=false", "no-exec"),
+        (f"{VTY}/exec=false", "no exec"),
         (f"{VTY}/password=line-password", "password"),
         (f"{VTY}/privilege_level=0", "privilege"),
         (f"{VTY}/login_authentication=CONSOLE", "CONSOLE"),
         (f"{VTY}/login_authentication=MISSING", "MISSING"),
         (f"{VTY}/login_authentication=", "login default"),
+        ("line/vtys/1/login_authentication=MISSING", "login MISSING"),
+        (f"{VTY}/authorization_exec=MISSING", "exec MISSING"),
+        (f"{VTY}/authorization_commands=[{{level: 15, list_name: MISSING}}]", "commands 15 MISSING"),
         ("aaa/authentication/logins/0/methods=[ADMINS]", "PEOPLE"),
         ("aaa/authentication/logins/0/methods=[local, ADMINS]", "PEOPLE"),
         ("aaa/authentication/logins/+={name: default, methods: [ADMINS]}", "login default"),
@@ -184,6 +187,7 @@ def test_a_switch_change_that_may_admit_less_is_a_risk(change, named):
         f"{VTY}/access_classes/+={{direction: out, access_list: OTHER}}",
         "line/vtys/1/access_classes/0/vrf_also=true",
         f"{VTY}/exec_timeout_minutes=5",
+        f"{VTY}/exec=true",
         f"{VTY}/session_timeout=5",
         f"{VTY}/logging_synchronous=true",
         f"{VTY}/transport_output=[none]",
@@ -228,6 +232,25 @@ def test_the_first_server_of_a_method_is_a_risk_on_a_router():
     assert list_risks(ROUTER_DRIVER, XrProfile(), edit(ROUTER, "aaa/group_servers/tacacs/0/servers="), ROUTER)
 
 
+@pytest.mark.parametrize(
+    ("present", "first"),
+    [
+        ("publickey=[ssh-ed25519]", "authentication=[publickey]"),
+        ("authentication=[publickey, password]", "publickey=[ssh-ed25519]"),
+    ],
+)
+def test_a_first_list_of_ssh_algorithms_is_a_risk_beside_one_that_has_its_name(present, first):
+    before = edit(SWITCH, f"system/ssh/server_algorithm_{present}")
+    (risk,) = list_switch_risks(before, edit(before, f"system/ssh/server_algorithm_{first}"))
+    assert f"algorithm {first.partition('=')[0]}" in risk
+
+
+def test_a_group_in_front_of_the_enable_secret_is_a_risk():
+    before = edit(SWITCH, "aaa/authentication/enable_defaults_legacy=enable")
+    (risk,) = list_switch_risks(before, edit(before, "aaa/authentication/enable_defaults_legacy_group=ADMINS"))
+    assert "enable default" in risk
+
+
 def test_only_a_further_ssh_key_is_no_risk():
     key = "{username: admin, hashes: [{type: ssh-rsa, hash: 0123456789ABCDEF0123456789ABCDEF}]}"
     with_key = edit(SWITCH, f"system/ssh/public_keys=[{key}]")
@@ -259,6 +282,7 @@ PLANE = "control_plane/management_plane/inband/interfaces_all"
         ("line/default/access_class_ingress=MISSING", "MISSING"),
         ("line/default/transport_input=[none]", "transport input"),
         ("line/default/login_authentication=CONSOLE", "CONSOLE"),
+        ("line/default/authorization_exec=MISSING", "exec MISSING"),
         ("vty_pools/default/line_template=SPARE", "transport input"),
         ("vty_pools/default/to_number=4", "pool"),
         ("aaa/authentication/login/0/groups=[ADMINS]", "PEOPLE"),

@@ -15,6 +15,7 @@ from gitops_ctl.devices.drivers.lockouts import (
     find_node,
     has_fewer_methods,
     has_fewer_transports,
+    is_newly_undefined,
     keeps_every_permit,
     list_entries,
     list_filled,
@@ -143,9 +144,14 @@ def _read_list(root: ConfigNode, family: str, name: str) -> list[ListEntry]:
 
 def _check_method_lists(before: ConfigNode, after: ConfigNode, old: Values, new: Values) -> Iterator[str]:
     for kind in _METHOD_LISTS:
+        old_name = old.get(kind.named_at, _DEFAULT)
         name = new.get(kind.named_at, _DEFAULT)
-        methods = read_values(find_node(before, kind.entries, old.get(kind.named_at, _DEFAULT)))
-        if has_fewer_methods(methods, read_values(find_node(after, kind.entries, name))):
+        methods = read_values(find_node(before, kind.entries, old_name))
+        new_methods = read_values(find_node(after, kind.entries, name))
+        if is_newly_undefined(old_name, name, new_methods):
+            yield f"the vty lines name `{kind.command} {name}`, which is not defined"
+            continue
+        if has_fewer_methods(methods, new_methods):
             yield f"the vty lines get other methods from `{kind.command} {name}`"
             continue
 

@@ -8,6 +8,7 @@ from gitops_ctl.devices.drivers.lockouts import (
     Values,
     find_node,
     has_fewer_methods,
+    is_newly_undefined,
     list_entries,
     read_text,
     read_values,
@@ -49,7 +50,10 @@ def check_method_lists(
         yield "`aaa new-model` changes how the vty lines check a login"
 
     for old, new in zip(_list_used(before, old_line), _list_used(after, new_line), strict=True):
-        if has_fewer_methods(old.methods, new.methods):
+        if is_newly_undefined(old.name, new.name, new.methods):
+            yield f"the vty lines name `{new.command} {new.name}`, which is not defined"
+            continue
+        if has_fewer_methods(old.methods, new.methods) or _puts_group_first(old.methods, new.methods):
             yield f"the vty lines get other methods from `{new.command} {new.name}`"
             continue
 
@@ -61,6 +65,11 @@ def check_method_lists(
             yield f"a server of `{new.command} {new.name}`, which the vty lines use, changes or goes"
         elif _list_answering(after, old.methods) - _list_answering(before, old.methods):
             yield f"`{new.command} {new.name}`, which the vty lines use, gets its first server"
+
+
+def _puts_group_first(old: Values, new: Values) -> bool:
+    """Return True if the older form of the list for `enable` gets a group. It has no positions, and the group leads."""
+    return ("group",) in new and ("group",) not in old
 
 
 def _list_used(root: ConfigNode, line: ConfigNode | None) -> Iterator[_MethodList]:

@@ -14,7 +14,6 @@ from gitops_ctl.devices.drivers.lockouts import (
     find_node,
     has_fewer_transports,
     list_entries,
-    list_filled,
     list_tightened,
     read_text,
     read_values,
@@ -43,7 +42,6 @@ _SSH_WITHOUT_EFFECT: Final = frozenset(
 )
 _SSH_LIMITS: Final = {"authentication-retries": 5, "maxstartups": 128}
 """Cisco-IOS-XE-ip states no default for these, so each counts as the highest of its range."""
-_SSH_ALGORITHMS: Final = ("encryption", "mac", "kex", "hostkey", "publickey", "authentication")
 
 
 def may_lock_out(change: Change) -> bool:
@@ -84,7 +82,11 @@ def _index_lines(root: ConfigNode) -> dict[int, ConfigNode]:
 
 
 def _is_closed(line: ConfigNode | None) -> bool:
-    return "none" in _list_transports(line) or read_text(line, "no-exec exec") == "false"
+    return "none" in _list_transports(line) or _has_no_exec(line)
+
+
+def _has_no_exec(line: ConfigNode | None) -> bool:
+    return read_text(line, "no-exec exec") == "false"
 
 
 def _list_transports(line: ConfigNode | None) -> list[str]:
@@ -96,8 +98,10 @@ def _check_line(old: ConfigNode | None, new: ConfigNode | None) -> Iterator[str]
         yield "`transport input` of the vty lines may take fewer protocols"
     if _read_privilege(new) < _read_privilege(old):
         yield "the vty lines get a lower privilege level"
+    if _has_no_exec(new):
+        yield "the vty lines get `no exec`"
 
-    ignored = {*_SESSION_SETTINGS, *_JUDGED_APART, "privilege", "login"}
+    ignored = {*_SESSION_SETTINGS, *_JUDGED_APART, "privilege", "login", "no-exec"}
     for name in list_tightened(read_values(old, without=ignored), read_values(new, without=ignored)):
         yield f"`{name}` of the vty lines changes"
 
@@ -139,8 +143,14 @@ def _index_ipv6_classes(line: ConfigNode | None) -> dict[str, str]:
 
 def _check_ssh(before: ConfigNode, after: ConfigNode) -> Iterator[str]:
     """Yield the risks in `ip ssh`. NETCONF has its own algorithms: `ssh-server` in Cisco-IOS-XE-yang-interfaces-cfg."""
-    old = read_values(find_node(before, "ip ssh"), without=_SSH_WITHOUT_EFFECT)
-    new = read_values(find_node(after, "ip ssh"), without=_SSH_WITHOUT_EFFECT)
-    additions = ["pubkey-chain", *list_filled(old, _SSH_ALGORITHMS)]
-    for name in list_tightened(old, new, additions=additions, limits=_SSH_LIMITS):
+    ignored = {*_SSH_WITHOUT_EFFECT, "algorithm"}
+    old, new = (read_values(find_node(root, "ip ssh"), without=ignored) for root in (before, after))
+    for name in list_tightened(old, new, additions=["pubkey-chain"], limits=_SSH_LIMITS):
         yield f"`ip ssh {name}` may admit fewer clients"
+
+    # Each list counts by itself: `publickey` is the name of one, and an entry of `authentication`.
+    old, new = (read_values(find_node(root, "ip ssh server algorithm")) for root in (before, after))
+    filled = {path[0] for path in old}
+    without_further = {path: value for path, value in new.items() if path in old or path[0] not in filled}
+    for name in list_tightened(old, without_further):
+        yield f"`ip ssh server algorithm {name}` may admit fewer clients"
