@@ -12,6 +12,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
+from gitops_ctl.core.repository.tree import walk_tree
+from gitops_ctl.core.repository.tree_entries import GITLINK
 from gitops_ctl.documents.nac.export import HOOK_COMMAND, ExportPlan
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import write_files
@@ -26,7 +28,8 @@ class StagedFiles:
         self.checkout = checkout
         self._index = checkout.path / os.environ.get("GIT_INDEX_FILE", Path(checkout.repository.path, "index"))
         hint = "settle the conflicts first; `gitops-ctl nac resolve PATH --write DIR` repairs those in resolved files"
-        self.tree = open_tree(checkout.store, run_git("write-tree", directory=checkout.path, hint=hint))
+        tree = run_git("write-tree", directory=checkout.path, hint=hint)
+        self.tree = open_tree(checkout.store, tree, submodule_files=_list_submodule_files(checkout, tree))
 
     def require_safe_to_add(self, plan: ExportPlan, directory: str) -> None:
         """Raise Refused if `git add` of the directory would commit an edit that is not staged.
@@ -82,6 +85,13 @@ class StagedFiles:
             entries.append(os.fsencode(f"{entry}\t{path}\0"))
         arguments = ("update-index", "-z", "--index-info")
         run_git_on_index(*arguments, directory=self.checkout.path, index=index, data=b"".join(entries))
+
+
+def _list_submodule_files(checkout: Checkout, tree: str) -> list[str]:
+    """Return the files on disk in the submodules of a tree. Left out silently, their settings would leave the devices."""
+    submodules = (entry.path for entry in walk_tree(checkout.store, tree) if entry.mode == GITLINK)
+    files = (file for submodule in submodules for file in (checkout.path / submodule).rglob("*"))
+    return [file.relative_to(checkout.path).as_posix() for file in files if file.is_file()]
 
 
 def _list_contents(plans: Iterable[ExportPlan]) -> dict[str, bytes | None]:

@@ -4,7 +4,7 @@ import os
 import posixpath
 import re
 import stat
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -88,8 +88,11 @@ def open_commit_tree(store: "ObjectStore", commit: str) -> RepositoryTree:
     return open_tree(store, store.links(commit).tree)
 
 
-def open_tree(store: "ObjectStore", tree: str) -> RepositoryTree:
-    """Open the files of a Git tree. As on disk, a symlink to a file of the repository is followed."""
+def open_tree(store: "ObjectStore", tree: str, *, submodule_files: Collection[str] = ()) -> RepositoryTree:
+    """Open the files of a Git tree. As on disk, a symlink to a file of the repository is followed.
+
+    `submodule_files` are listed too, but reading one is an error. Data that needs one then does not resolve without it.
+    """
     from gitops_ctl.core.repository.tree import walk_tree  # noqa: PLC0415 - libgit2 is slow to import
 
     entries = list(walk_tree(store, tree))
@@ -100,12 +103,15 @@ def open_tree(store: "ObjectStore", tree: str) -> RepositoryTree:
             blobs[link.path] = blobs[target]
 
     def read(path: str) -> bytes:
+        if path not in blobs:
+            hint = "put the file itself into this repository"
+            raise NacError("the file is in a submodule, so it is no part of the commit", Origin(path), hint=hint)
         if store.size(blobs[path]) > MAX_FILE_BYTES:
             raise NacError(f"the file is larger than {MAX_FILE_BYTES // 2**20} MiB", Origin(path))
         return store.blob(blobs[path])
 
     manifests = _list_manifests(entries, lambda entry: store.blob(entry.id))
-    return RepositoryTree(RecordingFiles(ListedFiles(blobs, read)), manifests)
+    return RepositoryTree(RecordingFiles(ListedFiles((*blobs, *submodule_files), read)), manifests)
 
 
 def _list_manifests(entries: Iterable[EntryT], read: Callable[[EntryT], bytes]) -> tuple[str, ...]:

@@ -96,6 +96,20 @@ def test_the_hook_for_pre_commit_stops_until_its_files_are_added(resolved, argum
 
 
 @pytest.mark.ci
+@pytest.mark.parametrize("arguments", [(), ("nac", "--write", "site")])
+@pytest.mark.parametrize(("directory", "code"), [("nac/data/shared", 1), ("nac/vendor", 0)])
+def test_data_in_a_submodule_stops_the_commit_and_does_not_leave_the_switches(resolved, arguments, directory, code):
+    resolved.write({f"{directory}/all.yaml": "iosxe: {global: {configuration: {system: {ip_domain_name: shared}}}}"})
+    for command in (("init",), ("add", "."), ("commit", "-m", "Share")):
+        git("-C", directory, *command)
+    resolved.resolve()
+    git("add", ".")
+
+    assert resolved.run("nac", "resolve", "--staged", *arguments).code == code
+    assert ("shared" in git("show", ":site/sw1.yaml").stdout) == bool(code)
+
+
+@pytest.mark.ci
 def test_staged_data_with_an_error_stops_the_commit_and_an_unstaged_error_does_not(resolved):
     resolved.edit(GROUP, "id: 10", "id: 99999")
     assert resolved.run("nac", "resolve", "--staged").code == 0
