@@ -228,6 +228,12 @@ def test_the_first_server_of_a_method_is_a_risk(missing):
     assert list_switch_risks(edit(SWITCH, missing), SWITCH)
 
 
+def test_the_first_server_of_a_group_is_a_risk_on_a_router_whose_other_group_has_one():
+    before = edit(ROUTER, "aaa/group_servers/tacacs/+={name: NEW}", "aaa/authentication/login/0/groups=[NEW, ADMINS]")
+    after = edit(before, "aaa/group_servers/tacacs/1/servers=[{address: 192.0.2.32}]")
+    assert list_risks(ROUTER_DRIVER, XrProfile(), before, after)
+
+
 def test_the_first_server_of_a_method_is_a_risk_on_a_router():
     assert list_risks(ROUTER_DRIVER, XrProfile(), edit(ROUTER, "aaa/group_servers/tacacs/0/servers="), ROUTER)
 
@@ -287,7 +293,9 @@ PLANE = "control_plane/management_plane/inband/interfaces_all"
         ("vty_pools/default/to_number=4", "pool"),
         ("aaa/authentication/login/0/groups=[ADMINS]", "PEOPLE"),
         ("aaa/group_servers/tacacs/0/servers/0/address=192.0.2.32", "a server"),
+        ("aaa/group_servers/tacacs/0/servers=[{address: 192.0.2.32}, {address: 192.0.2.31}]", "a server"),
         ("tacacs_server/hosts/0/port=50", "a server"),
+        ("tacacs_server/hosts/0={address: 192.0.2.31, port: 49, key_type: 7, key: 0822455D0A16}", "a server"),
         ("ssh/server/vrfs=", "vrfs"),
         ("ssh/server/port=5520", "port"),
         ("ssh/server/disable_hmacs=[sha1]", "disable"),
@@ -313,7 +321,7 @@ def test_a_router_change_that_may_admit_less_is_a_risk(change, named):
         "vty_pools/default/to_number=20",
         "aaa/authentication/login/0/groups/+=line",
         "aaa/group_servers/tacacs/0/servers/+={address: 192.0.2.32}",
-        "tacacs_server/hosts/+={address: 192.0.2.32, port: 49}",
+        "tacacs_server/hosts/+={address: 192.0.2.32, port: 49, key_type: 7, key: 0822455D0A16}",
         "ssh/server/rate_limit=600",
         "ssh/server/vrfs/+={name: oob, ipv4_access_list: SSH}",
         f"{PLANE}/ssh/+={{address: 203.0.113.0, length: 24}}",

@@ -4,7 +4,8 @@ NETCONF has access lists of its own (`netconf` in Cisco-IOS-XR-um-ssh-cfg). No s
 the vty lines, so these rules take it that it does not. If it does, the rollback timer covers the change as well.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from itertools import pairwise
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.drivers.config_paths import overlaps
@@ -56,6 +57,7 @@ _SSH_LIMITS: Final = {"rate-limit": 60, "session-limit": 150, "max-auth-limit": 
 _SSH_ALGORITHMS: Final = ("key-exchanges", "host-key", "ciphers")
 _LOGIN_PROTOCOLS: Final = frozenset({"ssh", "ssh-peer", "telnet", "telnet-peer", "all", "all-peer"})
 _SERVER_TIMERS: Final = frozenset({"timeout", "holddown-time", "deadtime", "retransmit", "load-balance"})
+_SERVER_LISTS: Final = frozenset({("hosts", "host"), ("servers", "server"), ("server-privates", "server-private")})
 
 
 class _ListKind(NamedTuple):
@@ -156,11 +158,39 @@ def _check_method_lists(before: ConfigNode, after: ConfigNode, old: Values, new:
             continue
 
         # No source says which list NETCONF uses, so the worker's login may not even try a new key of the default one.
-        old_servers, new_servers = (_read_servers(root, methods) for root in (before, after))
-        # The first server is no harmless addition: once it answers, the later methods are not tried.
-        additions = list_filled(old_servers, ("hosts", "servers", "server-privates"))
-        if list_tightened(old_servers, new_servers, additions=additions):
+        if _has_other_servers(_read_servers(before, methods), _read_servers(after, methods)):
             yield f"a server of `{kind.command} {name}`, which the vty lines use, comes, changes or goes"
+
+
+def _has_other_servers(old: Values, new: Values) -> bool:
+    """Return True for any difference but a further server at the end of a list that has one.
+
+    The first server that answers decides. So the first of a list is no harmless addition: the later methods are skipped.
+    """
+    new_lists = _index_servers(new)
+    further: list[ValuePath] = []
+    for place, servers in _index_servers(old).items():
+        if new_lists.get(place, [])[: len(servers)] != servers:
+            return True
+        further += new_lists[place][len(servers) :]
+    return old != {path: value for path, value in new.items() if not _is_in_any(path, further)}
+
+
+def _index_servers(values: Values) -> dict[ValuePath, list[ValuePath]]:
+    """Return the paths of the servers in their order, by the path of their list."""
+    lists: dict[ValuePath, list[ValuePath]] = {}
+    for path in values:
+        end = next((index for index, steps in enumerate(pairwise(path)) if steps in _SERVER_LISTS), None)
+        if end is None:
+            continue
+        servers = lists.setdefault(path[: end + 1], [])
+        if not _is_in_any(path, servers):
+            servers.append(path)
+    return lists
+
+
+def _is_in_any(path: ValuePath, servers: Iterable[ValuePath]) -> bool:
+    return any(path[: len(server)] == server for server in servers)
 
 
 def _read_servers(root: ConfigNode, methods: Values) -> Values:
