@@ -54,6 +54,46 @@ class Differences:
         ]
         return list(dict.fromkeys(causes))[:_MAX_CAUSES]
 
+    def explain_withdrawals(self, outcomes: Sequence[Outcome]) -> list[Cause]:
+        """Return the edits by which a router on some paths stops announcing a route to one of their ends."""
+        if not self._withdrawals:
+            return []
+        trips = [trip for outcome in outcomes for trip in outcome.trips]
+        devices = {router.device for trip in trips for router, _ in trip.held}
+        devices.update(
+            item.device for trip in trips for hop in trip.list_hops() for item in (hop.out, hop.entry) if item
+        )
+        targets = {trip.paths.target for trip in trips}
+        senders = {
+            hop.router.device
+            for outcome in outcomes
+            for trip in outcome.trips[:1]
+            for hop in trip.sender.hops
+            if hop.router
+        }
+
+        def is_needed(prefix: Prefix, device: str) -> bool:
+            if prefix == DEFAULT_ROUTE:  # a router does not learn its own default route
+                return device not in senders and any(target.subnet == DEFAULT_ROUTE for target in targets)
+            return len(devices) > 1 and any(_may_route(prefix, target) for target in targets)
+
+        return [
+            cause for prefix, cause in self._withdrawals if cause.device in devices and is_needed(prefix, cause.device)
+        ]
+
+    @cached_property
+    def _withdrawals(self) -> Sequence[tuple[Prefix, Cause]]:
+        return [(prefix, cause) for prefix, cause in self._process_edits if prefix is not None]
+
+    @cached_property
+    def _process_edits(self) -> Sequence[RouteEdit]:
+        edits: list[RouteEdit] = []
+        for device in self._change.edited:
+            for process in self._before.network.switches[device].forwarding.processes:
+                if renewed := self._find_process(device, process):
+                    edits += _list_process_edits(device, process, renewed)
+        return edits
+
     @cached_property
     def removes_uncomputed(self) -> bool:
         """True if an edited switch loses a source of routes that is not computed."""
@@ -153,9 +193,7 @@ class Differences:
             old = self._before.network.switches[device].forwarding
             new = self._after.network.switches[device].forwarding
             edits += _list_static_edits(device, old.static_routes, new.static_routes)
-            for process in old.processes:
-                if renewed := self._find_process(device, process):
-                    edits += _list_process_edits(device, process, renewed)
+            edits += (edit for edit in self._process_edits if edit.cause.device == device)
             if old.other_routes and not new.other_routes:
                 edits.append(RouteEdit(None, _blame(device, "/routing", f"no longer has {old.other_routes}")))
         return edits

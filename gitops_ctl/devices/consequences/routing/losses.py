@@ -18,6 +18,7 @@ from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
 from gitops_ctl.devices.consequences.routing.trunk_lists import list_trunk_losses
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
 from gitops_ctl.devices.consequences.routing.weakenings import (
+    list_closed_gateways,
     list_failing_starts,
     list_lost_hellos,
     list_lost_neighbors,
@@ -99,6 +100,7 @@ class RouteJudge:
             *list_lost_neighbors(self._differences),
             *list_failing_starts(self._before, self._after),
             *list_lost_hellos(self._before, self._after),
+            *list_closed_gateways(self._before, self._after),
             *list_lost_routes(self._before, self._after, self._differences),
         )
         return [*found, *(item for item in weakened if not explained.issuperset(map(_locate, item.causes)))]

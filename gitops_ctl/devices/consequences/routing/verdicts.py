@@ -45,8 +45,10 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
     working = [item for item in before.values() if item.is_possible]
     drops = {server: found for server, item in after.items() if (found := _list_new_drops(before.get(server), item))}
     is_lost = not any(item.is_possible for item in after.values())
-    if not working or not (drops or is_lost):
+    if not working:
         return None
+    if not (drops or is_lost):
+        return _judge_withdrawals(working, after, differences)
 
     new_drops = [item for own in drops.values() for item in own]
     all_drops = [item for outcome in after.values() for item in outcome.drops.values()]
@@ -66,6 +68,13 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
         return loss._replace(level=Level.UNKNOWN, doubt=doubt)
     lost_servers = [server for server in drops if not after[server].is_possible]
     return loss._replace(level=Level.RISK, doubt=_describe_rest(need, lost_servers, found[0]))
+
+
+def _judge_withdrawals(working: Sequence[Outcome], after: Servers, differences: Differences) -> Loss | None:
+    """Judge a need whose paths are all in doubt. They look the same without a route that is no longer announced."""
+    if any(item.is_certain for item in after.values()) or not (causes := differences.explain_withdrawals(working)):
+        return None
+    return Loss(Level.UNKNOWN, tuple(causes), max(item.doubt for item in after.values()))
 
 
 def _leaves_by_static_route(outcome: Outcome) -> bool:

@@ -79,6 +79,17 @@ def _find_stopped_hellos(state: RoutedNetwork, own: Attachment) -> PacketSet | N
     return None
 
 
+def list_closed_gateways(before: RoutedNetwork, after: RoutedNetwork) -> Iterator[Consequence]:
+    """Yield the interfaces of a VLAN whose list newly admits nothing. Hosts may be there although none is known."""
+    for key, own in after.segments.attachments.items():
+        interface = own.interface
+        old = before.segments.attachments.get(key)
+        if interface.vlan and interface.closed_list and old and not old.interface.closed_list:
+            causes = (Cause(Fault.CLOSED_LIST, own.device, interface.name, interface.pointer, interface.closed_list),)
+            vlans = 1 << interface.vlan
+            yield Consequence(Level.RISK, Effect.SUBNET_CUT, own.device, vlans, causes=causes, detail="this gateway")
+
+
 def list_lost_routes(before: RoutedNetwork, after: RoutedNetwork, differences: Differences) -> Iterator[Consequence]:
     """Yield the routers that lose their last route to a prefix whose routes are edited. Who needs it is not known."""
     causes: dict[Prefix, list[Cause]] = defaultdict(list)

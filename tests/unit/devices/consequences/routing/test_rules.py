@@ -202,6 +202,33 @@ def test_what_is_not_computed_gives_an_unknown(setup, ticket):
     assert any(item.level == "unknown" and item.device == "acc-1" and item.doubt for item in found)
 
 
+@pytest.mark.parametrize(
+    "ticket",
+    [
+        on_pair(f"router ospf 1; no network {DESK_SUBNET} area 0"),
+        "core: router ospf 1; no default-information originate",
+    ],
+)
+def test_a_withdrawn_route_is_unknown_where_the_paths_were_in_doubt_before(ticket):
+    doubts = "core: int te1/0/20; ip ospf 1 area 0 + " + on_pair(
+        "int tunnel1; ip address 10.9.9.1 255.255.255.252; exit; access-list 9 permit any; router ospf 1; distribute-list 9 in"
+    )
+    found = build_with_firewall().edit(doubts).judge(ticket)
+
+    assert {item.level for item in found if item.device == "acc-1"} == {"unknown"}
+
+
+def test_a_list_that_admits_nothing_is_a_risk_in_a_vlan_without_known_hosts():
+    campus = build_with_firewall().edit(
+        "core: vlan 70; exit; int vlan70; ip address 10.0.70.1 255.255.255.0; exit; int te1/0/9; switchport mode trunk; switchport trunk allowed vlan 70"
+    )
+    campus = campus.edit(
+        "dist-1: vlan 70; exit; int te1/0/9; switchport mode trunk; switchport trunk allowed vlan 70"
+    ).cable("core", f"{TE}1/0/9", "dist-1", f"{TE}1/0/9")
+
+    assert ("risk", "SubnetCut", "core") in summarize(campus.judge(f"core: {apply_list('deny ip any any', 'vlan70')}"))
+
+
 def test_a_list_names_the_entry_that_decides():
     (found, _) = build_ospf().judge(on_pair("ip access-list extended PHONES; 35 deny ip 203.0.113.0 0.0.0.255 any"))
 
