@@ -1,6 +1,7 @@
 """Works out what a ticket, or a second folder, changes on each switch. No I/O."""
 
 import difflib
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -12,15 +13,20 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.explain.text import format_commands
 from gitops_ctl.devices.config.validation.configuration import check_mapping
+from gitops_ctl.devices.consequences.unjudged import UnjudgedEdit
+from gitops_ctl.devices.consequences.vlans import build_vlan_set
+from gitops_ctl.devices.drivers.iosxe.config.lockouts.rules import list_lockout_risks
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
-from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, assign_lines, build_refusal
+from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, assign_lines, build_refusal, read_ticket
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import list_origins
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
 from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data
 from gitops_ctl.devices.yang.data.tree import build_data_tree
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.lab.devices.twins import find_secrets
 from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
@@ -28,6 +34,10 @@ from gitops_ctl.workflows.tickets.sections import GLOBAL
 
 _OUTPUT_SUFFIXES: Final = (".cdp", ".lldp", ".mac", ".csv", ".xlsx")
 """A file such as `dist-1.cdp` belongs to a switch, and is not meant as its configuration."""
+_VLAN_DELETION: Final = re.compile(r"no +(vlan? +[0-9][0-9,-]*)", re.IGNORECASE)
+_LOGIN_SECTIONS: Final = ("line", "aaa", "system")
+"""The keys of the data with the vty lines, their method lists and `ip ssh`. The model judges their access lists."""
+_NORMAL_VLANS: Final = build_vlan_set(range(2, 1002))
 
 
 @dataclass(frozen=True)
@@ -54,6 +64,43 @@ class SwitchChange:
         before = build_data_tree(TABLES, self.before.configuration if self.before else {})
         after = build_data_tree(TABLES, self.after)
         return DataDiff(before, after, tuple(diff_data(before, after)), IOS_XE)
+
+    @property
+    def login_sections(self) -> list[str]:
+        """The changed keys of the data that have settings of people's logins."""
+        before = self.before.configuration if self.before else self.after
+        return [key for key in _LOGIN_SECTIONS if before.get(key) != self.after.get(key)]
+
+    def list_lockout_risks(self) -> list[str]:
+        """Return a phrase for each difference that may admit fewer people."""
+        if self.before is None or not self.login_sections:
+            return []
+        profile = self.before.profile
+        versions = (self.before.configuration, self.after)
+        try:
+            before, after = (
+                render_configuration(data, profile, secret_pointers=find_secrets(data)) for data in versions
+            )
+        except InvalidConfiguration:
+            return ["the settings of the logins cannot be compared on this release"]
+        return list_lockout_risks(before, after, profile, address="")
+
+    def list_unread_ports(self) -> Iterator[UnjudgedEdit]:
+        """Yield the edits that concern a port whose `switchport` lines are not in the data, as on IOL."""
+        if self.before is None:
+            return
+        unread = {line.path[0] for line in self.before.summary.left_out if line.path[-1].startswith("switchport mode")}
+        if not unread:
+            return
+
+        parent = ""
+        for command in format_commands(self.diff):
+            if not command.startswith(" "):
+                parent = command
+                if _VLAN_DELETION.fullmatch(command):
+                    yield UnjudgedEdit("the ports whose `switchport` lines are not read", "/vlan")
+            elif parent in unread and not command.strip().removeprefix("no ").startswith("description"):
+                yield UnjudgedEdit(f"{parent}, whose `switchport` lines are not read", "/interfaces/ethernets")
 
 
 def apply_to_switches(
@@ -101,6 +148,7 @@ def _select_switches(folder: SwitchFolder, targets: Sequence[str]) -> Mapping[st
 def _apply_to_switch(
     switch: BackupSwitch, lines: Sequence[TypedLine], secrets: SecretNames, source: str
 ) -> SwitchChange:
+    switch = _add_hidden_vlans(switch, lines)
     before = switch.configuration
     result = apply_ticket(before, lines, secrets, switch.profile)
     after = result.configuration
@@ -118,6 +166,19 @@ def _apply_to_switch(
     ]
     origins = list(list_origins(result.steps))
     return SwitchChange(switch.backup.name, switch, after, source, origins, is_ticket=True, notes=notes)
+
+
+def _add_hidden_vlans(switch: BackupSwitch, lines: Sequence[TypedLine]) -> BackupSwitch:
+    """Return a VTP server with the VLANs that a ticket deletes. It keeps them in vlan.dat, so its text lacks them."""
+    database = switch.summary.switch.vlans
+    deleted = [match[1] for line in lines if (match := _VLAN_DELETION.fullmatch(line.text.strip()))]
+    if not deleted or database.vtp_mode != "server" or database.listed & _NORMAL_VLANS:
+        return switch
+    try:
+        result = apply_ticket(switch.configuration, read_ticket("\n".join(deleted)), SecretNames(()), switch.profile)
+    except Refused:  # the ticket itself is refused for that number, with its own line
+        return switch
+    return switch.replace_configuration(result.configuration)
 
 
 def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:

@@ -73,6 +73,12 @@ class BackupSwitch:
     def origins(self) -> Sequence[KeyOrigin]:
         return msgspec.json.decode(self.summary.origins, type=list[KeyOrigin])
 
+    def replace_configuration(self, configuration: JsonObject) -> "BackupSwitch":
+        """Return the same switch with other data."""
+        encoded = msgspec.Raw(msgspec.json.encode(configuration))
+        summary = msgspec.structs.replace(self.summary, switch=IOS_XE.read_switch(configuration), configuration=encoded)
+        return BackupSwitch(self.backup, summary)
+
 
 @dataclass(frozen=True, slots=True)
 class SwitchFolder:

@@ -13,7 +13,7 @@ from gitops_ctl.devices.consequences.disagreements import (
     list_routed_disagreements,
 )
 from gitops_ctl.devices.consequences.filters.edits import ListEdit, find_list_edits
-from gitops_ctl.devices.consequences.model import Consequence, Level, sort_consequences
+from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level, sort_consequences
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
@@ -90,18 +90,32 @@ def check_site(site: BackupSite) -> TrialVerdict:
 def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVerdict:
     """Return what the changes make worse, if they reach all their switches at once."""
     before = {name: switch.summary.switch for name, switch in site.switches.items()}
+    before |= {change.name: change.before.summary.switch for change in changes if change.before}
     after = {change.name: IOS_XE.read_switch(change.after) for change in changes}
     found = find_consequences(before, after, site.build_cabling())
+    found += filter(None, [_find_lockout(change, found) for change in changes])
     unjudged = (_find_unjudged(change, found) for change in changes)
     # Each subnet of a VLAN may give the same consequence.
     consequences = sort_consequences(dict.fromkeys([*found, *filter(None, unjudged)]))
     return TrialVerdict(site, changes, consequences, find_list_edits(before, after))
 
 
+def _find_lockout(change: SwitchChange, found: Sequence[Consequence]) -> Consequence | None:
+    """Return what `plan` notes about people's logins, unless a consequence already names those."""
+    named = {item.device for item in found if item.effect in (Effect.LOGIN_LOST, Effect.LOGINS_NARROWED)}
+    if change.name in named or not (risks := change.list_lockout_risks()):
+        return None
+    pointer = f"/{change.login_sections[0]}"
+    causes = (Cause(Fault.OTHER, change.name, pointer=pointer, detail="changes how people log in"),)
+    detail = f"this may lock people out: {'; '.join(risks)}"
+    return Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, change.name, causes=causes, detail=detail)
+
+
 def _find_unjudged(change: SwitchChange, found: Sequence[Consequence]) -> Consequence | None:
     if change.before is None:
         return None
-    return build_unjudged(change.name, IOS_XE.list_unjudged(change.before.configuration, change.after), found)
+    edits = [*IOS_XE.list_unjudged(change.before.configuration, change.after), *change.list_unread_ports()]
+    return build_unjudged(change.name, edits, found)
 
 
 def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:

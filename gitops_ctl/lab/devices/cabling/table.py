@@ -34,6 +34,7 @@ _END_IN_ONE_CELL: Final = re.compile(r"(\S+?)(?: *: *| +| - )([A-Za-z-]{1,30} ?[
 """`dist-1 Te1/0/1` or `dist-1:Te1/0/1`."""
 _ENDS: Final = 2
 _STATUS_HEADING: Final = r"status|^(?:cable|link|connection|port)?state$|^connected$"
+_ROLE_HEADING: Final = r"role|(?:farend|remote|neighbou?r|peer)(?:device)?(?:type|kind)$"
 _DITTO: Final = re.compile(r"[\"\u201d\u3003]+|ditto|same", re.IGNORECASE)
 _NO_DEVICE: Final = re.compile(
     r"[-\u2013\u2014?]+|n/?a|none|spare|free|unused|empty|reserved|not ?(?:used|connected)", re.IGNORECASE
@@ -187,7 +188,7 @@ def _add_row(sources: CableSources, file: Path, row: CsvRow, headings: Sequence[
         return
 
     others = ["" if column in columns else heading for column, heading in enumerate(headings)]
-    roles = _select_cells(row, others, "role")
+    roles = _select_cells(row, others, _ROLE_HEADING)
     role = roles[-1] if roles else ""
     neighbor = ObservedNeighbor(
         TABLE, name, port, role=_read_role(role), remote_interface=far_port, capability=_read_capability(role)

@@ -231,3 +231,47 @@ def test_a_second_run_reads_only_the_changed_text_and_no_secret_is_kept_or_shown
     edit(folder / "access-1.cfg", "name desks", "name users")
     try_json(code=0)
     assert read == ["access-1"]
+
+
+def list_levels(result):
+    return [(item["level"], item["device"]) for item in result["consequences"]]
+
+
+def test_a_vtp_server_loses_a_vlan_that_its_text_does_not_show(folder, try_json):
+    text = (folder / "dist-1.cfg").read_text()
+    edit(folder / "dist-1.cfg", text[text.index("vlan 10\n") : text.index("interface ")], "")
+    edit(folder / "dist-1.cfg", "vtp mode transparent\n", "")
+
+    assert ("access-2", "GatewayLost", 10) in list_outages(try_json("dist-1", "no vlan 10", code=2))
+    assert try_json("dist-1", "no vlan 777", code=0)["consequences"] == []
+
+
+@pytest.mark.parametrize(
+    ("lines", "levels"),
+    [
+        (("interface Et0/1", "shutdown"), [("unknown", "iol")]),
+        (("no vlan 10",), [("unknown", "iol")]),
+        (("interface Et0/1", "description uplink"), []),
+    ],
+)
+def test_a_change_of_a_port_whose_switchport_lines_are_not_read_is_unknown(folder, try_json, lines, levels):
+    port = "interface Ethernet0/1\n switchport mode trunk\n"
+    (folder / "iol.cfg").write_text(f"version 17.15\nhostname iol\nvtp mode transparent\nvlan 10\n{port}end\n")
+
+    assert list_levels(try_json("iol", *lines, code=0)) == levels
+
+
+@pytest.mark.parametrize(
+    ("line", "levels"), [("transport input telnet", [("unknown", "access-1")]), ("exec-timeout 5 0", [])]
+)
+def test_a_change_that_may_lock_people_out_is_named(folder, try_json, line, levels):
+    edit(folder / "access-1.cfg", "\nend", "\nline vty 0 4\n transport input ssh\nend")
+
+    assert list_levels(try_json("access-1", "line vty 0 4", line, code=0)) == levels
+
+
+def test_the_type_of_the_far_end_is_its_role(folder, try_json):
+    edit(folder / "cables.csv", "role\n", "Far end type\n")
+    edit(folder / "cables.csv", "firewall,port1,firewall", "nas,eth0,server")
+
+    assert [item["role"] for item in try_json(code=0)["otherNeighbors"]] == ["Host"]
