@@ -27,6 +27,7 @@ NEEDS = {
     Effect.DNS_LOST: {"dns"},
     Effect.ROUTE_OUT_LOST: {"internet"},
     Effect.TRAFFIC_LOST: {"any", "dns", "internet"},
+    Effect.GATEWAY_LOST: {"any", "dns", "internet"},
     Effect.AAA_LOST: {"tacacs"},
 }
 

@@ -47,6 +47,7 @@ class Announcements:
             for speaker in speakers:
                 self._areas[speaker.instance].add(speaker.member.area)
 
+        self._idle_in_backbone = neighbors.idle_in_backbone
         adjacencies = neighbors.adjacencies
         self._possible = _group_by_area(adjacencies)
         self._certain = _group_by_area(item for item in adjacencies if not item.doubt)
@@ -82,7 +83,8 @@ class Announcements:
             for instance, adjacencies in _flood(graphs.get(area, {}), sources).items():
                 # A border router with a neighbor in the backbone reads only the summaries of the backbone.
                 is_summary = preference is Preference.BETWEEN_AREAS and area != BACKBONE
-                if instance is source or (is_summary and instance in graphs.get(BACKBONE, {})):
+                has_backbone_neighbor = instance in graphs.get(BACKBONE, {}) or instance in self._idle_in_backbone
+                if instance is source or (is_summary and has_backbone_neighbor):
                     continue
                 known = ways.get(instance)
                 if known is None:

@@ -4,7 +4,7 @@ FRR judges those for OSPF in tests/peers/consequences/test_frr.py. The timers of
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, NamedTuple
@@ -14,7 +14,7 @@ from gitops_ctl.devices.consequences.filters.packets import build_packets
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
-from gitops_ctl.devices.consequences.routing.summary import EIGRP, OSPF, Member, Process, parse_address
+from gitops_ctl.devices.consequences.routing.summary import BACKBONE, EIGRP, OSPF, Member, Process, parse_address
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _HELLO_GROUPS: Final = {OSPF: parse_address("224.0.0.5"), EIGRP: parse_address("224.0.0.10")}
@@ -85,6 +85,15 @@ def _check_agreed(own: Speaker, peer: Speaker) -> Cause | None:
     return None
 
 
+def _check_network_type(own: Speaker, peer: Speaker) -> Cause | None:
+    """Such ends do become neighbors, but describe their link in two ways, so that no route passes."""
+    if own.member.elects_router == peer.member.elects_router:
+        return None
+    kind = "broadcast" if own.member.elects_router else "point-to-point"
+    pointer = f"{own.attachment.interface.pointer}/ospf/network_type"
+    return own.blame(f"has the OSPF network type {kind}, unlike {peer}", pointer)
+
+
 def _check_keys(own: Speaker, peer: Speaker) -> Cause | None:
     """Two ends without any MD5 key both use key 0. The keys themselves are secret, and are not compared."""
     if own.member.key_ids is None or peer.member.key_ids is None:
@@ -129,6 +138,7 @@ _RULES: Final[Sequence[Callable[[Speaker, Speaker], Cause | None]]] = (
     _check_passive,
     _check_subnet,
     _check_agreed,
+    _check_network_type,
     _check_keys,
     _check_election,
     _check_hellos,
@@ -196,6 +206,20 @@ class Neighbors:
             return instance.process.hides_exceptions
         earlier = before.network.switches[instance.router.device].forwarding.processes
         return any(item.name == instance.process.name and item.hides_exceptions for item in earlier)
+
+    @cached_property
+    def idle_in_backbone(self) -> Set[Instance]:
+        """The processes with a neighbor in the backbone from which only the network type keeps routes away."""
+        rules = [rule for rule in _RULES if rule is not _check_network_type]
+        found = set()
+        for own in (item for speakers in self.speakers.values() for item in speakers if item.member.area == BACKBONE):
+            for peer in (
+                item for other in self._segments.find_peers(own.attachment) for item in self.speakers.get(other, ())
+            ):
+                is_mismatched = peer.protocol == OSPF and _check_network_type(own, peer)
+                if is_mismatched and not any(rule(own, peer) or rule(peer, own) for rule in rules):
+                    found.add(own.instance)
+        return found
 
     @cached_property
     def adjacencies(self) -> Sequence[Adjacency]:

@@ -176,7 +176,9 @@ def _add_ospf(campus, random, *, has_areas):
             (port.address.network, uplink.address.ip, 1) for port in closet.ports.values() if not port.peer
         ]
         upper.redistributed.add("static")
-        campus.get_peer(uplink).is_passive = True
+        # Outside OSPF, so that FRR gives these routes no forwarding address. The model computes none.
+        uplink.area = None
+        campus.get_peer(uplink).area = None
 
 
 def _add_lists(campus, random):

@@ -90,6 +90,9 @@ class RoutedLab(ExitStack):
             self.switches = {name: stack.enter_context(Node(("zebra", "staticd", "ospfd"))) for name in campus.switches}
             self.vlans = {vlan: stack.enter_context(Node()) for vlan in campus.gateways}
             self.firewall = stack.enter_context(Node())
+            # The kernel deletes its next hop objects with their link, and FRR 8.4 does not always make them again.
+            for node in self.switches.values():
+                node.configure("zebra", ["no zebra nexthop kernel enable"])
             self._connect()
             self.push(stack.pop_all())
         return self
@@ -148,7 +151,10 @@ class RoutedLab(ExitStack):
             self._undo[name, "staticd"] = [f"no {line}" for line in routes]
             if switch.runs_ospf:
                 self.switches[name].configure("ospfd", _list_ospf(switch))
-                self._undo[name, "ospfd"] = ["no router ospf"]
+                # In FRR 8.4, `no ip ospf passive` on an active interface makes the next `ip ospf passive` do nothing.
+                passive = (name_device(key) for key, port in switch.ports.items() if port.is_passive)
+                lines = (line for item in passive for line in (f"interface {item}", "no ip ospf passive", "exit"))
+                self._undo[name, "ospfd"] = [*lines, "no router ospf"]
         self.settle()
 
     def settle(self, quiet_s=_QUIET_S):
@@ -186,7 +192,7 @@ def _read_pending(node):
 def _list_ospf(switch):
     for key, port in switch.ports.items():
         yield f"interface {name_device(key)}"
-        yield f"{'' if port.is_passive else 'no '}ip ospf passive"
+        yield from ["ip ospf passive"] * port.is_passive
         if port.peer:
             yield from (f"ip ospf hello-interval {port.hello}", f"ip ospf dead-interval {3 * port.hello}")
             yield from (f"ip ospf cost {port.cost}", "ip ospf retransmit-interval 1")

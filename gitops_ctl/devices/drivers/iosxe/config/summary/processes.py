@@ -128,7 +128,6 @@ class ProcessReader:
         agreed = {
             "OSPF area": area,
             **timers,
-            "OSPF network type": Agreed("broadcast" if elects_router else "point-to-point", f"{own}/network_type"),
             "OSPF authentication": authentication,
         }
 
