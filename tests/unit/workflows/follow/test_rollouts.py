@@ -85,8 +85,8 @@ def test_a_merged_request_is_told_which_checks_keep_its_approval_back():
         a_summary(1, "Planned", reason="PreflightPending", message="not run yet"),
         a_summary(2, "Planned", reason="UnsavedConfiguration", message="switch-2 is not saved"),
     ]
-    progress = assess_rollout(a_moving_rollout(phase="AwaitingApproval", targets=targets))
-    assert (progress.reason, progress.message) == ("AwaitingApproval", "switch-2 is not saved")
+    progress = assess_rollout(a_moving_rollout(phase="AwaitingApproval", targets=targets, message="not approved"))
+    assert (progress.reason, progress.message) == ("AwaitingApproval", "switch-2 is not saved; not approved")
 
 
 async def test_the_pull_request_of_an_approval_is_the_next_step_and_keeps_status_plain(monkeypatch, capsys):

@@ -162,7 +162,8 @@ def test_members_with_the_old_list_stop_a_commit_until_they_follow_the_port_chan
 
     write_devices(checkout, build_channel(NEW))
     done = checkout.run("commit", "--yes")
-    assert (done.code, list_ports(done.out)) == (0, ["1/1/1", "1/1/2"])
+    # Each member is in the diff of the data, and in the IOS lines.
+    assert (done.code, list_ports(done.out)) == (0, ["1/1/1", "1/1/2"] * 2)
 
 
 @pytest.mark.parametrize(
