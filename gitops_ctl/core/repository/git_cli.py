@@ -42,6 +42,11 @@ def read_git_config(name: str, *, directory: Path) -> str:
     return _query_git("config", "--get", name, directory=directory).decode(errors="replace").removesuffix("\n")
 
 
+def has_git_identity(*, directory: Path) -> bool:
+    """Return True if Git knows whom to name as the author and the committer in `directory`."""
+    return all(_query_git("var", name, directory=directory) for name in ("GIT_AUTHOR_IDENT", "GIT_COMMITTER_IDENT"))
+
+
 def read_local_git_section(section: str, *, directory: Path) -> dict[str, str]:
     """Return one section of the repository's own settings, by lower-case name; nothing outside of a repository."""
     found = _query_git("config", "--local", "--null", "--get-regexp", rf"^{section}\.", directory=directory)

@@ -12,12 +12,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from itertools import chain
 from pathlib import Path
+from typing import Final
 
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
+from gitops_ctl.core.repository.git_cli import has_git_identity, run_git, run_git_on_index
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.repository.tree_entries import compute_blob_id
 from gitops_ctl.documents.loader import load_generated
@@ -33,6 +34,8 @@ from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, plan_update
 from gitops_ctl.workflows.projects.resolve_cache import open_resolve_cache
 from gitops_ctl.workflows.projects.stale import find_stale_in_checkout, is_in_repository
 from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolvedFiles, open_commit_tree
+
+_STAND_IN_IDENTITY: Final = ("-c", "user.name=draft", "-c", "user.email=draft@localhost")
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,8 +193,9 @@ def amend_draft(
 def _write_commit(index: DraftIndex, parent: str) -> tuple[str, str]:
     """Return the tree of an index, and an unsigned commit of it."""
     (tree,) = index.run("write-tree")
-    # Nobody keeps a draft, so it needs no name or address of the user.
-    identity = ("-c", "user.name=draft", "-c", "user.email=draft@localhost")
+
+    # The trust policy judges a draft by its committer. `plan` asks no policy, and so works without an identity.
+    identity = () if has_git_identity(directory=index.checkout) else _STAND_IN_IDENTITY
     (commit,) = index.run(*identity, "commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
     return tree, commit
 

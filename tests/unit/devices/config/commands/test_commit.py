@@ -372,6 +372,13 @@ def test_the_revert_of_an_edit_keeps_the_enforcing_that_came_with_it(repo, has_e
     assert repo.git("status", "-s") == ""
 
 
+def test_commit_without_a_git_identity_asks_for_one(repo):
+    repo.git("config", "--unset", "user.email")
+    repo.git("config", "user.useConfigOnly", "true")
+    done = repo.checkout.run("commit", "--yes")
+    assert (done.code, "GC9002" in done.err, "user.email" in done.err) == (1, True, True)
+
+
 def test_plan_needs_no_git_identity(repo):
     for name in ("user.name", "user.email", "user.signingKey"):
         repo.git("config", "--unset", name)
