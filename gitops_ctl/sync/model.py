@@ -9,9 +9,8 @@ import hashlib
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Self
+from typing import TYPE_CHECKING, Self
 
-from gitops_ctl.api.fields import DueConsent, build_due_consent
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_PRUNE, LABEL_OWNER, PRUNE_DISABLED
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, NamespacedName, ObjectId
@@ -20,6 +19,9 @@ from gitops_ctl.documents.rules.hooks import HookSettings
 from gitops_ctl.documents.sops.secret import EncryptedValue
 from gitops_ctl.sync.packing import PLAIN, StoredSource
 from gitops_ctl.trust.provenance import FieldOrigin
+
+if TYPE_CHECKING:  # it loads pydantic, which `check` does without
+    from gitops_ctl.api.fields import DueConsent
 
 
 def short_digest(data: bytes) -> str:
@@ -162,11 +164,6 @@ class DesiredManifest:
     ignore_rules: tuple[JsonObject, ...] = ()
     take_over_from: tuple[str, ...] = ()
 
-    def describe_consent(self, annotation: str, value: str) -> DueConsent:
-        """Return a consent that this document lacks."""
-        given = get_str(self.manifest, "metadata", "annotations", annotation)
-        return build_due_consent(annotation, value, given=given, file=self.file, on=str(self.id))
-
     @property
     def prune_disabled(self) -> bool:
         """True if the document disables pruning of the object."""
@@ -212,7 +209,7 @@ class HeldObject:
     line: int = 0
     reason: str = ""
     recreate_uid: str = ""
-    consent: DueConsent | None = None
+    consent: "DueConsent | None" = None
 
     @property
     def effective_reason(self) -> str:

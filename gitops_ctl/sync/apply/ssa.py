@@ -53,6 +53,7 @@ from gitops_ctl.sync.apply.outage import OutageDetector
 from gitops_ctl.sync.apply.preview import ApplyPreview
 from gitops_ctl.sync.apply.unions import find_leftovers
 from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY, compute_width
+from gitops_ctl.sync.consents import build_missing_consent
 from gitops_ctl.sync.desired.build import is_consented
 from gitops_ctl.sync.drift.diff import is_unchanged
 from gitops_ctl.sync.drift.ignored import keep_ignored_fields
@@ -418,7 +419,7 @@ class _ApplyAttempt:
         if not is_consented(desired, ANNOTATION_RECREATE, uid):
             fields = format_list(error.immutable_fields)
             text = f"{fields} cannot change in place; to recreate the object, commit {ANNOTATION_RECREATE}: {uid}"
-            consent = desired.describe_consent(ANNOTATION_RECREATE, uid)
+            consent = build_missing_consent(desired, ANNOTATION_RECREATE, uid)
             held = HeldObject(
                 desired.id,
                 ErrorCode.RECREATE_REQUIRED,

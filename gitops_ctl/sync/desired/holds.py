@@ -18,6 +18,7 @@ from gitops_ctl.documents.rules.live_overrides import apply_live_override
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.kube.errors import KindNotServed, NamespaceMissing
 from gitops_ctl.sync.apply.ssa import ApplyTarget
+from gitops_ctl.sync.consents import build_missing_consent
 from gitops_ctl.sync.model import ApplyAction, ApplyResult, DesiredManifest, HeldObject
 
 TRANSIENT_HOLDS: Final = frozenset(
@@ -66,7 +67,7 @@ async def _evaluate_action(action: ApplyAction, target: ApplyTarget) -> ApplyAct
     result = evaluate_hold(desired, live=live)
     if isinstance(result, DesiredManifest):
         return replace(action, desired=result)
-    consent = desired.describe_consent(*result.consent) if result.consent else None
+    consent = build_missing_consent(desired, *result.consent) if result.consent else None
     held = HeldObject(desired.id, result.code, result.message, desired.file, desired.line, consent=consent)
     return ApplyResult(action, held=held, retry=result.code in TRANSIENT_HOLDS)
 
