@@ -7,6 +7,14 @@ COMMIT = "5f2b" * 10
 OTHER_COMMIT = "90ce" * 10
 DIGEST = "sha256:" + "0a" * 32
 MOMENT = "2026-11-30T08:00:00Z"
+DUE_CONSENT = {
+    "annotation": "gitops-ctl.dev/recreate",
+    "field": "spec.approval",
+    "value": "u-1",
+    "given": "u-0",
+    "object": "ConfigMap/a/b",
+    "file": "a.yaml",
+}
 
 
 def _object(kind: str, name: str, namespace: str, spec: Mapping[str, Any]) -> dict[str, Any]:

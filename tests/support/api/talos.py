@@ -110,6 +110,7 @@ def _full_cluster() -> dict[str, Any]:
                 "commit": COMMIT,
                 "digest": DIGEST,
                 "operationUID": "7f",
+                "inheritedRemoval": COMMIT,
                 "succeeded": True,
                 "otherCommits": [COMMIT],
                 "machines": ["w-1"],
@@ -268,6 +269,7 @@ def _seen_machine() -> dict[str, Any]:
         "cordoned": True,
         "kubePrism": {"healthy": True, "port": 7445},
         "gates": [{"name": "api", "passed": True, "message": "answered"}],
+        "duplicateFiles": ["/var/motd"],
         "drain": {"message": "default/db waits for its budget", "deadline": "2026-01-01T00:05:00Z"},
         "proxyPod": {"name": "kube-proxy-ab12c", "updated": True, "ready": True},
     }

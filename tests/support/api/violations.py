@@ -14,6 +14,7 @@ from tests.support.api.devices import a_full_device
 from tests.support.api.documents import (
     COMMIT,
     DIGEST,
+    DUE_CONSENT,
     MOMENT,
     OTHER_COMMIT,
     a_condition,
@@ -245,6 +246,7 @@ def _source_status() -> dict[str, Any]:
         },
         "firstSeen": [{"tip": COMMIT, "firstSeenAt": MOMENT}],
         "restored": {"backupTime": MOMENT, "tip": COMMIT},
+        "staleFiles": {"since": MOMENT, "configs": ["access-1"]},
         "rejected": {
             "commit": COMMIT,
             "person": "network-author",
@@ -288,7 +290,7 @@ def _sync_status() -> dict[str, Any]:
         "lastAppliedRevision": COMMIT,
         "counts": dict.fromkeys(counts, 1),
         "inventory": {"name": "fabric", "shards": 1, "entries": 3},
-        "held": [{**held, "since": MOMENT, "recreateUid": "u-1"}],
+        "held": [{**held, "since": MOMENT, "recreateUid": "u-1", "consent": DUE_CONSENT}],
         "kept": [{"object": "ConfigMap/a/c", "message": "in use"}],
         "blockedPruneDigest": DIGEST,
         "drift": [{**drift, "since": MOMENT}],

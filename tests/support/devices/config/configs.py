@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from tests.support.api.documents import COMMIT, a_condition
+from tests.support.api.documents import COMMIT, DUE_CONSENT, a_condition
 
 DIGEST = "sha256:" + "a" * 64
 MOMENT = "2026-02-01T00:00:00Z"
@@ -129,6 +129,8 @@ def a_full_config() -> dict[str, Any]:
             "baseCommit": "b" * 40,
             "waitsBehind": True,
             "outageCommits": ["a" * 40],
+            "dueConsents": [DUE_CONSENT],
+            "waitReason": "WindowClosed",
             "notAfter": MOMENT,
             "siblingKeys": ["ntp"],
             "halt": {
