@@ -9,10 +9,11 @@ from functools import lru_cache
 from ipaddress import IPv4Interface, IPv6Interface, ip_interface
 from typing import Final, Literal, TypeAlias
 
-from msgspec import Struct, field, structs
+from msgspec import field, structs
 
 from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
 from gitops_ctl.devices.consequences.routing.summary import Forwarding
+from gitops_ctl.devices.consequences.summary_part import SummaryPart
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, unite
 from gitops_ctl.devices.model.interfaces import is_management_port, is_same_interface
 
@@ -21,11 +22,7 @@ PortMode: TypeAlias = Literal["access", "trunk", "dynamic-auto", "dynamic-desira
 DEFAULT_MTU: Final = 1500
 
 
-class _Summary(Struct, frozen=True, omit_defaults=True, gc=False):
-    """Leaves defaults out of its JSON. Its parts form no cycle, so the garbage collector can skip them."""
-
-
-class Port(_Summary, frozen=True):
+class Port(SummaryPart, frozen=True):
     """The settings of an Ethernet port. A member of a port channel has those of its channel.
 
     Attributes:
@@ -79,21 +76,21 @@ class Port(_Summary, frozen=True):
         return (1 << self.access_vlan | 1 << self.voice_vlan) & ALL_VLANS
 
 
-class PortGroup(_Summary, frozen=True):
+class PortGroup(SummaryPart, frozen=True):
     """The ports that have the same settings, each with its pointer."""
 
     settings: Port
     pointers: dict[str, str]
 
 
-class Setting(_Summary, frozen=True):
+class Setting(SummaryPart, frozen=True):
     """A value as text, the same for each of its spellings."""
 
     value: str
     pointer: str
 
 
-class Address(_Summary, frozen=True):
+class Address(SummaryPart, frozen=True):
     """An address with its prefix length. `is_anycast`: several devices are meant to have it."""
 
     text: str
@@ -109,7 +106,7 @@ class Address(_Summary, frozen=True):
         return _parse_address(self.text)
 
 
-class Interface(_Summary, frozen=True):
+class Interface(SummaryPart, frozen=True):
     """An SVI, a loopback, or a routed port or subinterface.
 
     Attributes:
@@ -156,7 +153,7 @@ class Interface(_Summary, frozen=True):
         return any(_is_in_subnet(ip, address.text) for address in self.ipv4)
 
 
-class BgpNeighbor(_Summary, frozen=True):
+class BgpNeighbor(SummaryPart, frozen=True):
     """A configured BGP session. `local_as` is set if the device uses another AS number than its own in it."""
 
     address: str
@@ -165,7 +162,7 @@ class BgpNeighbor(_Summary, frozen=True):
     local_as: str = ""
 
 
-class Routing(_Summary, frozen=True):
+class Routing(SummaryPart, frozen=True):
     """How a device leaves its own subnets, and the settings of its protocols that concern other devices.
 
     Attributes:
@@ -186,7 +183,7 @@ class Routing(_Summary, frozen=True):
     neighbors: tuple[BgpNeighbor, ...] = ()
 
 
-class VlanDatabase(_Summary, frozen=True):
+class VlanDatabase(SummaryPart, frozen=True):
     """The VLANs of a switch.
 
     Attributes:
@@ -208,7 +205,7 @@ class VlanDatabase(_Summary, frozen=True):
     names: dict[int, str] = field(default_factory=dict)
 
 
-class Dhcp(_Summary, frozen=True):
+class Dhcp(SummaryPart, frozen=True):
     """DHCP pools, and the guards of DHCP and ARP.
 
     Attributes:
@@ -236,7 +233,7 @@ class Dhcp(_Summary, frozen=True):
         return self.snooped if self.adds_option_82 else 0
 
 
-class LoginFault(_Summary, frozen=True):
+class LoginFault(SummaryPart, frozen=True):
     """A setting that lets nobody log in on some vty lines. `text` goes after the name of the switch."""
 
     text: str
@@ -244,7 +241,7 @@ class LoginFault(_Summary, frozen=True):
     is_on_all_lines: bool
 
 
-class Switch(_Summary, frozen=True):
+class Switch(SummaryPart, frozen=True):
     """A managed switch or router.
 
     Attributes:

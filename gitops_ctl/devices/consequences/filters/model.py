@@ -2,7 +2,7 @@
 
 from typing import Final, Literal, TypeAlias
 
-from msgspec import Struct
+from gitops_ctl.devices.consequences.summary_part import SummaryPart
 
 Ranges: TypeAlias = tuple[tuple[int, int], ...]
 """Numbers, as the first and the last of each range. An address is its 32 bits."""
@@ -32,11 +32,7 @@ PROTOCOLS: Final = {
 """The protocols that IOS has a word for."""
 
 
-class _Summary(Struct, frozen=True, omit_defaults=True, gc=False):
-    """Leaves defaults out of its JSON, as the other parts of a switch's summary do."""
-
-
-class Match(_Summary, frozen=True):
+class Match(SummaryPart, frozen=True):
     """The packets that have one of these values in each field.
 
     Attributes:
@@ -52,7 +48,7 @@ class Match(_Summary, frozen=True):
     is_established: bool | None = None
 
 
-class Entry(_Summary, frozen=True):
+class Entry(SummaryPart, frozen=True):
     """One `permit` or `deny`.
 
     Attributes:
@@ -76,7 +72,7 @@ class Entry(_Summary, frozen=True):
         return self.permits, self.matches, self.condition
 
 
-class AccessList(_Summary, frozen=True):
+class AccessList(SummaryPart, frozen=True):
     """A standard or extended list, with its entries in the order in which they are tried.
 
     IOS admits everything through a list that has no entries, or does not exist. `pointer` is empty if the data lacks it.
@@ -93,7 +89,7 @@ class AccessList(_Summary, frozen=True):
         return f"{self.pointer}/entries/{(entry or self.entries[-1]).position}"
 
 
-class ListUse(_Summary, frozen=True):
+class ListUse(SummaryPart, frozen=True):
     """A place where a list filters.
 
     Attributes:

@@ -7,7 +7,9 @@ from functools import lru_cache
 from ipaddress import IPv4Address
 from typing import Final, Literal, NamedTuple
 
-from msgspec import Struct, field
+from msgspec import field
+
+from gitops_ctl.devices.consequences.summary_part import SummaryPart
 
 OSPF: Final = "OSPF"
 EIGRP: Final = "EIGRP"
@@ -66,11 +68,7 @@ def parse_subnet(text: str) -> Prefix:
     return build_prefix(parse_address(address), int(length))
 
 
-class _Summary(Struct, frozen=True, omit_defaults=True, gc=False):
-    """Leaves defaults out of its JSON, as the other parts of a switch's summary do."""
-
-
-class StaticRoute(_Summary, frozen=True):
+class StaticRoute(SummaryPart, frozen=True):
     """One `ip route` line.
 
     Attributes:
@@ -95,14 +93,14 @@ class StaticRoute(_Summary, frozen=True):
         return f"{name} via {way}" if way else name
 
 
-class Agreed(_Summary, frozen=True):
+class Agreed(SummaryPart, frozen=True):
     """A value that two neighbors must share."""
 
     value: str
     pointer: str
 
 
-class Member(_Summary, frozen=True):
+class Member(SummaryPart, frozen=True):
     """An interface on which a routing process runs.
 
     Attributes:
@@ -126,7 +124,7 @@ class Member(_Summary, frozen=True):
     ignores_mtu: bool = False
 
 
-class Process(_Summary, frozen=True):
+class Process(SummaryPart, frozen=True):
     """An OSPF process or an EIGRP autonomous system in one VRF. One that is shut down is left out.
 
     Attributes:
@@ -158,7 +156,7 @@ class Process(_Summary, frozen=True):
     addition: str = ""
 
 
-class Features(_Summary, frozen=True):
+class Features(SummaryPart, frozen=True):
     """What an interface does to traffic apart from its access lists.
 
     Attributes:
@@ -178,7 +176,7 @@ class Features(_Summary, frozen=True):
         return self.translates or self.has_policy or self.has_zone
 
 
-class Pool(_Summary, frozen=True):
+class Pool(SummaryPart, frozen=True):
     """A DHCP pool with a subnet."""
 
     subnet: Prefix
@@ -186,7 +184,7 @@ class Pool(_Summary, frozen=True):
     name_servers: tuple[int, ...] = ()
 
 
-class ServerGroup(_Summary, frozen=True):
+class ServerGroup(SummaryPart, frozen=True):
     """The AAA servers that a method list asks in turn, each as its address and port."""
 
     protocol: Literal["RADIUS", "TACACS+"]
@@ -197,7 +195,7 @@ class ServerGroup(_Summary, frozen=True):
     source_interface: str = ""
 
 
-class Forwarding(_Summary, frozen=True):
+class Forwarding(SummaryPart, frozen=True):
     """The routes and servers of one switch.
 
     Attributes:
