@@ -1,6 +1,6 @@
 """Reads the interfaces of a device that have an address: SVIs, loopbacks, and routed ports and subinterfaces."""
 
-from collections.abc import Iterator, Set
+from collections.abc import Collection, Iterator, Mapping, Set
 from contextlib import suppress
 from ipaddress import IPv4Address, ip_interface
 from typing import Final
@@ -11,12 +11,12 @@ from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
 from gitops_ctl.devices.drivers.iosxe.config.impact import is_in_network
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import find_closed_list, read_vlan, select_ips
 
-_TYPES: Final = {"ethernets": "", "port_channels": "Port-channel", "vlans": "Vlan", "loopbacks": "Loopback"}
+INTERFACE_TYPES: Final = {"ethernets": "", "port_channels": "Port-channel", "vlans": "Vlan", "loopbacks": "Loopback"}
 
 
 def list_interfaces(configuration: JsonObject, closed_lists: Set[str]) -> Iterator[Interface]:
     """Yield the managed interfaces that have an address. `closed_lists` names the access lists that admit nothing."""
-    for name, item, pointer in _list_declared(configuration):
+    for name, item, pointer in list_declared(configuration, INTERFACE_TYPES, having=("ipv4", "ipv6", "subinterfaces")):
         addresses = tuple(_list_addresses(configuration, name, item, pointer))
         is_leased = get_object(item, "ipv4").get("address_dhcp") is True
         if addresses or is_leased:
@@ -41,13 +41,19 @@ def list_interfaces(configuration: JsonObject, closed_lists: Set[str]) -> Iterat
             )
 
 
-def _list_declared(configuration: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
-    """Yield the name, the data and the pointer of each interface that may have an address."""
-    for key, kind in _TYPES.items():
+def list_declared(
+    configuration: JsonObject, types: Mapping[str, str], *, having: Collection[str]
+) -> Iterator[tuple[str, JsonObject, str]]:
+    """Yield the name, the data and the pointer of each managed interface with one of the keys `having`.
+
+    Its subinterfaces follow it. `types` has the start of the names for each list of the data; "" is the item's own type.
+    """
+    for key, kind in types.items():
         for position, item in enumerate(get_objects(configuration, "interfaces", key)):
-            if item.get("managed") is False or item.keys().isdisjoint(("ipv4", "ipv6", "subinterfaces")):
+            if item.get("managed") is False or item.keys().isdisjoint(having):
                 continue
-            name = f"{kind or ALIASES.get(get_str(item, 'type'), get_str(item, 'type'))}{item.get('id')}"
+            number = item.get("id", item.get("name"))  # a tunnel has its number under `name`
+            name = f"{kind or ALIASES.get(get_str(item, 'type'), get_str(item, 'type'))}{number}"
             yield name, item, (pointer := f"/interfaces/{key}/{position}")
             for index, child in enumerate(get_objects(item, "subinterfaces")):
                 data = {**child, "shutdown": True} if item.get("shutdown") is True else child

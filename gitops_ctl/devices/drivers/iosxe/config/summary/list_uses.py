@@ -5,17 +5,12 @@ from typing import Final, Literal
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.filters.model import ListUse
-from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
+from gitops_ctl.devices.drivers.iosxe.config.summary.interfaces import INTERFACE_TYPES, list_declared
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 
 _DIRECTIONS: Final[tuple[Literal["in", "out"], ...]] = ("in", "out")
-_INTERFACE_TYPES: Final = {
-    "ethernets": "",
-    "port_channels": "Port-channel",
-    "vlans": "Vlan",
-    "loopbacks": "Loopback",
-    "tunnels": "Tunnel",
-}
+_INTERFACE_TYPES: Final = {**INTERFACE_TYPES, "tunnels": "Tunnel"}
+_KEYS_WITH_LISTS: Final = ("ipv4", "source_templates", "subinterfaces")
 _SERVICES: Final = (
     ("NETCONF", ("system",), "netconf_access_list"),
     ("HTTP", ("system", "http"), "access_class"),
@@ -34,25 +29,10 @@ def list_uses(configuration: JsonObject) -> Iterator[ListUse]:
         get_str(item, "name"): (item, f"/templates/{position}")
         for position, item in enumerate(get_objects(configuration, "templates"))
     }
-    for name, item, pointer in _list_interfaces(configuration):
+    for name, item, pointer in list_declared(configuration, _INTERFACE_TYPES, having=_KEYS_WITH_LISTS):
         yield from _list_interface_uses(name, item, pointer, templates)
     yield from _list_vty_uses(configuration)
     yield from _list_service_uses(configuration)
-
-
-def _list_interfaces(configuration: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
-    """Yield the name, the data and the pointer of each managed interface that may have a list."""
-    for key, kind in _INTERFACE_TYPES.items():
-        for position, item in enumerate(get_objects(configuration, "interfaces", key)):
-            if item.keys().isdisjoint(("ipv4", "source_templates", "subinterfaces")) or item.get("managed") is False:
-                continue
-            name = (
-                f"{kind or ALIASES.get(get_str(item, 'type'), get_str(item, 'type'))}{item.get('id', item.get('name'))}"
-            )
-            pointer = f"/interfaces/{key}/{position}"
-            yield name, item, pointer
-            for index, child in enumerate(get_objects(item, "subinterfaces")):
-                yield f"{name}.{str(child.get('id')).rpartition('.')[2]}", child, f"{pointer}/subinterfaces/{index}"
 
 
 def _list_interface_uses(
