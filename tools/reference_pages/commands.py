@@ -1,0 +1,41 @@
+"""Render the help of each command."""
+
+import itertools
+from collections.abc import Iterator
+
+import click
+
+from gitops_ctl.cli.main import COMMANDS, OLD_SPELLINGS, SECTIONS, cli
+
+
+def render_commands() -> dict[str, str]:
+    """Return one page for each command with its subcommands, and an index in the order of `--help-all`."""
+    pages = {}
+    index = [
+        "# Command line",
+        "",
+        "`gitops-ctl --help` lists the everyday commands, and `gitops-ctl --help-all` all of these.",
+        "",
+        "Exit codes: 0 for success or no differences, 1 for an error, 2 for differences.",
+        "",
+    ]
+    for title, names in SECTIONS.items():
+        index += [f"## {title}", "", "| Command | Purpose |", "|---|---|"]
+        index += [*(f"| [`{name}`](cli/{name}.md) | {COMMANDS[name][1]} |" for name in names), ""]
+    index += ["## Older spellings", "", "These keep working, but the help does not list them.", ""]
+    index += ["| Spelling | The same as |", "|---|---|"]
+    index += [*(f"| `{old}` | [`{new}`](cli/{new.split()[0]}.md) |" for old, new in OLD_SPELLINGS.items()), ""]
+
+    for name in itertools.chain(*SECTIONS.values()):
+        pages[f"cli/{name}.md"] = "\n".join(_help(cli.get_command(click.Context(cli), name), f"gitops-ctl {name}"))
+    return {"cli.md": "\n".join(index), **pages}
+
+
+def _help(command: click.Command, path: str) -> Iterator[str]:
+    context = click.Context(command, info_name=path, terminal_width=100)
+    yield from (f"{'#' * path.count(' ')} {path}", "", "```text", command.get_help(context).rstrip(), "```", "")
+    if isinstance(command, click.Group):
+        for name in command.list_commands(context):
+            subcommand = command.get_command(context, name)
+            if f"{path} {name}".removeprefix("gitops-ctl ") not in OLD_SPELLINGS:
+                yield from _help(subcommand, f"{path} {name}")

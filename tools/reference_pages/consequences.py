@@ -1,0 +1,53 @@
+"""Render the rules by which the consequences of a change are judged."""
+
+from gitops_ctl.devices.consequences.link_rules import LINK_RULES
+from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged_subjects import DEFINITIONS, SUBJECTS
+
+
+def render_link_rules() -> str:
+    lines = [
+        "# Link rules",
+        "",
+        "Each of these settings stops traffic on a cable between two switches. That is an [outage](consequences.md) if no",
+        "other path is left. *Reason* is that of the cause in `plan -o json`.",
+        "",
+        "In the examples, `dist-1` has the gateway of VLAN 10, and `access-1` has desks in it. Their only link is a trunk from",
+        "`dist-1` Te1/0/1 to `access-1` Te1/1/1. A semicolon separates the lines of a ticket.",
+        "",
+        "<!-- explain: the cause of a consequence in a preview | Correct the setting, or consent to the outage. -->",
+        "",
+        "| Cause | Reason | Example |",
+        "|---|---|---|",
+    ]
+    for rule in LINK_RULES:
+        tickets = " and ".join(f"`{ticket}`" for ticket in rule.example.split(" + "))
+        lines.append(f"| {rule.name}. | `{rule.reason}` | {tickets} |")
+    return "\n".join((*lines, ""))
+
+
+def render_unjudged() -> str:
+    lines = [
+        "# What is not judged",
+        "",
+        "The preview of a change follows VLANs, routes and IPv4 access lists. If a change removes or replaces one of the",
+        "settings below, it gets one line:",
+        "",
+        "```text",
+        "unknown: core: not judged: BGP, the MST region",
+        "```",
+        "",
+        "That holds nothing: review that part yourself. A setting that is already the cause of another",
+        "[consequence](consequences.md) gets no such line. Descriptions, remarks and logging get none either.",
+        "",
+        "| Not judged | Example | Also if it is new |",
+        "|---|---|---|",
+        *(f"| {row.words} | `{row.example}` | {'yes' if row.restricts else ''} |" for row in SUBJECTS),
+        "",
+        "A new filter, password or `shutdown` on one of these counts as a replacement. A newly applied access list that the data",
+        "lacks is named too. So is any edit of one of these objects, while one of those keys of the data names it:",
+        "",
+        "| Object | Named by |",
+        "|---|---|",
+        *(f"| {row.noun} | {', '.join(f'`{key}`' for key in row.users.split())} |" for row in DEFINITIONS),
+    ]
+    return "\n".join((*lines, ""))
