@@ -1,0 +1,48 @@
+"""The check that refuses a loop in place of an `if`."""
+
+import pytest
+
+from tools.check_hidden_ifs import HiddenIf, find_hidden_ifs, main
+
+
+@pytest.mark.parametrize(
+    ("source", "form"),
+    [
+        ("for x in xs if c else (): use(x)", HiddenIf.CONDITIONAL_ITEMS),
+        ("for x in [] if c else xs: use(x)", HiddenIf.CONDITIONAL_ITEMS),
+        ("for x in xs if c else ys if d else {}: use(x)", HiddenIf.CONDITIONAL_ITEMS),
+        ("[x for x in (xs if c else '')]", HiddenIf.CONDITIONAL_ITEMS),
+        ("for x in sorted(xs)[:1]: use(x)", HiddenIf.ONE_ITEM_SLICE),
+        ("[x for x in xs[-1:]]", HiddenIf.ONE_ITEM_SLICE),
+        ("for x in xs: raise Refused(x)", HiddenIf.SINGLE_PASS),
+        ("for x in xs:\n if x: return x\n else: break", HiddenIf.SINGLE_PASS),
+        ("for x in xs:\n for y in x: continue\n return x", HiddenIf.SINGLE_PASS),
+    ],
+)
+def test_a_hidden_if_is_found(source, form):
+    assert find_hidden_ifs(source) == [(1, form)]
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "for x in xs if c else ys: use(x)",
+        "for x in xs[:2]: use(x)",
+        "for x in xs:\n if x: return x",
+        "for x in xs:\n if not x: continue\n return x",
+        "for x in xs:\n with suppress(OSError): return read(x)",
+        "for x in xs:\n try: return read(x)\n except OSError: pass",
+        "async for x in xs: return x",
+    ],
+)
+def test_a_real_loop_is_accepted(source):
+    assert find_hidden_ifs(source) == []
+
+
+def test_the_command_fails_with_the_file_and_line_of_a_finding(tmp_path, capsys):
+    (tmp_path / "plain.py").write_text("for x in xs: use(x)\n")
+    (tmp_path / "hidden.py").write_text("xs = read()\nfor x in xs[:1]: use(x)\n")
+
+    assert main([str(tmp_path / "plain.py")]) == 0
+    assert main([str(tmp_path)]) == 1
+    assert f"{tmp_path / 'hidden.py'}:2: {HiddenIf.ONE_ITEM_SLICE.value}" in capsys.readouterr().out

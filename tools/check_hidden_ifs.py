@@ -1,0 +1,85 @@
+"""Reject loops that hide an `if`: a reader must still follow the decision, but the complexity lint does not count it.
+
+Run `python -m tools.check_hidden_ifs [PATH..]`. Without a path, it checks the package and the tools.
+"""
+
+import ast
+import sys
+from collections.abc import Iterator, Sequence
+from enum import Enum
+from pathlib import Path
+
+ROOT = Path(__file__).parent.parent
+CHECKED_DIRECTORIES = ("gitops_ctl", "tools")
+EMPTY_VALUES = {"()", "[]", "{}", "''", "b''", "set()", "frozenset()"}
+ONE_ITEM_SLICES = {":1", "0:1", "-1:"}
+
+
+class HiddenIf(Enum):
+    """A way to hide an `if`, with its fix."""
+
+    CONDITIONAL_ITEMS = "loop over `xs if condition else ()`: test the condition with an `if` before the loop"
+    ONE_ITEM_SLICE = "loop over a slice of one item: write `if xs:`, and take the item by its index"
+    SINGLE_PASS = "loop that always ends in its first pass: find the item, and test it with an `if`"
+
+
+def find_hidden_ifs(text: str) -> list[tuple[int, HiddenIf]]:
+    """Return the line and the form of each hidden `if` in Python source, by line."""
+    loops = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.For | ast.AsyncFor | ast.comprehension)]
+    found = [(loop.iter.lineno, form) for loop in loops if (form := _classify_loop(loop))]
+    return sorted(found, key=lambda finding: finding[0])
+
+
+def _classify_loop(loop: ast.For | ast.AsyncFor | ast.comprehension) -> HiddenIf | None:
+    if _has_empty_alternative(loop.iter):
+        return HiddenIf.CONDITIONAL_ITEMS
+    if isinstance(loop.iter, ast.Subscript) and ast.unparse(loop.iter.slice) in ONE_ITEM_SLICES:
+        return HiddenIf.ONE_ITEM_SLICE
+    # An `async for` that ends at once waits for an event, which an `if` cannot do.
+    if isinstance(loop, ast.For) and _always_leaves(loop.body) and not any(map(_can_continue, loop.body)):
+        return HiddenIf.SINGLE_PASS
+    return None
+
+
+def _has_empty_alternative(items: ast.expr) -> bool:
+    if not isinstance(items, ast.IfExp):
+        return False
+    return any(ast.unparse(side) in EMPTY_VALUES or _has_empty_alternative(side) for side in (items.body, items.orelse))
+
+
+def _always_leaves(body: Sequence[ast.stmt]) -> bool:
+    """Return whether each path through a block ends in `raise`, `return` or `break`."""
+    if not body:
+        return False
+    last = body[-1]
+    if isinstance(last, ast.If):
+        return _always_leaves(last.body) and _always_leaves(last.orelse)
+    # `try` and `with` do not count: they can swallow an exception, and the loop then tries the next item.
+    return isinstance(last, ast.Raise | ast.Return | ast.Break)
+
+
+def _can_continue(node: ast.AST) -> bool:
+    """Return whether a statement has a `continue` of the loop around it."""
+    if isinstance(node, ast.For | ast.AsyncFor | ast.While):
+        return any(map(_can_continue, node.orelse))  # a `continue` in the body belongs to this inner loop
+    return isinstance(node, ast.Continue) or any(map(_can_continue, ast.iter_child_nodes(node)))
+
+
+def _list_sources(paths: Sequence[Path]) -> Iterator[Path]:
+    for path in paths:
+        if path.is_dir():
+            yield from sorted(path.rglob("*.py"))
+        else:
+            yield path
+
+
+def main(arguments: Sequence[str]) -> int:
+    paths = [Path(argument) for argument in arguments] or [ROOT / name for name in CHECKED_DIRECTORIES]
+    files = list(_list_sources(paths))
+    findings = [f"{path}:{line}: {form.value}" for path in files for line, form in find_hidden_ifs(path.read_text())]
+    print(*findings, f"hidden ifs: {len(files)} files, {len(findings)} findings", sep="\n")
+    return 1 if findings else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
