@@ -25,20 +25,35 @@ class HiddenIf(Enum):
 
 def find_hidden_ifs(text: str) -> list[tuple[int, HiddenIf]]:
     """Return the line and the form of each hidden `if` in Python source, by line."""
-    loops = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.For | ast.AsyncFor | ast.comprehension)]
-    found = [(loop.iter.lineno, form) for loop in loops if (form := _classify_loop(loop))]
+    found = []
+    for node in ast.walk(ast.parse(text)):
+        if isinstance(node, ast.For | ast.AsyncFor | ast.comprehension) and (form := _classify_loop(node)):
+            found.append((node.iter.lineno, form))
+        elif isinstance(node, ast.YieldFrom) and _has_empty_alternative(node.value):
+            found.append((node.lineno, HiddenIf.CONDITIONAL_ITEMS))
     return sorted(found, key=lambda finding: finding[0])
 
 
 def _classify_loop(loop: ast.For | ast.AsyncFor | ast.comprehension) -> HiddenIf | None:
-    if _has_empty_alternative(loop.iter):
+    items = _unwrap_items(loop.iter)
+    if _has_empty_alternative(items):
         return HiddenIf.CONDITIONAL_ITEMS
-    if isinstance(loop.iter, ast.Subscript) and ast.unparse(loop.iter.slice) in ONE_ITEM_SLICES:
+    if isinstance(items, ast.Subscript) and ast.unparse(items.slice) in ONE_ITEM_SLICES:
         return HiddenIf.ONE_ITEM_SLICE
     # An `async for` that ends at once waits for an event, which an `if` cannot do.
     if isinstance(loop, ast.For) and _always_leaves(loop.body) and not any(map(_can_continue, loop.body)):
         return HiddenIf.SINGLE_PASS
     return None
+
+
+def _unwrap_items(items: ast.expr) -> ast.expr:
+    """Return the `xs` of `enumerate(xs)`, `xs.items()` and other calls that give nothing for an empty `xs`."""
+    match items:
+        case ast.Call(func=ast.Name(id="enumerate" | "list" | "reversed" | "sorted"), args=[inner, *_]):
+            return _unwrap_items(inner)
+        case ast.Call(func=ast.Attribute(value=inner, attr="items" | "keys" | "values")):
+            return _unwrap_items(inner)
+    return items
 
 
 def _has_empty_alternative(items: ast.expr) -> bool:

@@ -12,6 +12,8 @@ from tools.check_hidden_ifs import HiddenIf, find_hidden_ifs, main
         ("for x in [] if c else xs: use(x)", HiddenIf.CONDITIONAL_ITEMS),
         ("for x in xs if c else ys if d else {}: use(x)", HiddenIf.CONDITIONAL_ITEMS),
         ("[x for x in (xs if c else '')]", HiddenIf.CONDITIONAL_ITEMS),
+        ("for i, x in enumerate((xs if c else {}).values()): use(x)", HiddenIf.CONDITIONAL_ITEMS),
+        ("yield from xs if c else ()", HiddenIf.CONDITIONAL_ITEMS),
         ("for x in sorted(xs)[:1]: use(x)", HiddenIf.ONE_ITEM_SLICE),
         ("[x for x in xs[-1:]]", HiddenIf.ONE_ITEM_SLICE),
         ("for x in xs: raise Refused(x)", HiddenIf.SINGLE_PASS),
