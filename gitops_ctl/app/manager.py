@@ -19,6 +19,7 @@ from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher, measure_domains
 from gitops_ctl.app.monitoring import NotifyOptions, run_monitoring
 from gitops_ctl.app.render_options import RenderOptions
+from gitops_ctl.app.sharding.controllers import ShardedControllers
 from gitops_ctl.app.sharding.coordinator import ShardCoordinator
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.codes import ErrorCode
@@ -154,8 +155,6 @@ def _get_holds(leader: Leadership) -> HoldsSource:
 def _build_work(controllers: Controllers, leader: Leadership, metrics: Metrics) -> LeaderWork:
     if not isinstance(leader, ShardCoordinator):
         return partial(run_controllers, controllers)
-    from gitops_ctl.app.sharding.controllers import ShardedControllers  # noqa: PLC0415 - keeps a manager without shards small
-
     sharded = ShardedControllers(controllers, leader)
     sharded.instrument(metrics)
     return sharded.run

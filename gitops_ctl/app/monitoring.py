@@ -9,11 +9,12 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from gitops_ctl.api.summary import summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.metrics import HoldsSource
+from gitops_ctl.app.trouble_watch import TroubleWatch
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -27,11 +28,11 @@ from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.kube.runtime.events import EventKind, EventRecorder
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.kube.telemetry.resource_metrics import ResourceState
+from gitops_ctl.notify.notifier import Notifier
+from gitops_ctl.notify.outbox import NotifyDependencies
 from gitops_ctl.notify.plan import list_topics
-
-if TYPE_CHECKING:
-    from gitops_ctl.notify.notifier import Notifier
-    from gitops_ctl.notify.record import RecordStore
+from gitops_ctl.notify.record import RecordStore
+from gitops_ctl.notify.sender import ChildSender
 
 SWEEP_S: Final = 30.0
 """How often the notifier gets all objects, to forget the problems that have cleared."""
@@ -76,11 +77,9 @@ class ResourceMonitor:
         yield from (_build_state(item) for item in judged if item.resource not in sharded)
 
     async def notify(
-        self, notifier: "Notifier", store: "RecordStore", is_elected: asyncio.Event, client: KubeClient
+        self, notifier: Notifier, store: RecordStore, is_elected: asyncio.Event, client: KubeClient
     ) -> None:
         """Once this replica is elected, pass changes and lasting trouble to the notifier until cancelled."""
-        from gitops_ctl.app.trouble_watch import TroubleWatch  # noqa: PLC0415 - as for the notifier
-
         verdicts = self._controllers.verdicts
         await is_elected.wait()
         await notifier.resume(store)
@@ -122,8 +121,6 @@ async def run_monitoring(
     metrics.resources.read = monitor.list_states
     metrics.resources.clock = clock
     if notify is not None:
-        from gitops_ctl.notify.record import RecordStore  # noqa: PLC0415
-
         notifier = _build_notifier(notify.path, metrics, events, clock)
         store = RecordStore(client, notify.namespace)
         work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, client))
@@ -134,11 +131,7 @@ async def run_monitoring(
         await cancel_tasks(*tasks)
 
 
-def _build_notifier(path: Path, metrics: Metrics, events: EventRecorder, clock: Clock) -> "Notifier":
-    # Imported here, so that a manager without notifications stays small.
-    from gitops_ctl.notify.notifier import Notifier  # noqa: PLC0415
-    from gitops_ctl.notify.outbox import NotifyDependencies  # noqa: PLC0415
-    from gitops_ctl.notify.sender import ChildSender  # noqa: PLC0415
+def _build_notifier(path: Path, metrics: Metrics, events: EventRecorder, clock: Clock) -> Notifier:
 
     def emit(obj: JsonObject, kind: EventKind, reason: str, note: str) -> None:
         events.emit(obj, type=kind, reason=reason, action="Notify", note=note)

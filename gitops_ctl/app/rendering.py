@@ -4,17 +4,14 @@ import asyncio
 import socket
 from collections.abc import Mapping
 from threading import Lock
-from typing import TYPE_CHECKING
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.app.render_jobs import RenderJobs
 from gitops_ctl.app.render_options import RenderDependencies, RenderOptions
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 from gitops_ctl.sync.desired.rendered import RenderedSet
 from gitops_ctl.trust.provenance import AcceptedRevision
-
-if TYPE_CHECKING:
-    from gitops_ctl.app.render_jobs import RenderJobs
-    from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 
 
 class ManagerRendering:
@@ -32,17 +29,13 @@ class ManagerRendering:
         self._budget: MemoryBudget | None = None
 
     def __call__(self, revision: AcceptedRevision, sync: Sync) -> RenderedSet:
-        from gitops_ctl.app.render_jobs import RenderJobs  # noqa: PLC0415 - keeps the idle manager small
-
         assert self.loop is not None
         budget = self._get_budget()
         with self._lock:
             jobs = self.jobs = self.jobs or RenderJobs(self.deps, self._options, loop=self.loop, budget=budget)
         return jobs(revision, sync)
 
-    def _get_budget(self) -> "MemoryBudget":
-        from gitops_ctl.core.sandbox.memory_budget import MemoryBudget  # noqa: PLC0415 - keeps the idle manager small
-
+    def _get_budget(self) -> MemoryBudget:
         with self._lock:
             self._budget = self._budget or MemoryBudget()
             return self._budget

@@ -26,6 +26,8 @@ from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.ports import format_url
 from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS, MAX_HISTORY_SESSIONS
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS
+from gitops_ctl.notify.options import parse_settings, read_settings_file
+from gitops_ctl.notify.trial import list_invalid_chats
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.sizing import DEVICES_PER_WORKER, MOST_AUTOMATIC_WORKERS
@@ -117,9 +119,6 @@ def _read_endpoints(_context: click.Context, _option: click.Parameter, value: st
         return None
     if "://" in value:
         raise click.BadParameter("give a file, since a URL is a secret; see docs/howto/monitoring.md#notifications")
-
-    from gitops_ctl.notify.options import parse_settings, read_settings_file  # noqa: PLC0415 - keeps `up` small
-    from gitops_ctl.notify.trial import list_invalid_chats  # noqa: PLC0415
 
     content = read_settings_file(Path(value))
     settings = parse_settings(content, path=Path(value))

@@ -22,6 +22,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, ge
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, classify_response
+from gitops_ctl.kube.packed_config import unpack_response
 from gitops_ctl.kube.refused_status import StatusWriteGuard, is_own_status_write
 from gitops_ctl.kube.request import (
     APPLY,
@@ -512,8 +513,6 @@ def _unpack(response: JsonObject, data: bytes) -> JsonObject:
     """Return a response, which was decoded from `data`, with its device configurations in the plain form."""
     if not any(mark in data for mark in _PACKED_MARKS):
         return response
-
-    from gitops_ctl.kube.packed_config import unpack_response  # noqa: PLC0415 - most commands never meet the packed form
 
     return unpack_response(response)
 

@@ -27,6 +27,7 @@ from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube import resources
+from gitops_ctl.network_controllers.document_digest import has_compared
 from gitops_ctl.network_controllers.summary import (
     format_controller_details,
     summarize_controller,
@@ -130,8 +131,6 @@ class ControllerConfigDescription(ControllerDescription):
     def assess_input(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> Progress:
         if changed.name.kind != resources.CONFIG_MAP.gvk.kind or not changed.new:
             return super().assess_input(obj, changed, live)
-        from gitops_ctl.network_controllers.document_digest import has_compared  # noqa: PLC0415 - it loads the parser
-
         text = get_str(changed.new, "data", get_str(obj, "spec", "source", "configMapRef", "key"))
         return Progress(CommitStage.APPLIED) if has_compared(obj, text) else describe_unread(changed)
 

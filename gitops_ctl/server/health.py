@@ -12,6 +12,7 @@ from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.notify.options import load_settings
 from gitops_ctl.notify.trouble.model import Trouble
 from gitops_ctl.server.backup_schedule import read_last_backup
 from gitops_ctl.server.certificates import read_validity
@@ -241,7 +242,6 @@ async def _check_notifications(
     if state is None or not directory.endpoints.exists():
         return []
 
-    from gitops_ctl.notify.options import load_settings  # noqa: PLC0415 - keeps --help fast
     from gitops_ctl.server.monitoring.undelivered import count_undelivered  # noqa: PLC0415
 
     try:

@@ -22,13 +22,13 @@ from gitops_ctl.core.system.linux import pidfd_open
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.server.job import SupervisorJob
+from gitops_ctl.server.process_system import ProcessSystem
 from gitops_ctl.server.processes import cancel_task, read_log_tail
 from gitops_ctl.server.service.watchdog import SystemdNotifier
 from gitops_ctl.server.state import SystemDirectory, SystemState
 
 if TYPE_CHECKING:
     from gitops_ctl.server.cluster.kind_manager import KindManager
-    from gitops_ctl.server.process_system import ProcessSystem
 
 
 _POLL_S = 0.05
@@ -78,13 +78,10 @@ def _build_system(
     job: SupervisorJob, directory: SystemDirectory, clock: Clock
 ) -> "tuple[ProcessSystem | KindManager, AbstractAsyncContextManager[None]]":
     """Return the system of a job, and the context that announces its trouble."""
-    # Imported lazily to keep `--help` fast.
     if job.binaries is not None:
-        from gitops_ctl.server.process_system import ProcessSystem  # noqa: PLC0415
-
         system = ProcessSystem(job, job.binaries, clock=clock, log=partial(_log, clock))
         return system, system.watch()
-    from gitops_ctl.server.cluster.kind_manager import KindManager  # noqa: PLC0415
+    from gitops_ctl.server.cluster.kind_manager import KindManager  # noqa: PLC0415 - it loads aiohttp
 
     return KindManager(directory, clock=clock, log=partial(_log, clock)), nullcontext()
 

@@ -4,6 +4,7 @@ from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.kube.telemetry.logs import configure_logs
 from gitops_ctl.server.job import SupervisorJob
 from gitops_ctl.server.processes import ProcessStatus
 from gitops_ctl.server.replacements import Replacement
@@ -26,7 +27,6 @@ async def watch_server(
         return
 
     # Imported here, so that a system without monitoring stays small.
-    from gitops_ctl.kube.telemetry.logs import configure_logs  # noqa: PLC0415
     from gitops_ctl.server.monitoring.machine import MachineWatch  # noqa: PLC0415
     from gitops_ctl.server.monitoring.metrics import ServerMetrics  # noqa: PLC0415
 

@@ -10,6 +10,7 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.edit.location import (
     read_regular_file,
 )
+from gitops_ctl.documents.loader import load
 
 DELETED_BLOB: Final = "0" * 40
 """The blob id that stands for a deleted file."""
@@ -84,7 +85,5 @@ def _slugify(path: str) -> str:
 
 def parse_consent_file(data: bytes) -> JsonObject:
     """Return the first document of a Consent file, unvalidated; empty if it has none."""
-    from gitops_ctl.documents.loader import load  # noqa: PLC0415 - only where a file is there already
-
     result = load(data, file="consent.yaml").documents
     return result[0].tree if result else {}

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 if TYPE_CHECKING:
     import jinja2
@@ -63,8 +64,6 @@ def _format_change_line(line: str) -> object:
     it again would garble it. Any other line is returned unchanged, for the template to redact.
     """
     from markupsafe import escape  # noqa: PLC0415 - only pages need it
-
-    from gitops_ctl.documents.nac.model import KEPT_SECRET  # noqa: PLC0415
 
     return escape(_spell_out(line)) if any(mark in line for mark in (REDACTED, KEPT_SECRET, "<secret ")) else line
 

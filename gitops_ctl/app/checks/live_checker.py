@@ -10,6 +10,7 @@ from typing import Final, TypeAlias
 import msgspec
 import structlog
 
+from gitops_ctl.app.checks.live_state import LiveStateReader
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.lru import LruCache
@@ -44,8 +45,6 @@ class LiveStateChecker:
     async def _run(self, request: PullCheckRequest, wanted: _Wanted) -> PullReport:
         if not wanted:
             return await self.checker.check(request)
-
-        from gitops_ctl.app.checks.live_state import LiveStateReader  # noqa: PLC0415 - it loads the device domain
 
         source = NamespacedName(*request.source)
         try:

@@ -11,6 +11,7 @@ from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS
+from gitops_ctl.documents.nac.files import ListedFiles
 from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, register_device_comparison
@@ -52,7 +53,6 @@ class _DeviceChecks:
     ) -> list[Diagnostic]:
         if not documents.data_files and all(document.id.kind not in RESOLVED_KINDS for document in documents.documents):
             return []
-        from gitops_ctl.documents.nac.files import ListedFiles  # noqa: PLC0415
         from gitops_ctl.workflows.projects.check import check_all_projects  # noqa: PLC0415
 
         reports = check_all_projects(

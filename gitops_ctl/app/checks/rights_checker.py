@@ -12,6 +12,7 @@ from gitops_ctl.git.source.checks.previews import MAX_RISKS, limit_lines
 from gitops_ctl.git.source.checks.publisher import PullChecker
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.reviews import is_allowed_as
+from gitops_ctl.workflows.changes.missing_rights import DeclaredObject, list_missing_rights
 
 log = structlog.get_logger(__name__)
 
@@ -28,8 +29,6 @@ class RightsChecker:
         report = await self.checker.check(request)
         if not report.applied:
             return report
-
-        from gitops_ctl.workflows.changes.missing_rights import DeclaredObject, list_missing_rights  # noqa: PLC0415 - it loads the installer
 
         source = NamespacedName(*request.source)
         objects = [DeclaredObject(ObjectId(*name), file) for name, file in report.applied]

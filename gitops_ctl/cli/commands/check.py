@@ -15,6 +15,7 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import build_check_scope, open_repository
 from gitops_ctl.cli.checkout_options import open_renderer
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
+from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.codes import ErrorCode
@@ -252,7 +253,6 @@ def _fetch_from_cluster(kubeconfig: Path | None, context: str | None) -> tuple[N
     """
     # Only --cluster needs the client, which takes longer to import than a cached run takes.
     from gitops_ctl.cli.connection import ClusterTarget, connect, run_async  # noqa: PLC0415
-    from gitops_ctl.cli.output import echo  # noqa: PLC0415
     from gitops_ctl.kube.client import PAGE_SIZE  # noqa: PLC0415
 
     async def read() -> tuple[Nodes | None, tuple[JsonObject, ...]]:

@@ -1,6 +1,9 @@
 """`gitops-ctl completion SHELL`: print a shell completion script."""
 
 import click
+from click.shell_completion import get_completion_class
+
+from gitops_ctl.cli.main import PROGRAM, cli
 
 _SHELLS = ("bash", "fish", "zsh")
 
@@ -12,11 +15,6 @@ def completion(shell: str) -> None:
 
     For bash, run `source <(gitops-ctl completion bash)`. `kubectl gitops-ctl` needs no script.
     """
-    # Imported here to avoid a cycle: the group imports this module by name.
-    from click.shell_completion import get_completion_class  # noqa: PLC0415
-
-    from gitops_ctl.cli.main import PROGRAM, cli  # noqa: PLC0415
-
     result = get_completion_class(shell)
     assert result is not None
     click.echo(result(cli, {}, PROGRAM, "_GITOPS_CTL_COMPLETE").source())  # noqa: TID251

@@ -10,9 +10,11 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.jobs.judgement import Verdict, encode_consents
+from gitops_ctl.jobs.verdict import judge_objects, list_unread
+from gitops_ctl.workflows.status.objects import fetch_live_objects
 
 if TYPE_CHECKING:
-    from gitops_ctl.jobs.judgement import Verdict
     from gitops_ctl.jobs.state import LiveObjects
 
 _CONSENT_WORDS: Final = frozenset(("consent", "approve", "--approve", "--continue"))
@@ -26,9 +28,6 @@ def list_consents(*, target: ClusterTarget, output: OutputFormat) -> None:
 
     It covers switches, upgrades, network controllers, clusters, queues and Syncs, and changes nothing.
     """
-    from gitops_ctl.jobs.verdict import list_unread  # noqa: PLC0415 - they load the jobs and the API client
-    from gitops_ctl.workflows.status.objects import fetch_live_objects  # noqa: PLC0415
-
     live = run_with_client(target, lambda client: fetch_live_objects(client, target.namespace))
     items = list(_list_waiting(live))
     unread = list_unread(live)
@@ -44,9 +43,6 @@ def list_consents(*, target: ClusterTarget, output: OutputFormat) -> None:
 
 
 def _list_waiting(live: "LiveObjects") -> Iterator[JsonObject]:
-    from gitops_ctl.jobs.judgement import encode_consents  # noqa: PLC0415
-    from gitops_ctl.jobs.verdict import judge_objects  # noqa: PLC0415
-
     for _, obj, verdict in judge_objects(live):
         commands = list(_list_commands(verdict))
         if verdict.consents or commands:
@@ -61,7 +57,7 @@ def _list_waiting(live: "LiveObjects") -> Iterator[JsonObject]:
             }
 
 
-def _list_commands(verdict: "Verdict") -> Iterator[str]:
+def _list_commands(verdict: Verdict) -> Iterator[str]:
     """Yield the commands that give a consent. Other steps only explain, or take the change back."""
     steps = (step for finding in verdict.findings for step in finding.steps if _CONSENT_WORDS.intersection(step.words))
     files = {consent.file for consent in verdict.consents}

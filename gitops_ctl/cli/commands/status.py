@@ -20,9 +20,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
+from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.jobs.registry import get_description
 from gitops_ctl.jobs.repository import list_resume_words
 from gitops_ctl.jobs.verdict import list_unread
+from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.sync.causes import unify_causes
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.status.manager import fetch_manager_hint
@@ -115,8 +117,6 @@ def build_worker_hint(target: ClusterTarget, *, has_devices: bool = True) -> str
     recorded = find_cluster(target).recorded
     if recorded is None:
         return ""
-    from gitops_ctl.server.state import SystemDirectory  # noqa: PLC0415 - slow to import
-
     system = SystemDirectory(recorded.kubeconfig.parent)
     state = system.state() if recorded.kubeconfig == system.admin_kubeconfig else None
     if state is None or state.kind != "processes" or state.devices == recorded.namespace:
@@ -136,7 +136,6 @@ def warn_of_edited_data(directory: Path) -> None:
     """
     if read_checkout_cluster(directory) is None:
         return
-    from gitops_ctl.documents.files.worktree import find_repository_root  # noqa: PLC0415
     from gitops_ctl.workflows.projects.resolve_cache import is_checkout_unchanged  # noqa: PLC0415 - slow to import
 
     checkout = find_repository_root(directory)

@@ -35,9 +35,11 @@ from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit, get_followed_branch
 from gitops_ctl.workflows.changes.draft import CommitDraft
+from gitops_ctl.workflows.changes.new_warnings import split_warnings
 from gitops_ctl.workflows.changes.preview import list_unsafe_edits
 from gitops_ctl.workflows.changes.shared_data import require_authorized_data
 from gitops_ctl.workflows.checkout.sources import reads_checkout
+from gitops_ctl.workflows.projects.override_warnings import report_overrides
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
 
@@ -73,8 +75,6 @@ def report_data_problems(checkout: Checkout, updates: Sequence[DirectoryUpdate],
     elif device:
         _report_own_warnings(checkout, updates, device, len(problems))
     else:
-        from gitops_ctl.workflows.changes.new_warnings import split_warnings  # noqa: PLC0415 - most data has no warning
-
         split = [split_warnings(checkout, update) for update in updates]
         report_problems(dict.fromkeys(problem for new, _ in split for problem in new), checkout.path)
         if old := sum(count for _, count in split):
@@ -131,8 +131,6 @@ def warn_of_overrides(checkout: Checkout, draft: CommitDraft, updates: Sequence[
     """Name the ports and devices that a value which the draft edits does not reach."""
     overrides = dict.fromkeys(override for update in updates for override in update.overrides)
     if overrides:
-        from gitops_ctl.workflows.projects.override_warnings import report_overrides  # noqa: PLC0415 - few values have one
-
         edited = read_edited_lines(checkout.path, list_files(overrides), draft.parent, draft.commit)
         report_problems(report_overrides(overrides, edited), checkout.path)
 

@@ -62,6 +62,7 @@ from gitops_ctl.workflows.changes.cluster_view import (
     get_accepted_commit,
 )
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
+from gitops_ctl.workflows.changes.device_files import plan_opt_ins
 from gitops_ctl.workflows.changes.draft import (
     CommitDraft,
     amend_draft,
@@ -250,8 +251,6 @@ def _open_draft(
     parent = require_plain_head(checkout)
     tree = tree or open_work_tree(checkout.path)
     if unconfirmed:
-        from gitops_ctl.workflows.changes.device_files import plan_opt_ins  # noqa: PLC0415 - few commits need the YAML editor
-
         edits = {**edits, **plan_opt_ins(apply_edits(tree, edits), unconfirmed)}
     tree = apply_edits(tree, edits)
     resolved = find_resolved_files(tree)

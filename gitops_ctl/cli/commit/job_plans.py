@@ -8,6 +8,8 @@ from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
 from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.scheduling.commit_preview import add_forecast
+from gitops_ctl.clusters.scheduling.job import changes_scheduling
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused
@@ -140,10 +142,6 @@ def _read_queues(change: DeclaredChange, target: ClusterTarget) -> DeclaredChang
     """Return `change` with a forecast of the managed queues, if it changes them or their Nodes."""
     if not any(change.list_names(kind.gvk.group_kind) for kind in (TOPOLOGY_SOURCE, CLUSTER_QUEUE, CONFIG_MAP)):
         return change
-    from gitops_ctl.clusters.scheduling.job import changes_scheduling  # noqa: PLC0415 - loads the queue planner
-
     if not changes_scheduling(change):
         return change
-    from gitops_ctl.cli.scheduling.commit_preview import add_forecast  # noqa: PLC0415 - loads the forecast
-
     return add_forecast(change, target)

@@ -9,6 +9,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.changes.annotations import ConfigAnnotation, annotate_configs
 
 if TYPE_CHECKING:
     from gitops_ctl.workflows.changes.network_report import NetworkReport
@@ -33,8 +34,6 @@ def ask_for_consents(checkout: Checkout, report: "NetworkReport | None") -> dict
 
 def write_consents(checkout: Checkout, report: "NetworkReport") -> dict[str, bytes]:
     """Return the files of a draft with the consent to the outages that hold it."""
-    from gitops_ctl.workflows.changes.annotations import ConfigAnnotation, annotate_configs  # noqa: PLC0415 - it loads the YAML editor
-
     blobs = {version.path: version.blob for version in report.consents}
     annotations = (
         ConfigAnnotation(version.path, version.name, ANNOTATION_ALLOW_OUTAGE, text)

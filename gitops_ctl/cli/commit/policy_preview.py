@@ -9,6 +9,8 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.policy.warnings import find_expiring_keys
+from gitops_ctl.trust.policy_effect_text import describe_policy_change
+from gitops_ctl.trust.policy_effects import PolicyChange
 from gitops_ctl.trust.review_branches import ReviewBranches
 from gitops_ctl.workflows.changes.draft import CommitDraft
 
@@ -29,9 +31,6 @@ def show_policy_effects(
         return
 
     # Few commits change the policy.
-    from gitops_ctl.trust.policy_effect_text import describe_policy_change  # noqa: PLC0415
-    from gitops_ctl.trust.policy_effects import PolicyChange  # noqa: PLC0415
-
     pinned = get_str(sources[0], "spec", "trust", "root", "commit") if len(sources) == 1 else ""
     root = pinned if pinned and checkout.store.contains(pinned) else None
     request = checkout.build_range_request(f"{draft.parent}..{draft.parent}", root=root, policy_path=policy_path)

@@ -12,6 +12,7 @@ from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git_push
+from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ReviewBranches, find_remote, get_branch
@@ -52,8 +53,6 @@ def request_fetch(target: ClusterTarget, sources: Sequence[JsonObject], branch: 
     keys = [NamespacedName.from_object(source) for source in sources if get_followed_branch(source) == branch]
     if not keys or find_cluster(target).is_foreign:
         return
-
-    from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons  # noqa: PLC0415 - only after a push
 
     async def request() -> None:
         async with connect(target) as client:

@@ -10,6 +10,7 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
+from gitops_ctl.cli.nac.observed import fetch_observations, preview_enforcing
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import OutputFormat, echo
 from gitops_ctl.core.conditions import format_list
@@ -66,15 +67,11 @@ def command(  # noqa: PLR0913 - one parameter per option
     if observed and (old or new):
         raise click.UsageError("--observed cannot be combined with --from and --to")
     if observed:
-        from gitops_ctl.cli.nac.observed import fetch_observations  # noqa: PLC0415
-
         objects = run_async(fetch_observations(target, directory))
         diffs = [diff for diff in _select(objects, device, target.namespace, where="the cluster") if not diff.is_empty]
     else:
         diffs = _compare_revisions(directory, old, new, device=device, namespace=target.namespace)
     if any(diff.enforced for diff in diffs):
-        from gitops_ctl.cli.nac.observed import preview_enforcing  # noqa: PLC0415
-
         diffs = preview_enforcing(diffs, target)
     stale = find_stale(directory, new)
     if output in ("json", "yaml", "name"):

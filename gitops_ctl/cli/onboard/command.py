@@ -14,6 +14,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.cli.commands.bootstrap import parse_image
 from gitops_ctl.cli.onboard.access import login_options, require_usable_access
+from gitops_ctl.cli.onboard.controller_onboarding import ControllerRequest, onboard_controller
 from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
 from gitops_ctl.cli.onboard.report import is_compared, write_report
 from gitops_ctl.cli.onboard.setup import SetupRequest
@@ -164,8 +165,6 @@ def onboard(*, directory: Path, output: OutputFormat, options: _OnboardOptions) 
 
 
 def _onboard_controller(directory: Path, options: _OnboardOptions, output: OutputFormat) -> int:
-    from gitops_ctl.cli.onboard.controller_onboarding import ControllerRequest, onboard_controller  # noqa: PLC0415 - loads the adapters
-
     _refuse_options(_SWITCH_OPTIONS, "a network controller")
     require_usable_access(options.access)
     name, endpoint = _parse_controller(options.devices)

@@ -6,6 +6,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.cli.run.options import kubeconfig_option, process_options
+from gitops_ctl.network_controllers.model import ControllerIdentity, WorkerBinding
 
 
 @click.command()
@@ -42,7 +43,6 @@ def controller(  # noqa: PLR0913 - one parameter per option
     """
     # The engine is not needed for a help text or for the other workers.
     from gitops_ctl.app.controller_worker import ControllerWorkerSettings, run_controller_worker  # noqa: PLC0415
-    from gitops_ctl.network_controllers.model import ControllerIdentity, WorkerBinding  # noqa: PLC0415
 
     identity = ControllerIdentity(controller_namespace, controller_name, controller_uid, controller_type)
     settings = ControllerWorkerSettings(

@@ -25,6 +25,7 @@ from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 from gitops_ctl.kube.worker_pod import WorkerPodSettings
 from gitops_ctl.network_controllers.options import NetworkOptions
+from gitops_ctl.server.programs.renderers import locate_renderer
 
 R = TypeVar("R")
 _GC_THRESHOLDS = (50_000, 20, 20)
@@ -150,7 +151,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
         notifications=notifications_file,
         lease=build_lease_timing(lease_duration),
         scheduling=options,
-        render=RenderOptions(_locate_renderer, render_source_allow),
+        render=RenderOptions(locate_renderer, render_source_allow),
         kubeconfig=kubeconfig,
         context=context,
         namespace=namespace,
@@ -164,12 +165,6 @@ def manager(  # noqa: PLR0913 - one parameter per option
     gc.freeze()
     gc.set_threshold(*_GC_THRESHOLDS)
     return asyncio.run(run_manager(settings))
-
-
-def _locate_renderer(name: str) -> Path:
-    from gitops_ctl.server.programs.renderers import locate_renderer  # noqa: PLC0415 - keeps the idle manager small
-
-    return locate_renderer(name)
 
 
 def build_lease_timing(duration_s: float) -> LeaseTiming:

@@ -12,6 +12,7 @@ import structlog
 
 from gitops_ctl.clusters.scheduling.caches import SchedulingCaches, cluster_key
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
+from gitops_ctl.clusters.scheduling.deployments.controller import build_deployment_controllers
 from gitops_ctl.clusters.scheduling.event_handlers import EventHandlers, WorkQueues
 from gitops_ctl.clusters.scheduling.flavors.index import FlavorIndex
 from gitops_ctl.clusters.scheduling.flavors.reconciler import FlavorReconciler
@@ -122,9 +123,6 @@ class SchedulingController(ManagedController):
                 client, self.caches.nodes, require_leader=require_leader, intervals=intervals, timing=timing
             )
         if namespaces := self.options.model_namespaces:
-            # Imported lazily, so that a manager without ModelDeployments does not pay for them.
-            from gitops_ctl.clusters.scheduling.deployments.controller import build_deployment_controllers  # noqa: PLC0415
-
             yield from build_deployment_controllers(deps, namespaces, intervals=intervals, timing=timing)
 
     def _enqueue_node(self, name: str) -> None:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, cast
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP
 from gitops_ctl.clusters.scheduling.deployments.preview import plan_deployments
+from gitops_ctl.clusters.scheduling.explain.commit_plan import plan_sources
 from gitops_ctl.clusters.scheduling.queues.migration import (
     CONDITION,
     MOVING_IDLE,
@@ -16,6 +17,8 @@ from gitops_ctl.clusters.scheduling.queues.migration import (
     read_due_digest,
 )
 from gitops_ctl.clusters.scheduling.queues.model import NONE, PHASE, TAS_QUEUE, ManagedQueue, is_managed
+from gitops_ctl.clusters.scheduling.sources.model import has_applied
+from gitops_ctl.clusters.scheduling.sources.snapshot import decode
 from gitops_ctl.core.conditions import get_condition, get_ready_condition, is_true
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.ids import ObjectId
@@ -50,8 +53,6 @@ class TopologyDescription(KindDescription):
     def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
         kind = self.resource.gvk.group_kind
         if change.list_names(kind) or any(name.group_kind == kind for name in change.read_after(self.resource)):
-            from gitops_ctl.clusters.scheduling.explain.commit_plan import plan_sources  # noqa: PLC0415 - it loads the rules
-
             forecast = _get_forecast(change)
             yield from plan_sources(change, forecast)
             if forecast is not None and not change.list_names(resources.CLUSTER_QUEUE.gvk.group_kind):
@@ -88,9 +89,6 @@ class TopologyDescription(KindDescription):
     def assess_input(self, obj: JsonObject, changed: ChangedInput, live: LiveObjects) -> Progress:
         if not changed.new:
             return super().assess_input(obj, changed, live)
-        from gitops_ctl.clusters.scheduling.sources.model import has_applied  # noqa: PLC0415 - it loads the rules
-        from gitops_ctl.clusters.scheduling.sources.snapshot import decode  # noqa: PLC0415 - it loads the parser
-
         key = get_str(obj, "spec", "configMap", "key")
         old, new = (decode(get_str(document, "data", key)).snapshot for document in (changed.old, changed.new))
         if new is None or not has_applied(obj, new):

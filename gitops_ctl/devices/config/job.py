@@ -32,6 +32,8 @@ from gitops_ctl.devices.config.explain.summary import summarize_config_state
 from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device, list_foreign_steps
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.model.apps import describe_hosting_risks
+from gitops_ctl.devices.model.handoff import describe_handoff_risks
 from gitops_ctl.devices.model.names import REGION, ZONE
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
@@ -116,9 +118,6 @@ class DeviceDescription(KindDescription):
     """
 
     def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
-        from gitops_ctl.devices.model.apps import describe_hosting_risks  # noqa: PLC0415 - `status` does not need it
-        from gitops_ctl.devices.model.handoff import describe_handoff_risks  # noqa: PLC0415 - the same
-
         risks: list[str] = []
         for name, old, new in change.list_changed(self.resource):
             risks += describe_hosting_risks(name.name, old, new)

@@ -17,6 +17,7 @@ from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import DeviceSyncState, TransactionMode
 from gitops_ctl.devices.yang.encoding.compare import compute_digest, list_differences, list_lines
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
+from gitops_ctl.devices.yang.encoding.filtered_reads import matches_filtered_read
 from gitops_ctl.devices.yang.encoding.masking import format_masked
 from gitops_ctl.devices.yang.encoding.tree import build_xml, parse_tree
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
@@ -171,9 +172,6 @@ class NetconfDriver(ABC):
     def matches_filtered_read(
         self, whole: etree._Element | None, filtered: etree._Element | None, subtree: etree._Element
     ) -> bool:
-        # Only a worker needs it, and the everyday commands load this module.
-        from gitops_ctl.devices.yang.encoding.filtered_reads import matches_filtered_read  # noqa: PLC0415
-
         return matches_filtered_read(whole, filtered, subtree)
 
     compute_digest = staticmethod(compute_digest)

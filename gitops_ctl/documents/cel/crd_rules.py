@@ -13,6 +13,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.sandbox.function import Sandbox
+from gitops_ctl.documents.cel.errors import EvaluationError
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.schemas.openapi import LIST_TYPE, RULES, iter_subschemas
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -139,7 +140,6 @@ def _make_evaluator(_nothing: object) -> Callable[[_Request], list[bool | None]]
 
     It is built in the sandbox process, so that only that one loads the CEL engine.
     """
-    from gitops_ctl.documents.cel.errors import EvaluationError  # noqa: PLC0415
     from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415
 
     @cache

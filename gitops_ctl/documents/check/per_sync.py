@@ -1,12 +1,12 @@
 """Validate the documents of a whole repository, each in the context of the Sync that reads it."""
 
 from collections.abc import Collection, Sequence
-from typing import TYPE_CHECKING
 
 from gitops_ctl.api.names import OWN_GROUPS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.libraries import CEL_LIBRARY
+from gitops_ctl.documents.cel.crd_rules import RuleEvaluator
 from gitops_ctl.documents.check.checker import DocumentChecker, PolicyEvaluator
 from gitops_ctl.documents.check.sync_paths import SyncPathIndex
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -14,9 +14,6 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from gitops_ctl.documents.schemas.kind_schema import SchemaRefusedError
 from gitops_ctl.documents.shape import ObjectDiagnostic
-
-if TYPE_CHECKING:
-    from gitops_ctl.documents.cel.crd_rules import RuleEvaluator
 
 
 class PerSyncChecker:
@@ -85,8 +82,6 @@ class PerSyncChecker:
         if not CEL_LIBRARY.is_installed:
             self.server_only.add(f"the CEL rules of {document.gvk.kind} ({CEL_LIBRARY.package} is not installed)")
             return []
-        from gitops_ctl.documents.cel.crd_rules import RuleEvaluator  # noqa: PLC0415 - few repositories need it
-
         self._evaluator = self._evaluator or RuleEvaluator()
         try:
             diagnostics, is_complete = self._evaluator.evaluate(schema.fill_defaults(document.tree), schema.defaults)

@@ -4,6 +4,7 @@ import posixpath
 from collections.abc import Iterator
 
 from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.nac.controllers.products import list_file_products
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import Origin, build_problem
 from gitops_ctl.documents.nac.terraform import DATA_SUFFIXES, ProjectInputs
@@ -16,8 +17,6 @@ def report_file_names(files: ProjectFiles, inputs: ProjectInputs, product: str) 
     case.
     """
     for path in inputs.skipped_files:
-        from gitops_ctl.documents.nac.controllers.products import list_file_products  # noqa: PLC0415 - few files are skipped
-
         if product in list_file_products(files, path):
             is_hidden = posixpath.basename(path).startswith(".")
             hint = "remove the dot at the start of its name" if is_hidden else "end its name with .yaml"

@@ -16,6 +16,7 @@ from gitops_ctl.documents.schemas.catalog import is_crd
 from gitops_ctl.sync.render.checkout import CheckoutRenderer
 from gitops_ctl.sync.render.checks import SyncOutput, check_outputs, list_rendered_files
 from gitops_ctl.sync.render.declared import DeclaredSync, list_declared_syncs
+from gitops_ctl.workflows.checkout.render_holds import predict_holds
 from gitops_ctl.workflows.checkout.scope import CheckScope
 
 
@@ -67,8 +68,6 @@ def _predict_holds(
 ) -> Sequence[tuple[SyncOutput, Diagnostic]]:
     if not (root / POLICY_PATH).is_file():
         return ()
-    from gitops_ctl.workflows.checkout.render_holds import predict_holds  # noqa: PLC0415 - it loads the cryptography
-
     return predict_holds(root, outputs, renderer=renderer, against=against)
 
 

@@ -14,6 +14,7 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.documents.cel.match_resources import AdmissionSubject
+from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -123,7 +124,6 @@ def consent_policy() -> "PolicyEngine":
     """
     # Importing CEL takes longer than most checks, so do it only when a TalosCluster has changed.
     from gitops_ctl.documents.cel.admission_policy import compile_policies  # noqa: PLC0415
-    from gitops_ctl.documents.loader import load  # noqa: PLC0415
 
     data = (find_manifest("policies") / _POLICY_FILE).read_bytes()
     return compile_policies(document.tree for document in load(data, file=_POLICY_FILE).documents)

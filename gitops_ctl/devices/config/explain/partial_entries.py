@@ -11,6 +11,7 @@ from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstac
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.yang.partial.entries import find_partial_entries, has_left
+from gitops_ctl.devices.yang.partial.losses import describe_losses, find_losses
 from gitops_ctl.devices.yang.partial.modes import CommandModes
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.model import Change, WordLoss
@@ -50,8 +51,6 @@ def judge_partial_entries(write: PlannedWrite) -> tuple[PlannedWrite, list[Write
     forecast = forecast_partial_entries(write.old, write.new, write.diff.changes, live.status.ownership or "")
     if not forecast.losses:
         return _add_notes(write, forecast.notes), []
-    from gitops_ctl.devices.yang.partial.losses import describe_losses  # noqa: PLC0415 - few devices have partial entries
-
     return write, [WriteObstacle(reason, f"nothing will be written ({reason}): {describe_losses(forecast.losses)}")]
 
 
@@ -83,8 +82,6 @@ def forecast_partial_entries(
     entries = _drop_completed(entries, before, after, new.profile.dialect.modes)
     device = _build_device(before)
     owned = compute_plan(before, device, Ownership()).ownership
-    from gitops_ctl.devices.yang.partial.losses import find_losses  # noqa: PLC0415 - as above
-
     if losses := find_losses(compute_plan(after, device, owned), entries):
         return PartialEntryForecast(losses)
     removed = (entry for entry in entries if entry.kind == "command" and not entry.is_former and has_left(entry, after))

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.explain.commit_specs import EarlierSpec
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_specs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.removal_judge import RemovalJudge
 from gitops_ctl.devices.yang.data.diff import add_note
 from gitops_ctl.documents.nac.model import ResolvedDevice
 
@@ -50,8 +51,6 @@ def judge_removals(
         return diff
 
     # Most commits remove nothing, and start faster without this.
-    from gitops_ctl.devices.config.explain.removal_judge import RemovalJudge  # noqa: PLC0415
-
     try:
         return RemovalJudge(new, history, LiveConfig(live), keys, is_replaced=is_replaced).judge(diff)
     except Refused as error:

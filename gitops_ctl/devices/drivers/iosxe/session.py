@@ -12,6 +12,8 @@ from gitops_ctl.devices.access.operational.health import HealthEntry, PingTarget
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.iosxe.config.facts import find_platform
 from gitops_ctl.devices.drivers.iosxe.config.roots import NativeEditor
+from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
+from gitops_ctl.devices.drivers.iosxe.operational.ping import ping_targets
 from gitops_ctl.devices.drivers.model import DeviceSyncState
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession
 
@@ -41,13 +43,9 @@ class IosXeSession(NativeEditor, NetconfConfigSession):
         return "" if running is None else running.findtext("{*}version", "")
 
     async def read_health(self, routes: Sequence[RouteQuery]) -> DeviceReading[list[HealthEntry]]:
-        from gitops_ctl.devices.drivers.iosxe.operational.health import read_health  # noqa: PLC0415 - `plan` reads no device
-
         return await read_health(self.session, routes, with_intent=True)
 
     async def ping(self, targets: Sequence[PingTarget], clock: Clock) -> DeviceReading[list[HealthEntry]]:
-        from gitops_ctl.devices.drivers.iosxe.operational.ping import ping_targets  # noqa: PLC0415 - as above
-
         return await ping_targets(self.session, targets, clock)
 
     @property

@@ -59,6 +59,7 @@ from gitops_ctl.git.source.checks.previews import (
     limit_lines,
     limit_plans,
 )
+from gitops_ctl.git.source.checks.renders import compare_renders
 from gitops_ctl.git.source.checks.required_approvals import (
     IncomingCommits,
     list_requirements,
@@ -66,6 +67,7 @@ from gitops_ctl.git.source.checks.required_approvals import (
 )
 from gitops_ctl.git.source.checks.trial_merge import TrialMerge, write_commit
 from gitops_ctl.jobs.change import ObjectPlan
+from gitops_ctl.sync.render.trees import GitTree
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.changes.classify import BlobDocuments, classify_changes
 from gitops_ctl.trust.changes.kind_verbs import DEVICE
@@ -191,9 +193,6 @@ class _PullCheck:
         documents = (item for side, _ in (base, head) for item in (*side.documents, *side.duplicates, *side.unrendered))
         if not any(sync.renders for sync in find_sync_paths(documents)):
             return base[0], head[0], [], ()
-        from gitops_ctl.git.source.checks.renders import compare_renders  # noqa: PLC0415
-        from gitops_ctl.sync.render.trees import GitTree  # noqa: PLC0415 - the manager imports this module too
-
         sides = [(side, GitTree(self._store, tree)) for side, tree in (base, head)]
         result = compare_renders(self._check_request, sides[0], sides[1])
         # That a changed Sync was not rendered or checked is worth saying even if its base was not either.

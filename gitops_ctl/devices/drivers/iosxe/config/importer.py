@@ -18,6 +18,7 @@ from gitops_ctl.devices.drivers.iosxe.config.older_nodes import (
     read_shown_defaults,
 )
 from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots
+from gitops_ctl.devices.drivers.iosxe.config.text.comparison import list_text_only
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
 from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage, get_name, list_leaves, list_left_out
@@ -58,8 +59,6 @@ class NativeImporter(NetconfImporter):
         return measure_coverage(running, unmapped, profile)
 
     def list_text_only(self, text: str, running: etree._Element, profile: DeviceProfile) -> list[LinePath]:
-        from gitops_ctl.devices.drivers.iosxe.config.text.comparison import list_text_only  # noqa: PLC0415 - loads the reader
-
         return list(dict.fromkeys(line.path for line in list_text_only(text, running, profile)))
 
     def check_import(self, configuration: JsonObject) -> Iterable[ObjectDiagnostic]:
