@@ -14,7 +14,6 @@ from typing import Final
 from gitops_ctl.api.summary import summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.metrics import HoldsSource
-from gitops_ctl.app.trouble_watch import TroubleWatch
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -80,6 +79,8 @@ class ResourceMonitor:
         self, notifier: Notifier, store: RecordStore, is_elected: asyncio.Event, client: KubeClient
     ) -> None:
         """Once this replica is elected, pass changes and lasting trouble to the notifier until cancelled."""
+        from gitops_ctl.app.trouble_watch import TroubleWatch  # noqa: PLC0415 - it loads the parser of Talos credentials
+
         verdicts = self._controllers.verdicts
         await is_elected.wait()
         await notifier.resume(store)
