@@ -49,7 +49,9 @@ def split_stated_type(text: str) -> TypedSecret | None:
     """Split a text such as `7 0822455D0A16` or `password encrypted 0822455D0A16`. None if it states no type."""
     if text.startswith(f"{CLEAR_TEXT} ") and text[2:]:
         return TypedSecret(CLEAR_TEXT, text[2:])
-    for pattern in _STATED if " " in text or "\t" in text else ():
+    if " " not in text and "\t" not in text:  # a type is a word of its own
+        return None
+    for pattern in _STATED:
         if parts := pattern.fullmatch(text):
             return TypedSecret(_TYPE_WORDS.get(parts["type"].lower(), parts["type"]), parts["value"])
     return None

@@ -47,9 +47,11 @@ class NetworkChange:
                 by_domain[database.vtp_domain].setdefault(
                     deleted, Block(deleted, Cause(Fault.VLAN_DELETED_BY_VTP, name))
                 )
+        if not by_domain:  # no VTP server deletes a VLAN
+            return {}
 
         spread = {}
-        for name, switch in {**self.before.switches, **changed}.items() if by_domain else ():
+        for name, switch in {**self.before.switches, **changed}.items():
             database = switch.vlans
             if database.vtp_mode in ("server", "client") and database.vtp_domain in by_domain:
                 # The controller puts back what the data of a switch still lists.
@@ -107,8 +109,11 @@ class NetworkChange:
     def taken_addresses(self) -> Mapping[tuple[str, str], Cause]:
         """By device and address, each that another switch in the same VLAN newly takes too. Both then lose traffic."""
         new = [item for name in self.edited for item in self._list_new_addresses(name)]
+        if not new:
+            return {}
+
         owners: dict[tuple[int, str], list[str]] = defaultdict(list)
-        for name, switch in self.after.switches.items() if new else ():
+        for name, switch in self.after.switches.items():
             for interface in (item for item in switch.interfaces if item.is_svi and not item.is_shut):
                 for ip in (*(address.ip for address in interface.ipv4), *interface.virtual):
                     owners[interface.vlan, ip].append(name)

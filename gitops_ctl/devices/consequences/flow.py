@@ -60,8 +60,14 @@ class Flow:
         for old, new, direction in self._change.list_changed_hops():
             sender, receiver = old.directions[direction]
             lost = old.select_passing(sender, receiver, self._traffic) & self.select_lost(receiver.node)
+            if not lost:
+                continue
+
             # A link to a switch further down brought nothing, unless that switch has another path.
-            downstream = self.before.select_nearer(receiver.node, sender.node) if lost else 0
+            downstream = self.before.select_nearer(receiver.node, sender.node)
             lost &= ~downstream | self.after.get(sender.node)
-            for vlans, cause in self._change.list_new_blocks(old, new, direction, self._traffic) if lost else ():
+            if not lost:
+                continue
+
+            for vlans, cause in self._change.list_new_blocks(old, new, direction, self._traffic):
                 yield receiver.node, Block(vlans & lost, cause)

@@ -93,8 +93,7 @@ class _ManagementJudge:
         found = Consequence(Level.OUTAGE, Effect.MANAGEMENT_LOST, device, vlans)
 
         renewed = new.find_interface(interface.name)
-        own = (address.ip for address in (renewed.ipv4 if renewed else ()))
-        if taken := next(filter(None, (self._change.taken_addresses.get((device, ip)) for ip in own)), None):
+        if renewed and (taken := self._explain_taken_address(device, renewed)):
             return found._replace(causes=(taken,))
 
         address = self._change.before.get_sample(device).address
@@ -107,6 +106,13 @@ class _ManagementJudge:
 
         if renewed and _has_way_back(old, interface) and not _has_way_back(new, renewed):
             return found._replace(causes=(_explain_way_back(device, new, renewed),))
+        return None
+
+    def _explain_taken_address(self, device: str, interface: Interface) -> Cause | None:
+        """Return the edit after which another switch has an address of this interface too, if there is one."""
+        for address in interface.ipv4:
+            if cause := self._change.taken_addresses.get((device, address.ip)):
+                return cause
         return None
 
     def _check_default_gateway(self, device: str, interface: Interface) -> Consequence | None:

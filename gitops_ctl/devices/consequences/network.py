@@ -131,7 +131,9 @@ class Network:
     def _build_graph(self, traffic: Traffic, is_certain: bool) -> Graph:
         graph: dict[str, list[Hop]] = defaultdict(list)
         for link in self.links:
-            for sender, receiver in link.directions if link.vlans else ():
+            if not link.vlans:
+                continue
+            for sender, receiver in link.directions:
                 if not is_certain or is_hop_certain(link, sender, receiver):
                     graph[sender.node].append(Hop(receiver.node, link.select_passing(sender, receiver, traffic)))
         return graph

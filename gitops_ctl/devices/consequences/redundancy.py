@@ -31,10 +31,12 @@ def list_lost_paths(paths: VlanPaths) -> Iterator[Consequence]:
         needed = needed or _find_needed_vlans(paths)
         lost &= needed[receiver.node] & ~reach.select_nearer(receiver.node, sender.node)
         lost &= paths.flow.after.get(receiver.node) & ~paths.select_harmed(receiver.node)
+        if not lost:
+            continue
 
         # MST blocks a link for a whole instance, so the other link takes over only if this one goes down.
         effect = Effect.MST_PATH_LOST if receiver.switch.runs_mst and new.vlans else Effect.REDUNDANT_PATH_LOST
-        for vlans, cause in change.list_new_blocks(old, new, direction, traffic) if lost else ():
+        for vlans, cause in change.list_new_blocks(old, new, direction, traffic):
             blocks[receiver.device, effect].append(Block(vlans & lost, cause))
 
     for (device, effect), found in blocks.items():
@@ -51,7 +53,9 @@ def _find_needed_vlans(paths: VlanPaths) -> Mapping[str, VlanSet]:
 
     arrivals = [(item.distance, node, item.vlans) for node, items in reach.arrivals.items() for item in items]
     for distance, node, vlans in sorted(arrivals, reverse=True):
-        for peer, passing in reach.graph.get(node, ()) if needed[node] & vlans else ():
+        if not needed[node] & vlans:
+            continue
+        for peer, passing in reach.graph.get(node, ()):
             nearer = unite(item.vlans for item in reach.arrivals.get(peer, ()) if item.distance < distance)
             needed[peer] |= needed[node] & vlans & passing & nearer
     return needed
@@ -132,8 +136,13 @@ def _describe_narrowing(old: Interface, new: Interface) -> tuple[str, str] | Non
 def list_lost_routed_links(change: NetworkChange) -> Iterator[Consequence]:
     """Yield the ends of each routed link that stops working. That is a risk while they keep another link."""
     for old, new in change.changed_links:
-        causes = _explain_routed_link(old, new) if not old.faults else ()
-        for end, far in old.directions if causes else ():
+        if old.faults:  # it did not work before either
+            continue
+        causes = _explain_routed_link(old, new)
+        if not causes:
+            continue
+
+        for end, far in old.directions:
             if end.switch is None:
                 continue
             if _is_isolated(change, end.device) and not _is_isolated(change, far.device):

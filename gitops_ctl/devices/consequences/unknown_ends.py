@@ -151,7 +151,9 @@ def list_retagged_exits(paths: VlanPaths) -> Iterator[Consequence]:
             found = found._replace(doubt=f"{far.device} is not managed")
 
             vlans = build_vlan_set(untagged) & paths.anchors.exits.get(far.node, 0)
-            for device in change.before.switches if vlans else ():
+            if not vlans:
+                continue
+            for device in change.before.switches:
                 kept = vlans & paths.flow.after.get(device) & ~paths.select_harmed(device)
                 for vlan, ports in group_hosts(change, device, kept, paths.select_served(device)).items():
                     if paths.flow.before.find_source(device, vlan) == far.node:

@@ -85,7 +85,7 @@ class ProjectEditor:
         Raises Refused if the project has an error, and NotFound if it does not manage the device.
         """
         project = self._resolve({name}, overrides)
-        for error in (problem for problem in project.problems if problem.is_error):
+        if error := next((problem for problem in project.problems if problem.is_error), None):
             raise Refused(error.message, code=error.code, subject=error.file, hint=error.hint)
         if not project.devices:
             raise NotFound(f"the data does not manage {name}", hint="remove `managed: false` from its entry")
@@ -239,7 +239,9 @@ class ProjectEditor:
         for file in self.project.input_files:
             if file.endswith((".yaml", ".yml")) and spelling.search(self._read(file)):
                 document = self._read_document(file)
-                for product in KIND_BY_PRODUCT if isinstance(document, dict) else ():
+                if not isinstance(document, dict):
+                    continue
+                for product in KIND_BY_PRODUCT:
                     items = enumerate(get_list(document, product, section))
                     yield from (_Entry(file, (product, section, n), x) for n, x in items if isinstance(x, dict))
 

@@ -12,6 +12,7 @@ from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
 from gitops_ctl.devices.config.history.model import clean_text
@@ -101,14 +102,19 @@ async def _read_device(
         canonical_identity(serial)
     text = await texts.read(device.endpoint) if texts and load_importer(driver).reads_text else DeviceText()
     imported, coverage, communities = await _convert(converter, device, DeviceRead(driver, running, profile), text)
-    # An error in the resolved data would stop the other devices too.
-    for problem in load_importer(driver).check_import(imported.configuration) if device.is_imported else ():
-        if problem.severity == "error":
-            hint = "correct it on the device, or write the data with `gitops-ctl nac import` and remove it there"
-            raise Refused(problem.message, code=problem.code, subject=device.name, hint=hint)
+    if device.is_imported:
+        _require_valid_import(device, driver, imported.configuration)
     kept = running if device.keeps_running else None
     mode = select_mode(session.capabilities)
     return DeviceFacts(driver, serial, profile, mode, imported, coverage, model, kept, communities)
+
+
+def _require_valid_import(device: OnboardedDevice, driver: str, configuration: JsonObject) -> None:
+    """Raise Refused if the imported data has an error. In the resolved data, it would stop the other devices too."""
+    for problem in load_importer(driver).check_import(configuration):
+        if problem.severity == "error":
+            hint = "correct it on the device, or write the data with `gitops-ctl nac import` and remove it there"
+            raise Refused(problem.message, code=problem.code, subject=device.name, hint=hint)
 
 
 async def _convert(converter: ConverterPool, device: OnboardedDevice, read: DeviceRead, text: DeviceText) -> Converted:

@@ -182,9 +182,11 @@ class Anonymizer:
         attributes = {}
         if parent is None or namespace != parent.tag.lstrip("{").rpartition("}")[0]:
             attributes["xmlns"] = self._replace_uri(namespace)
-        for prefix, uri in element.nsmap.items() if ":" in (element.text or "") else ():
-            if prefix and f"{prefix}:" in (element.text or ""):
-                attributes[f"xmlns:{self._replace_keyword(prefix)}"] = self._replace_uri(uri)
+        text = element.text or ""
+        if ":" in text:  # a value such as `ianaift:ethernetCsmacd` needs the declaration of its prefix
+            for prefix, uri in element.nsmap.items():
+                if prefix and f"{prefix}:" in text:
+                    attributes[f"xmlns:{self._replace_keyword(prefix)}"] = self._replace_uri(uri)
         for number, (tag, value) in enumerate(element.items()):
             uri, _, name = str(tag).lstrip("{").rpartition("}")
             prefix = "xml:" if uri == _XML else f"a{number}:" if uri else ""

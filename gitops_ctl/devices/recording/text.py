@@ -139,18 +139,24 @@ class TextAnonymizer:
             with suppress(ValueError):
                 self.pseudonyms.reserve_address(ip_address(found[0]))
         if kind in (TextKind.NAME, TextKind.SECRET) and len(value) >= _MIN_LEARNED_LENGTH:
-            words = tuple(word.lower() for word in _WORD.findall(value) if word)
-            if words and not self._learned.get(words):
-                self._learned[words] = value if kind is TextKind.SECRET else ""
-                self._lengths.setdefault(words[0], set()).add(len(words))
-        for line in value.splitlines() if kind is TextKind.NAME and "\n" in value else ():
-            self.replace(line, kind)
+            self._learn_words(value, kind)
+
+        # The parts of a text can also appear alone.
+        if kind is TextKind.NAME and "\n" in value:
+            for line in value.splitlines():
+                self.replace(line, kind)
         if kind is TextKind.COMMAND:
             for start, end in _find_groups(_NAME_IN_COMMAND, value):
                 self.replace(value[start:end], TextKind.NAME)
         if kind in (TextKind.NAME, TextKind.COMMAND):
             for start, end in _find_groups(_SECRET_IN_NAME, value):
                 self.replace(value[start:end], TextKind.SECRET)
+
+    def _learn_words(self, value: str, kind: TextKind) -> None:
+        words = tuple(word.lower() for word in _WORD.findall(value) if word)
+        if words and not self._learned.get(words):
+            self._learned[words] = value if kind is TextKind.SECRET else ""
+            self._lengths.setdefault(words[0], set()).add(len(words))
 
     def _list_replacements(self, value: str, kind: TextKind, is_valid: Callable[[str], bool]) -> Iterator[str]:
         if kind is TextKind.SECRET:

@@ -174,11 +174,10 @@ class RolloutController(ManagedController):
     async def _has_upgrades(self) -> bool:
         """Return True if any upgrade exists, or if that cannot be determined."""
         try:
-            async for page in self._client.list_pages(UPGRADE.path()):
-                return bool(page.items)
+            first_page = await anext(self._client.list_pages(UPGRADE.path()), None)
         except GitopsError:
             return True
-        return False
+        return first_page is not None and bool(first_page.items)
 
     # ---- dependencies ----
 

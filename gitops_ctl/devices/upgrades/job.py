@@ -119,8 +119,11 @@ def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonOb
     """Return the row of a rollout, with `pullRequest` if an open one would approve its plan or continue it."""
     namespace, name = get_key(row)
     purpose = _PURPOSES.get(decide_standing(row))
+    if not purpose:
+        return row
+
     wanted = (namespace, f"{purpose}/{namespace}/{name}", "Open")
-    for proposal in proposals if purpose else ():
+    for proposal in proposals:
         is_own = (
             get_key(proposal)[0],
             get_str(proposal, "spec", "reason"),

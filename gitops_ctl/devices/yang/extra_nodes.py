@@ -15,8 +15,11 @@ def list_extra_nodes(running: etree._Element, root: YangNode) -> set[str]:
     """Return each node of a configuration that is `missing` in the schema `root`, as `parent/name`."""
     pairs = _collect_missing(root)
     tags = {tag for _, tag in pairs}
+    if not tags:  # `iter` would yield every element
+        return set()
+
     found = set()
-    for element in running.iter(*tags) if tags else ():
+    for element in running.iter(*tags):
         above = element.getparent()
         if above is None or (above.tag, element.tag) not in pairs:
             continue

@@ -206,15 +206,22 @@ def _merge_types(types: Sequence[tuple[YangType, ...]]) -> tuple[YangType, ...]:
     return tuple(merged.values())
 
 
-def _widen(first: YangType, second: YangType) -> YangType:
+def _unite_ranges(first: YangType, second: YangType) -> tuple[tuple[int | float, int | float], ...]:
+    if not first.ranges or not second.ranges:  # a type without ranges has no limit
+        return ()
     ranges: list[tuple[int | float, int | float]] = []
-    for low, high in sorted((*first.ranges, *second.ranges)) if first.ranges and second.ranges else ():
+    for low, high in sorted((*first.ranges, *second.ranges)):
         if ranges and low <= ranges[-1][1]:
             ranges[-1] = ranges[-1][0], max(high, ranges[-1][1])
         else:
             ranges.append((low, high))
+    return tuple(ranges)
+
+
+def _widen(first: YangType, second: YangType) -> YangType:
+    ranges = _unite_ranges(first, second)
     names = tuple(dict.fromkeys((*first.names, *second.names)))
     known = {
         name: number for member in (second, first) for name, number in zip(member.names, member.numbers, strict=False)
     }
-    return replace(first, ranges=tuple(ranges), names=names, numbers=tuple(map(known.get, names)) if known else ())
+    return replace(first, ranges=ranges, names=names, numbers=tuple(map(known.get, names)) if known else ())

@@ -117,5 +117,5 @@ def _describe_member(member: YangType) -> str:
     if member.format:
         has_length = any("/" in pattern for pattern in member.patterns)
         return _FORMAT_NAMES[member.format] + (" with a prefix length" if has_length else "")
-    matching = "".join(f" that matches {pattern[:80]}" for pattern in member.patterns[:1])
+    matching = f" that matches {member.patterns[0][:80]}" if member.patterns else ""
     return f"a string{f' of {ranges} characters' if ranges else ''}{matching}"

@@ -65,5 +65,7 @@ def listen_to_session_ends(listener: SessionEndListener) -> Iterator[None]:
 
 def report_session_end(session_id: int, capabilities: frozenset[str]) -> None:
     """Tell the listeners of the current task that a session has ended. One that never got a hello is left out."""
-    for listener in _END_LISTENERS.get() if capabilities else ():
+    if not capabilities:
+        return
+    for listener in _END_LISTENERS.get():
         listener(session_id, capabilities)

@@ -125,7 +125,9 @@ def parse_reply(text: str, *, subject: str = "", secrets: tuple[str, ...] = (), 
 
 def _redact_data(root: etree._Element, secrets: tuple[str, ...]) -> None:
     """Redact secrets in data, except short ones, which would match ordinary data too."""
-    for element in root.iter() if secrets else ():
+    if not secrets:
+        return
+    for element in root.iter():
         text = element.text or ""
         for value in secrets:
             if value in text and len(value) >= _MIN_SECRET_LENGTH:

@@ -150,7 +150,9 @@ def _render(spec: DeclaredSpec) -> ConfigNode | None:
 
 
 def _list_entries(node: ConfigNode | None, path: tuple[object, ...] = ()) -> set[tuple[object, ...]]:
-    entries = {path} if node is not None and node.keys else set()
-    for node_id, child in node.children.items() if node is not None else ():
+    if node is None:
+        return set()
+    entries = {path} if node.keys else set()
+    for node_id, child in node.children.items():
         entries |= _list_entries(child, (*path, node_id))
     return entries

@@ -57,7 +57,9 @@ def _declare_unset_flags(value: Any, defaults: JsonObject) -> None:
     Otherwise resolving would apply the default, and for example shut down each port that is up.
     """
     for item in value if isinstance(value, list) else [value]:
-        for key, default in defaults.items() if isinstance(item, dict) else ():
+        if not isinstance(item, dict):
+            continue
+        for key, default in defaults.items():
             if isinstance(default, bool):
                 item.setdefault(key, False)
             else:

@@ -46,7 +46,7 @@ _EXPLAINED_FIELDS: Final = (
 def summarize_config(obj: JsonObject, *, now: datetime | None = None) -> JsonObject:
     """Return the JSON summary of a device configuration for `status`. With `now`, an old check makes it Stale."""
     verdict = judge_device(obj, now=now)
-    if any(step.needs_file for step in verdict.steps[:1]):  # only `explain` looks the file up
+    if verdict.steps and verdict.steps[0].needs_file:  # only `explain` looks the file up
         namespace, name = NamespacedName.from_object(obj)
         step = build_cluster_step("To see the plan and its consent:", "explain", f"device/{name}", namespace=namespace)
         verdict = replace(verdict, steps=(step, *verdict.steps))

@@ -69,9 +69,8 @@ def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
     """
     notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
     if form == "yang":
-        lines = [
-            format_yang_change(change) for change in (*(diff.pending.changes if diff.pending else ()), *diff.changes)
-        ]
+        changes = (*diff.pending.changes, *diff.changes) if diff.pending else diff.changes
+        lines = [format_yang_change(change) for change in changes]
     elif form == "cli":
         lines = [*(format_commands(diff.pending.data) if diff.pending else ()), *format_commands(diff.data)]
     else:

@@ -267,9 +267,9 @@ class DataEditor:
         try:
             for key in keys:
                 self._write_key(key, files)
-            for entry in self._list_entries(files)[:1]:
-                for edit in plan_extra_nodes(entry, self._device, self._needed_nodes):
-                    self._splice(files, entry, edit)
+            if entries := self._list_entries(files):
+                for edit in plan_extra_nodes(entries[0], self._device, self._needed_nodes):
+                    self._splice(files, entries[0], edit)
         except SpliceRefused as error:
             return f"{error.subject} cannot be edited in place: {error.message}"
         accepted = [*self._accepted, *keys]
@@ -388,8 +388,12 @@ def _list_items(files: Files, dialect: Dialect, section: str) -> Iterator[DataIt
     """Yield the items of `devices` or of `device_groups` in all data files."""
     root = dialect.data_key
     for file, text in files.items():
-        for number, document in enumerate(_read_data(file, text) if section.encode() in text else ()):
-            for index, item in enumerate(get_list(document, root, section) if isinstance(document, dict) else ()):
+        if section.encode() not in text:  # saves parsing the file
+            continue
+        for number, document in enumerate(_read_data(file, text)):
+            if not isinstance(document, dict):
+                continue
+            for index, item in enumerate(get_list(document, root, section)):
                 if isinstance(item, dict):
                     yield DataItem(file, number, f"/{root}/{section}/{index}", item)
 

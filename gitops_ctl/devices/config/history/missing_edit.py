@@ -119,7 +119,8 @@ class _DeviceTrial:
             if edits := list(item.list_edits()):
                 edited[file] = _splice_additions(edited.get(file, self._files[file]), edits)
 
-        for entry in self._entries[:1] if settings else ():
+        if settings and self._entries:
+            entry = self._entries[0]
             if edits := plan_extra_nodes(entry, self._missing.device, self._missing.needed_nodes):
                 edited[entry.file] = _splice_additions(edited.get(entry.file, self._files[entry.file]), edits)
 

@@ -56,9 +56,10 @@ class MissingSettings:
         desired, problems = self._inspect(edited)
         if problems := problems - self._known_problems:
             return min(problems)
-        for path in _list_dropped(self._desired, desired, ""):
+        if path := next(_list_dropped(self._desired, desired, ""), None):
             return f"the data would no longer declare {path}"
-        for error in self.dialect.check_edit(self.device.configuration, edited.configuration):
+        errors = self.dialect.check_edit(self.device.configuration, edited.configuration)
+        if error := next(iter(errors), None):
             return error.message
 
         data = build_device_tree(edited, self.dialect.tables)

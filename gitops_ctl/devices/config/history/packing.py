@@ -93,7 +93,9 @@ def dissolve_pack(files: GitFiles, pack: Path, *, skip: Set[str] = frozenset()) 
 
 def require_intact_packs(files: GitFiles, commits: Sequence[EntryCommit]) -> None:
     """Raise UnreadableObject if the pack of a branch is damaged, even if all its objects can still be found."""
-    for pack in files.list_packs(_format_prefix(commits)) if commits else ():
+    if not commits:
+        return
+    for pack in files.list_packs(_format_prefix(commits)):
         if not is_intact(pack):
             raise UnreadableObject(pack.name)
 

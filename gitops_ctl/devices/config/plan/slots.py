@@ -160,9 +160,11 @@ class SlotTable:
     def _list_lost_beside(self, device: NamespacedName) -> list[NamespacedName]:
         """Return the lost devices that are cabled to this one, or use up the limit of one of its risk groups."""
         found = {other for other in self._lost if self._remembered_cabling.is_cabled(device, other)}
+        if not self._fleet.policy:
+            return sorted(found)
 
         devices = self._fleet.devices
-        for group in self._fleet.policy.risk_groups if self._fleet.policy else ():
+        for group in self._fleet.policy.risk_groups:
             members = {
                 key for key in (device, *self._lost) if key in devices and group.selector.matches(devices[key].labels)
             }

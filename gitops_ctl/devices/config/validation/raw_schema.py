@@ -109,8 +109,10 @@ def _add_interface_keys(interfaces: Schema, *, has_ranges: bool) -> Schema:
     group_keys: Schema = {}
     for item in items.values():
         item["properties"].update(interface_groups=_accept_expressions(_NAMES))
-        for schema in (item, item["properties"].get("subinterfaces", {}).get("items", {})) if has_ranges else ():
-            schema.get("properties", {}).update(interface_groups=_accept_expressions(_NAMES), interface_group_policy={})
+        if has_ranges:
+            subinterface = item["properties"].get("subinterfaces", {}).get("items", {})
+            for keys in (item["properties"], subinterface.get("properties", {})):
+                keys.update(interface_groups=_accept_expressions(_NAMES), interface_group_policy={})
         for key, child in item["properties"].items():
             if child not in group_keys.setdefault(key, []):
                 group_keys[key].append(child)

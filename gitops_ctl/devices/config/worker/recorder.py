@@ -247,10 +247,11 @@ class HistoryRecorder:
         """
         clock = self._worker.clock
         devices = [self._devices[name] for name in names if name in self._devices]
-        for followed in devices if refresh else ():
-            if followed.login_at_s <= clock.boot_s():
-                followed.problem = None
-                followed.poll_at_s = 0.0
+        if refresh:
+            for followed in devices:
+                if followed.login_at_s <= clock.boot_s():
+                    followed.problem = None
+                    followed.poll_at_s = 0.0
 
         behind = [followed for followed in devices if followed.is_behind]
         for followed in behind:

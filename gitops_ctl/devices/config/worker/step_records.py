@@ -147,6 +147,7 @@ class GroupReader:
         if (failure := find_failure(status, generation)) is None:
             return GroupMember(name, failure="it stopped")
         # CLI blocks are sent after the confirm of the edit, if there is one.
-        has_edit = any(write.counts.total > write.counts.cli for write in status.history[:1])
+        latest = status.history[0] if status.history else None
+        has_edit = latest is not None and latest.counts.total > latest.counts.cli
         is_confirmed = has_edit and failure.reason in (TransactionReason.CLI_REFUSED, TransactionReason.CLI_UNKNOWN)
         return GroupMember(name, is_done=is_confirmed, failure=f"{failure.reason}: {failure.message}")

@@ -64,13 +64,8 @@ class Differences:
             item.device for trip in trips for hop in trip.list_hops() for item in (hop.out, hop.entry) if item
         )
         targets = {trip.paths.target for trip in trips}
-        senders = {
-            hop.router.device
-            for outcome in outcomes
-            for trip in outcome.trips[:1]
-            for hop in trip.sender.hops
-            if hop.router
-        }
+        first_trips = [outcome.trips[0] for outcome in outcomes if outcome.trips]
+        senders = {hop.router.device for trip in first_trips for hop in trip.sender.hops if hop.router}
 
         def is_needed(prefix: Prefix, device: str) -> bool:
             if prefix == DEFAULT_ROUTE:  # a router does not learn its own default route

@@ -249,7 +249,9 @@ class _SubnetJudge:
 
     def _name_way_out(self) -> str:
         for outcome in self._old_ways_out.values():
-            for arrival in outcome.trips[0].arrivals if outcome.trips else ():
+            if not outcome.trips:
+                continue
+            for arrival in outcome.trips[0].arrivals:
                 if arrival.hop.end is PathEnd.OUTSIDE and arrival.hop.out:
                     return f"{arrival.hop.out.device} {shorten_interface(arrival.hop.out.interface.name)}"
                 if arrival.router:

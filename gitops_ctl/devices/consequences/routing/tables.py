@@ -316,7 +316,8 @@ class RouteTables:
         own = _PrefixRoutes(routes, self._learn(tuple(origins)))
         for instance in self._redistributors:
             others = [route for route in own.select(instance.router) if route.source != instance.process.name]
-            origins += (Origin(instance, None, route.doubt) for route in others[:1])
+            if others:
+                origins.append(Origin(instance, None, others[0].doubt))
 
         learned = self._learn(tuple(origins))
         return {router: (*routes.get(router, ()), *learned.get(router, ())) for router in (*routes, *learned)}

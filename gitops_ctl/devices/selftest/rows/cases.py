@@ -316,7 +316,7 @@ def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key
     texts += shape.choices
     texts += [
         *COMMON_VALUES,
-        *sorted(name for member in find_types(target.profile.dialect, key) for name in member.names[:1]),
+        *sorted(member.names[0] for member in find_types(target.profile.dialect, key) if member.names),
         *(text for test in tests if test.operator == "~" for text in list_matches(*test.operands)),
     ]
     if key != last.key or last.converter is None:

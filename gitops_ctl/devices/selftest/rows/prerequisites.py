@@ -34,7 +34,9 @@ def find_prerequisites(name: str, prerequisites: Prerequisites) -> dict[Key, Any
     row = name.partition(" ")[0].partition("=")[0].split(".")
     values: dict[Key, Any] = {}
     for pattern, needed in prerequisites.items():
-        for key, value in needed.items() if matches(name, pattern) else ():
+        if not matches(name, pattern):
+            continue
+        for key, value in needed.items():
             up = len(key) - len(key.lstrip("."))
             steps = (*(row[:-up] if up else ()), *key[up:].split("."))
             text = str(value).lower() if isinstance(value, bool) else str(value)

@@ -157,13 +157,12 @@ def _describe_budgets(plan: JsonObject) -> str:
 
 def _describe_fleet_budgets(forecast: PlanForecast) -> str:
     fleet = forecast.snapshot
-    domains = [
-        f"{domain.key}: " + ", ".join(_format_limit(limit, noun) for limit, noun in limits if limit is not None)
-        for domain in fleet.domains
-        for limits in [((domain.transfers, "transfers"), (domain.unavailable, "unavailable"))]
-    ]
-    own = "; ".join([f"{pluralize(fleet.transfers, 'transfer')} and {fleet.unavailable} unavailable", *domains])
-    return f"The fleet as a whole allows: {own}."
+    budgets = [f"{pluralize(fleet.transfers, 'transfer')} and {fleet.unavailable} unavailable"]
+    for domain in fleet.domains:
+        limits = ((domain.transfers, "transfers"), (domain.unavailable, "unavailable"))
+        text = ", ".join(_format_limit(limit, noun) for limit, noun in limits if limit is not None)
+        budgets.append(f"{domain.key}: {text}")
+    return f"The fleet as a whole allows: {'; '.join(budgets)}."
 
 
 _KINDS = (("maxConcurrentTransfers", "transfers"), ("maxUnavailable", "unavailable"))

@@ -243,13 +243,14 @@ def _explain_approval(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator
 
 def _describe_pending_approval(inputs: ExplainInputs, rollout: FrozenRollout) -> str:
     """Return a message that the plan, named by its hash, is not approved, and how far the preflight has come."""
-    preflights = [
-        (target, device.get_preflight(rollout.uid) if device is not None else None)
-        for target in rollout.targets
-        for device in [inputs.devices.get(target.device_uid)]
-    ]
-    done = [target for target, result in preflights if result is not None and result.plan_hash == rollout.plan_hash]
-    failed = [target.device_name for target, result in preflights if result is not None and result.result == "Failed"]
+    preflights = []
+    for target in rollout.targets:
+        device = inputs.devices.get(target.device_uid)
+        if device is not None and (result := device.get_preflight(rollout.uid)) is not None:
+            preflights.append((target, result))
+
+    done = [target for target, result in preflights if result.plan_hash == rollout.plan_hash]
+    failed = [target.device_name for target, result in preflights if result.result == "Failed"]
     bad = f", failed on {format_list(failed)}" if failed else ""
     numbers = f"the preflight is done on {len(done)} of {len(rollout.targets)} devices{bad}"
     return f"the plan {rollout.plan_hash} is not approved yet; {numbers}"

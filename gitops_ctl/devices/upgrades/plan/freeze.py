@@ -262,9 +262,12 @@ def _choose_sources(
 
     Both are empty if the sources themselves are invalid.
     """
+    if sources.problems:
+        return {}, ()
+
     chosen: dict[str, FrozenSource] = {}
     problems = []
-    for device in () if sources.problems else selection.devices:
+    for device in selection.devices:
         source = sources.choose(device.labels)
         if isinstance(source, PlanProblem):
             problems.append(replace(source, device=f"{namespace}/{device.name}"))

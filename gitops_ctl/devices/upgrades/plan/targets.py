@@ -7,7 +7,6 @@ device that is still initializing must not be reported as broken.
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
-from itertools import chain
 from typing import Final
 
 from gitops_ctl.core.errors import Refused
@@ -197,8 +196,11 @@ def check_target(target: ObservedTarget, context: PlanContext, *, observed: bool
 
     If `observed` is False, check only its labels and driver, not its status and Node.
     """
-    for problem in chain(check_declared(target, context), _check_observed(target, context) if observed else ()):
+    for problem in check_declared(target, context):
         yield replace(problem, device=target.name)
+    if observed:
+        for problem in _check_observed(target, context):
+            yield replace(problem, device=target.name)
 
 
 def check_declared(target: ObservedTarget, context: PlanContext) -> Iterator[PlanProblem]:

@@ -204,7 +204,9 @@ def _describe_budgets(rollout: FrozenRollout) -> Iterator[str]:
             f"Budget of this rollout in each {domain.key}: "
             f"{_format_limits(domain.transfers or None, domain.unavailable or None)}"
         )
-    for limit in () if policy.yields_to_plan else policy.domains:
+    if policy.yields_to_plan:
+        return
+    for limit in policy.domains:
         yield f"Budget of all rollouts in each {limit.key}: {_format_limits(limit.transfers, limit.unavailable)}"
 
 

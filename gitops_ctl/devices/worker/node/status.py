@@ -63,18 +63,14 @@ def build_node_status(
     capacity is zero Pods.
     """
     old = {get_str(item, "type"): item for item in get_objects(node, "status", "conditions")}
-    conditions = [
-        _build_condition(old.get(kind, {}), kind, verdict, now=now)
-        for kind, verdict in (
-            ("Ready", _evaluate_ready(observed)),
-            (
-                names.MANAGED_WRITER,
-                NodeConditionVerdict(True, names.MANAGED_WRITER_REASON, "this worker writes the status of the Node"),
-            ),
-            *([(names.APP_INVENTORY, _evaluate_apps(observed.apps))] if observed.apps else []),
-            *([(APP_HOSTING, offer.verdict)] if offer else []),
-        )
-    ]
+    writer = NodeConditionVerdict(True, names.MANAGED_WRITER_REASON, "this worker writes the status of the Node")
+    verdicts = {"Ready": _evaluate_ready(observed), names.MANAGED_WRITER: writer}
+    if observed.apps:
+        verdicts[names.APP_INVENTORY] = _evaluate_apps(observed.apps)
+    if offer:
+        verdicts[APP_HOSTING] = offer.verdict
+    conditions = [_build_condition(old.get(kind, {}), kind, verdict, now=now) for kind, verdict in verdicts.items()]
+
     metadata = get_object(node, "metadata")
     return {
         "apiVersion": "v1",

@@ -145,8 +145,11 @@ class _TreeBuilder:
 
         The result is empty if `value` is no list, or those keys do not tell its entries apart.
         """
+        if not names or not isinstance(value, list | tuple):
+            return []
+
         entries: dict[DataStep, tuple[DataNode, Any]] = {}
-        for index, item in enumerate(value) if names and isinstance(value, list | tuple) else ():
+        for index, item in enumerate(value):
             if item is None:
                 continue
             pointer = f"{parent.pointer}/{name}/{index}"

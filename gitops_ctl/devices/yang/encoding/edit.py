@@ -99,19 +99,25 @@ def _append_edits(parent: etree._Element, edit: EditNode) -> None:
         if isinstance(child.node, UnmappedNode):
             _append_unmapped(parent, child)
             continue
-        for node in child.displaced if child.node.schema.rules.removes_displaced else ():
-            _mark_removed(create_element(parent, node.schema, node.keys), node)
-        element = create_element(parent, child.node.schema, keys)
-        if child.operation == "remove":
-            _mark_removed(element, child.observed or child.node)
-        elif child.operation != "merge":
-            element.set(_OPERATION, child.operation)
-        if child.desired is None or child.operation == "remove":
-            _append_edits(element, child)
-        elif child.operation == "replace" or child.desired.schema.kind == "leaf" or child.node.schema.rules.is_command:
-            append_children(element, child.desired, redact=False)
-        else:
-            _append_edits(element, child)
+        if child.node.schema.rules.removes_displaced:
+            for node in child.displaced:
+                _mark_removed(create_element(parent, node.schema, node.keys), node)
+        _write_edit(create_element(parent, child.node.schema, keys), child)
+
+
+def _write_edit(element: etree._Element, edit: EditNode) -> None:
+    """Write the operation and the content of one edit into its element."""
+    if edit.operation == "remove":
+        _mark_removed(element, edit.observed or edit.node)
+    elif edit.operation != "merge":
+        element.set(_OPERATION, edit.operation)
+
+    if edit.desired is None or edit.operation == "remove":
+        _append_edits(element, edit)
+    elif edit.operation == "replace" or edit.desired.schema.kind == "leaf" or edit.node.schema.rules.is_command:
+        append_children(element, edit.desired, redact=False)
+    else:
+        _append_edits(element, edit)
 
 
 def _choose_numbers(edit: EditNode) -> dict[EditNode, tuple[str, ...]]:

@@ -75,7 +75,9 @@ def _mask_line(line: str, mask: SecretMask) -> str:
 
     The end of the secret is not known. A line without one is returned unchanged.
     """
-    starts = [found.start() + 1 for found in (_LOGIN.search(line),) if found]
+    starts = []
+    if found := _LOGIN.search(line):
+        starts.append(found.start() + 1)
     if found := _IN_COMMAND.search(line):
         starts.append(found.start() + len("://") if found[0].startswith("://") else found.end() - 1)
     start = min(starts, default=len(line))

@@ -50,7 +50,9 @@ def list_missing_lines(
         if observed.schema.kind != "container" and not observed.is_default:
             yield from _build_line(steps, observed.keys[0] if observed.schema.kind == "leaf-list" else observed.value)
 
-    declared = {node_id: child for node_id, child in (desired.children if desired else {}).items() if child.exists}
+    declared = {}
+    if desired is not None:
+        declared = {node_id: child for node_id, child in desired.children.items() if child.exists}
     names = {node_id[0] for node_id in declared}
     others = list(_list_unmapped(observed))
     for node_id, child in observed.children.items():

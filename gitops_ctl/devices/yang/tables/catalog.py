@@ -7,9 +7,12 @@ from gitops_ctl.devices.yang.tables.table import Shape, TableSet
 
 
 def _walk(shape: Shape, path: str) -> Iterator[tuple[str, Shape]]:
-    if shape.unsupported or not shape.children or shape.kinds & {"value", "values", "converted"}:
+    if shape.unsupported:
         yield path, shape
-    for key, child in () if shape.unsupported else shape.children.items():
+        return
+    if not shape.children or shape.kinds & {"value", "values", "converted"}:
+        yield path, shape
+    for key, child in shape.children.items():
         yield from _walk(child, f"{path}.{key}")
 
 
@@ -17,9 +20,11 @@ def list_leaves(tables: TableSet, key: str) -> list[str]:
     """Return the dotted paths, without list levels, that the table of a top-level key accepts."""
     leaves = []
     for path, shape in _walk(tables.load(key).shape, key):
-        if not shape.unsupported:
-            leaves.append(path)
-            leaves.extend(f"{path}.{leaf}" for leaf in (shape.converter.leaves if shape.converter else ()))
+        if shape.unsupported:
+            continue
+        leaves.append(path)
+        if shape.converter:
+            leaves.extend(f"{path}.{leaf}" for leaf in shape.converter.leaves)
     return sorted(leaves)
 
 

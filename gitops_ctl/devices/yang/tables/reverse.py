@@ -79,9 +79,7 @@ class TableReader:
 
     def _read_row(self, row: TableRow, scopes: Scopes, base: Cursor, known: Any) -> Any:
         start: Bindings = {} if known is None or row.converter else {OWN_VALUE: known}
-        for node, bindings in self._match_row(row, scopes, base, start):
-            self._claimed.add(node)
-            _store(bindings, scopes)
+        if (bindings := self._claim_row(row, scopes, base, start)) is not None:
             value = bindings.get(OWN_VALUE, True)
             return _convert(row.converter, _format(value)) if row.converter else value
         if (
@@ -112,6 +110,16 @@ class TableReader:
                 else [_convert(converter, text) for text in texts]
             )
         return values or None
+
+    def _claim_row(self, row: TableRow, scopes: Scopes, base: Cursor, start: Bindings) -> Bindings | None:
+        """Count the first node that matches a row as read, and store and return its bindings. None if none matches."""
+        match = next(self._match_row(row, scopes, base, start), None)
+        if match is None:
+            return None
+        node, bindings = match
+        self._claimed.add(node)
+        _store(bindings, scopes)
+        return bindings
 
     def _match_row(
         self, row: TableRow, scopes: Scopes, base: Cursor, start: Bindings
@@ -214,10 +222,7 @@ class TableReader:
                 item[key] = value
         # An `$also` row has no key, but its node is written with the mapping, and so counts as read.
         for row in (row for row in group.also if is_chosen(row, cursor)):
-            for node, match_bindings in self._match_row(row, scopes, cursor, {}):
-                self._claimed.add(node)
-                _store(match_bindings, scopes)
-                break
+            self._claim_row(row, scopes, cursor, {})
 
         # A list entry counts as read even with nothing but its keys, as `vlan 10` without a name.
         end = cursor[-1]

@@ -209,8 +209,11 @@ def parse_path(text: str, words: Vocabulary) -> PathTemplate:
 @cache
 def parse_conditions(text: str, words: Vocabulary) -> tuple[TableCondition, ...]:
     """Parse conditions joined by ` && `."""
+    if not text:
+        return ()
+
     conditions = []
-    for term in text.split(" && ") if text else ():
+    for term in text.split(" && "):
         matched = _CONDITION.fullmatch(term.strip())
         if matched is None:
             raise TableError(f"cannot read the condition {term!r}")

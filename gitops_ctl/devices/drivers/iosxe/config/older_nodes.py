@@ -292,7 +292,9 @@ def add_deprecated_settings(configuration: dict[str, Any], observed: ConfigNode)
     for server in configuration.get("ntp", {}).get("servers", ()):
         vrf = (("vrf", str(server["vrf"])),) if "vrf" in server else ()
         entry = _find(observed, ("ntp",), ("server",), *vrf, ("server-list", str(server.get("ip"))))
-        for name, value in _list_leaves(entry) if entry else ():
+        if entry is None:
+            continue
+        for name, value in _list_leaves(entry):
             if name in ("burst", "iburst") and value == "false":
                 server.setdefault(name, False)
 

@@ -46,7 +46,9 @@ def split_vlan_entries(root: ConfigNode) -> None:
             continue
         # The model has no default, but a device omits this priority. Declaring it removes any other one.
         is_set = priority.value.strip() != _DEFAULT_PRIORITY
-        for vlan in map(str, sorted(entries[entry])) if is_set or isinstance(root, DesiredConfig) else ():
+        if not is_set and not isinstance(root, DesiredConfig):
+            continue
+        for vlan in map(str, sorted(entries[entry])):
             children: dict[NodeId, ConfigNode] = {PRIORITY: replace(priority, exists=is_set, absent=not is_set)}
             container.children["vlan", vlan] = replace(
                 entry, node_id=("vlan", vlan), keys=(vlan,), children=children, exists=is_set, unmapped=None

@@ -183,8 +183,10 @@ class OrderedStages(EditStages):
             if old and part.edit in self._stages and part.trail[0].node_id == ("interface",):
                 for text in (old.value, *_list_texts(replace(old, atomic=True))):
                     last_use[text] = max(last_use.get(text, 0), self._stages[part.edit])
+        if not last_use:
+            return
 
-        for part in _list_parts(self._edit) if last_use else ():
+        for part in _list_parts(self._edit):
             if _DEFINITION_REMOVAL.match(part.label) and part.edit.node.keys:
                 self._delay([part], last_use.get(part.edit.node.keys[0], 0))
 
@@ -298,7 +300,9 @@ def _list_values(part: _Part) -> set[str]:
 
 def _list_texts(node: ConfigNode | None) -> Iterator[str]:
     """Yield the names and values of all nodes below an `atomic` node, which is one command. Nothing for other nodes."""
-    for child in node.children.values() if node and node.atomic else ():
+    if node is None or not node.atomic:
+        return
+    for child in node.children.values():
         yield from (child.schema.name, child.value, *_list_texts(replace(child, atomic=True)))
 
 
@@ -346,6 +350,9 @@ def list_unmanaged_addresses(plan: ConfigPlan) -> list[Trail]:
     found = []
     for path in ((*interface, *address) for interface in interfaces for address in _ADDRESSES):
         kept, declared = (find_node(root, path, mask) for root in (result, plan.declared))
-        for node_id in kept.children.keys() - (declared.children if declared else {}) if kept else ():
+        if kept is None:
+            continue
+        managed = declared.children if declared else {}
+        for node_id in kept.children.keys() - managed:
             found.append(find_trail(plan.observed, (*path, node_id), mask))
     return found

@@ -8,6 +8,8 @@ _LAST = ("last",)
 def complete_vty_ranges(observed: ConfigNode) -> None:
     """Give `line vty 1` the last number 1, as the data renders it. The model has no last number 0."""
     lines = observed.children.get(("line",))
-    for line in lines.children.values() if lines else ():
+    if lines is None:
+        return
+    for line in lines.children.values():
         if line.schema.name == "vty" and line.number > 0 and _LAST not in line.children:
             line.children[_LAST] = ConfigNode(line.schema.children["last"], _LAST, value=line.keys[0])

@@ -162,7 +162,7 @@ class NativeIntent(XmlIntent):
         return {
             "runs": bool(self._bgp_families),
             "runs in the VRF": entry.vrf in self._bgp_families,
-            "declared": any(has_node(node, "remote-as", "inherit peer-session", "peer-group *") for node in chain[:1]),
+            "declared": bool(chain) and has_node(chain[0], "remote-as", "inherit peer-session", "peer-group *"),
             "not shut down": not any(has_node(node, "shutdown") for node in chain),
             "family": any((entry.vrf, name, entry.family) in self._activated for name in names),
         }

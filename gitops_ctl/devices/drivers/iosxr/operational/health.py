@@ -172,7 +172,8 @@ def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
 def find_entries(trees: XmlTrees, root: Root, path: str) -> Iterator[etree._Element]:
     """Yield the entries at a path below the top-level container of a model."""
     for tree in trees:
-        yield from walk_entries(tree, path) if tree.tag == f"{{{MODELS}{root[0]}}}{root[1]}" else ()
+        if tree.tag == f"{{{MODELS}{root[0]}}}{root[1]}":
+            yield from walk_entries(tree, path)
 
 
 def list_tables(parent: etree._Element) -> Iterator[tuple[str, etree._Element]]:

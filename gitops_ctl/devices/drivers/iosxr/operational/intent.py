@@ -232,7 +232,10 @@ def _index_tables(process: etree._Element) -> dict[str, etree._Element]:
 
 
 def _list_group_names(chain: _Chain) -> list[str]:
-    return [leaf.text or "" for neighbor in chain[:1] for leaf in find_nodes(neighbor, "use *")]
+    if not chain:
+        return []
+    neighbor = chain[0]
+    return [leaf.text or "" for leaf in find_nodes(neighbor, "use *")]
 
 
 def _has_bfd(chain: _Chain) -> bool:

@@ -157,9 +157,13 @@ def _list_similar(word: str, keywords: Collection[str]) -> list[str]:
     similar = difflib.get_close_matches(word[:60], keywords, n=1, cutoff=0.75)
     similar += sorted(keyword for keyword in keywords if keyword.startswith(word))
     similar += sorted(keyword for keyword in keywords if sorted(keyword) == sorted(word))  # `upd`
-    if word in list_all_keywords():
-        return [keyword for keyword in similar[:1] if keyword.startswith(word)]
-    return similar
+    if word not in list_all_keywords():
+        return similar
+
+    # A keyword of another command is no typing error, but it may be short for a longer one.
+    if similar and similar[0].startswith(word):
+        return [similar[0]]
+    return []
 
 
 def _find_mistake(word: str, stops: Sequence[MatchStop]) -> str:

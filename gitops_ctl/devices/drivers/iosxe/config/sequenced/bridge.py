@@ -146,8 +146,10 @@ class _BridgeBuilder:
 
     def _split(self, match: Match, entry: ListEntry, depth: int) -> list[Match]:
         """Return parts that make up a match and that no list has, or nothing."""
+        if depth == 0:
+            return []
         parts = []
-        for half in self._syntax.split(match, entry) if depth else ():
+        for half in self._syntax.split(match, entry):
             smaller = [half] if self._is_free(entry.action, half) else self._split(half, entry, depth - 1)
             if not smaller:
                 return []
@@ -156,7 +158,9 @@ class _BridgeBuilder:
 
     def _insert_wider(self, entry: ListEntry, *, is_exact: bool) -> bool:
         """Insert a wider entry with its exception, and return True if there is one."""
-        for wider, exception in () if entry.is_partly_known else self._syntax.widen(entry):
+        if entry.is_partly_known:
+            return False
+        for wider, exception in self._syntax.widen(entry):
             action = find_verdict(self._rest, exception) if is_exact else DENY
             if is_covered(exception, entry.number, self._new):
                 action = entry.action  # nothing of the surplus gets this far

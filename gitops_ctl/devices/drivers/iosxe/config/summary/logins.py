@@ -42,10 +42,15 @@ def _check_line(
     if line.get("exec") is False:
         yield "has `no exec` on its vty lines", f"{pointer}/exec"
 
-    # Method lists apply only with `aaa new-model`. A line that names none uses the list `default`.
-    aaa = get_object(configuration, "aaa")
-    for key, section, lists, noun in _METHOD_LISTS if aaa.get("new_model") is True else ():
-        name = str(line.get(key, "default"))
+    yield from _check_method_lists(get_object(configuration, "aaa"), line)
+
+
+def _check_method_lists(aaa: JsonObject, line: JsonObject) -> Iterator[tuple[str, str]]:
+    """Yield the text and the pointer of each method list of the vty lines in which no method can answer."""
+    if aaa.get("new_model") is not True:  # method lists apply only with `aaa new-model`
+        return
+    for key, section, lists, noun in _METHOD_LISTS:
+        name = str(line.get(key, "default"))  # a line that names none uses the list `default`
         for position, item in enumerate(get_objects(aaa, section, lists)):
             # IOS goes on to the next method if one does not answer, so `group ADMINS local` still admits people.
             methods = [str(method) for method in get_list(item, "methods")]
@@ -62,8 +67,9 @@ def _may_answer(aaa: JsonObject, method: str) -> bool:
 
     for kind in ("tacacs", "radius"):
         servers = {get_str(server, "name") for server in get_objects(aaa, kind, "servers")}
-        for group in (item for item in get_objects(aaa, f"{kind}_groups") if str(item.get("name")) == method):
-            names = {str(name) for name in get_list(group, "server_names")}
+        groups = [item for item in get_objects(aaa, f"{kind}_groups") if str(item.get("name")) == method]
+        if groups:
+            names = {str(name) for name in get_list(groups[0], "server_names")}
             # A group that names none may have private servers, which have no key in the data.
             return not names or not names.isdisjoint(servers)
     return False

@@ -86,12 +86,16 @@ def list_text_only(
 def _sets_nothing(answers: Sequence[LineAnswer]) -> bool:
     """Return True for a line that repeats a default, only enters a mode, or is taken back by a later one."""
     without_effect = (LookupResult.REPLACED, LookupResult.PARENT_ONLY)
-    return all(
-        answer.is_default
-        or answer.result in without_effect
-        or any(is_default(place.command, place.parents) for place in answer.places[:1])
-        for answer in answers
-    )
+    return all(answer.result in without_effect or _repeats_default(answer) for answer in answers)
+
+
+def _repeats_default(answer: LineAnswer) -> bool:
+    if answer.is_default:
+        return True
+    if not answer.places:
+        return False
+    place = answer.places[0]  # the one in the data of the whole text
+    return is_default(place.command, place.parents)
 
 
 def _list_paths(text: str) -> Iterator[_TypedPath]:

@@ -266,7 +266,9 @@ class DataConsole:
         # A whole configuration lists all that its port channels have.
         is_new = self._secrets is not None and channel not in self._list_texts(())
         self.enter(channel, ())
-        for text in self._list_texts(member) if is_new else ():
+        if not is_new:
+            return
+        for text in self._list_texts(member):
             if _CHANNEL_SETTING.match(text):
                 self.enter(text, (channel,))
 

@@ -171,7 +171,10 @@ def check_routed_ports(configuration: JsonObject, profile: DeviceProfile) -> Ite
     node = load_facts(profile)
     for name in ("interface", "GigabitEthernet", "switchport-conf", "switchport"):
         node = node.children.get(name, node)
-    for kind in ("ethernets", "port_channels") if node.default == "true" else ():
+    if node.default != "true":  # this platform has routed ports by default
+        return
+
+    for kind in ("ethernets", "port_channels"):
         for position, port in enumerate(get_objects(configuration, "interfaces", kind)):
             name = str(port.get("id"))
             is_routed = name == MANAGEMENT_PORT or get_object(port, "switchport").get("enable") is False
