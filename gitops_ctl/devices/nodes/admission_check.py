@@ -36,7 +36,7 @@ _GROUP: Final = "/apis/admissionregistration.k8s.io/v1"
 _POLICY: Final = "ValidatingAdmissionPolicy"
 _PREFIXES: Final = ("config-", "device-", "rollout-")
 _GUARDED: Final = {"gitops-ctl-config-status": CONFIG_STATUSES, "gitops-ctl-device-operations": (OPERATION_STATUS,)}
-"""Policies that are required only if the workers may write one of these resources, which an earlier release's roles lack."""
+"""Policies that are required only if the workers may write one of these resources, which roles of 0.1.0 may lack."""
 _NAME: Final = "gitops-ctl-admission-probe"
 _NAMESPACE_SCOPED: Final = frozenset({"gitops-ctl-device-accounts", "gitops-ctl-device-workloads"})
 """Policies for built-in kinds. They apply only in the namespaces configured for workers."""

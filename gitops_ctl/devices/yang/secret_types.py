@@ -67,7 +67,7 @@ def strip_stated_type(setting: SecretSetting, desired: DesiredConfig) -> None:
     stated = split_stated_type(setting.node.value)
     if stated is None or stated.encryption != setting.encryption:
         return
-    # Earlier versions sent `0 word` as it is. To strip that would change the password with the upgrade.
+    # Releases up to 0.2.0 sent `0 word` as it is. To strip that would change the password with the upgrade.
     if stated.encryption != CLEAR_TEXT or looks_encrypted(stated.value):
         setting.node.value = stated.value
         desired.mask.remember(stated.value.strip())

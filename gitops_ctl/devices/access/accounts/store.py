@@ -90,8 +90,8 @@ class AccountStore:
             self._read_s = -math.inf
             return False
         except (GitopsError, TimeoutError) as error:
-            # An earlier chart has neither the Secret nor the permission. A permission that this process had before
-            # is only denied for a moment, by an API server that has just started.
+            # Up to 0.2.0, the chart has neither the Secret nor the permission. A permission that this process had
+            # before is only denied for a moment, by an API server that has just started.
             is_missing = isinstance(error, NotFound) or (isinstance(error, Forbidden) and not self._version)
             self.is_loaded |= is_missing
             self._retry_at_s = clock.boot_s() + (_MISSING_RETRY_S if is_missing else _RETRY_S)

@@ -1,7 +1,7 @@
 """How a device's entries are stored: as the commits of one branch. Reads raise UnreadableObject.
 
 An entry is a commit with the device's XML, and the same as lines of text. The lines let a search skip the parsing of a
-whole fleet. They are derived again if they are damaged, or for an entry of an earlier release, which has none.
+whole fleet. They are derived again if they are damaged, or for an entry that 0.1.0 stored, which has none.
 """
 
 import re

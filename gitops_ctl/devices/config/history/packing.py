@@ -125,7 +125,7 @@ def delete_packed_files(files: GitFiles, commits: Sequence[EntryCommit], *, shar
 
 
 def dissolve_shared_packs(files: GitFiles) -> None:
-    """Remove the packs of an earlier release or of `git gc`. Call it after the devices have got their own."""
+    """Remove the packs of releases up to 0.2.0, or of `git gc`. Call it after the devices have got their own."""
     packs = files.list_packs()
     shared = [pack for pack in packs if not _DEVICE_PACK.fullmatch(pack.stem) and is_intact(pack)]
     if not shared:

@@ -234,7 +234,7 @@ class HistoryRepository:
         with self.open_to_write() as files:
             for name in files.list_refs():
                 if not name.startswith("refs/heads/"):
-                    files.delete_ref(name)  # of a fetch by an earlier release
+                    files.delete_ref(name)  # left by a fetch of 0.2.0 or earlier
             packing.delete_objects(files, HistorySurvey(files).list_replaced())
             (self.path / _REPLACED_FILE).unlink(missing_ok=True)
 
@@ -370,7 +370,7 @@ class HistoryRepository:
     def _prepare(self) -> None:
         """Create the repository, or write again what Git needs to open it."""
         with lock_repository(self.path):
-            # The list of packs is from fetches by an earlier release.
+            # Up to 0.2.0, fetches went into this repository and left a list of packs.
             for leftover in (*self.path.glob("refs/heads/**/*.lock"), self.path / PACKS_FILE):
                 leftover.unlink(missing_ok=True)
             create_layout(self.path)

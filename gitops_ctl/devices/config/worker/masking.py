@@ -97,7 +97,8 @@ class MaskKeyCopy:
             try:
                 await self._exchange()
             except (Forbidden, NotFound):
-                pass  # an earlier chart has neither the Secret nor the permission; `backup` reports that
+                # Up to 0.1.0 of 2026-12-28, the chart has neither the Secret nor the permission. `backup` reports that.
+                pass
             except GitopsError:
                 if not self._file.exists():
                     raise

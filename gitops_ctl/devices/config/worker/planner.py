@@ -399,7 +399,7 @@ class ConfigPlanner:
         """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""
         if (spec_hash := self._memo.spec_hash.find(self._spec_digest)) is None:
             blocks = [block.to_dict() for block in self._store.spec.cli]
-            # A spec without removals keeps the digest that earlier releases stored.
+            # A spec without removals keeps the digest that releases up to 0.3.0 stored.
             removals = [self._removals] if self._removals else []
             spec_hash = await self._run(lambda: digest([self._store.inline, blocks, *removals]))
             self._memo.spec_hash.keep(self._spec_digest, spec_hash)

@@ -352,7 +352,7 @@ def _spend_slot(success: Outcome) -> Outcome:
     """Return a successful outcome with `spentGeneration` set, which tells the manager that the write grant is used.
 
     It also shows that this worker obeys a grant's `singleUse` and `harmlessOnly`. The mark names the generation,
-    because an older worker would leave a flag in place when it writes its own outcome.
+    because a worker of 0.1.0 would leave a flag in place when it writes its own outcome.
     """
     return success.model_copy(update={"spent_generation": success.generation})
 

@@ -39,7 +39,7 @@ _OPTIONAL_PERMISSIONS: Final[Permissions] = MappingProxyType(
         ("events.k8s.io", "events"): frozenset({"create", "patch"}),
     }
 )
-"""For configuration, diagnostics and telemetry. Optional, so that the roles of an earlier release still do."""
+"""For configuration, diagnostics and telemetry. Optional, so that the roles of releases up to 0.3.0 still do."""
 _NETWORK_READ: Final[Permissions] = MappingProxyType(
     {
         **_OPTIONAL_PERMISSIONS,

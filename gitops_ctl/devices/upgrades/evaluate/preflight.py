@@ -46,7 +46,7 @@ def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) ->
 def _get_reason(check: PreflightCheck) -> str:
     if check.reason:
         return check.reason
-    # An earlier worker, or one with an earlier CRD, stores the reason only at the start of the message.
+    # A worker of 0.1.0, or one with the CRD of 0.1.0, stores the reason only at the start of the message.
     reason = check.message.partition(":")[0]
     return reason if reason in _SPECIFIC_REASONS else _REASONS.get(check.name, check.name)
 

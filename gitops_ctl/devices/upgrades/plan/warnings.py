@@ -15,7 +15,7 @@ class WarningReason(enum.StrEnum):
     SOAK_ZERO = "SoakZeroUsesDefault"
     AGE_WITHOUT_EFFECT = "ObservationAgeWithoutEffect"
     VERSION_STYLE = "VersionStyleDiffers"
-    """Only in plans that earlier releases froze."""
+    """Only in plans that releases up to 0.2.0 froze."""
     TRANSFER_TOO_LONG = "TransferExceedsTimeout"
     MAY_RELOAD = "NoRebootMayReload"
     FLEET_BLOCKED = "FleetBlocksAdmission"

@@ -221,7 +221,7 @@ def get_add_id(upgrade: Upgrade) -> str:
 def get_operation_id(upgrade: Upgrade, stage: str) -> str:
     """Return the UUID of the request that is sent under the latest claim of `stage`."""
     key = build_claim_key(upgrade, stage)
-    # Earlier releases derived the ID of the add from the reservation alone.
+    # Releases up to 0.2.0 derived the ID of the add from the reservation alone.
     name = key.reservation_id if key.stage == "PrimaryInstall" else f"{key.reservation_id}/{key.stage}"
     return str(uuid.uuid5(uuid.NAMESPACE_OID, name))
 

@@ -111,7 +111,7 @@ def is_changed_by_hand(desired: ConfigNode, observed: ConfigNode, record: Owners
         return not looks_encrypted or bool(_HASH.fullmatch(desired.value))
     if record.shown:
         return record.shown != mask.fingerprint(shown)
-    return _are_hashes_of_one_type(desired, observed)  # the record of an earlier version has no note
+    return _are_hashes_of_one_type(desired, observed)  # a record of 0.1.0 has no note
 
 
 def note_shown_secrets(owned: Ownership, desired: ConfigNode, observed: ConfigNode, mask: SecretMask) -> Ownership:

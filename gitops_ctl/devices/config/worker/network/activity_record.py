@@ -63,8 +63,8 @@ class ActivityRecord:
     """Exchanges the activity of this worker for that of the others, one request at a time, while `run` is running.
 
     Attributes:
-        exists: False while the Secret is missing or has always been forbidden, as with an earlier chart. The others
-            then seem idle.
+        exists: False while the Secret is missing or has always been forbidden, as with a chart up to 0.3.0. The
+            others then seem idle.
     """
 
     def __init__(self, client: KubeClient, namespace: str, share: WorkerShare) -> None:

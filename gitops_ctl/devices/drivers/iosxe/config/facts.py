@@ -202,9 +202,9 @@ def _find_classful_mask(network: str) -> str | None:
 
 
 def upgrade_record(ownership: Ownership) -> None:
-    """Convert the node IDs in an ownership record from an earlier version of gitops-ctl, in place.
+    """Convert the node IDs in an ownership record from gitops-ctl 0.1.0 of 2026-12-28, in place.
 
-    Earlier versions recorded a node under the form that they sent, and a range of VLANs as one entry.
+    That release recorded a node under the form that it sent, and a range of VLANs as one entry.
     """
     for name in ownership.children.keys() & {"aaa", "router", "spanning-tree"}:
         _rename_records(ownership.children[name], has_vlan_sets=name == "spanning-tree")

@@ -77,7 +77,7 @@ def _plan_partly_read(
     was_sent = planner.verifying or record.shown == hash_content(desired)
     # A VLAN that has left `add` would stay on the trunk without a word.
     is_edited = not was_sent and bool(record.shown) and not record.atomic
-    # Earlier versions took such a trunk for one that allows all VLANs. An upgrade must not open it.
+    # Releases up to 0.2.0 took such a trunk for one that allows all VLANs. An upgrade must not open it.
     was_misread = wanted == ALL_VLANS and record.atomic and not record.shown
 
     if not (was_misread or (agrees and was_sent) or (is_proven and not is_edited)):

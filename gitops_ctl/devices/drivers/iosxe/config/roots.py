@@ -1,7 +1,7 @@
 """Moves the telemetry subscriptions and the access lists of NETCONF into `native` after a read, and out before an edit.
 
 A device has them in top-level nodes of their own. With this move, tables, ownership records and the history have one
-root, and keep the paths that earlier versions stored.
+root, and keep the paths that 0.1.0 stored.
 """
 
 from collections.abc import Iterable

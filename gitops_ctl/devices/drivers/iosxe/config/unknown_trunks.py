@@ -58,7 +58,7 @@ def require_known_trunks(declared: JsonObject, chassis: JsonObject) -> None:
 
 
 def _lacks_list(allowed: JsonObject) -> bool:
-    # Earlier versions imported the last line of a long list as `add`.
+    # Releases up to 0.2.0 imported the last line of a long list as `add`.
     return allowed.get("vlans") == KEPT_VLANS or allowed.keys() - {"remove"} == {"add"}
 
 

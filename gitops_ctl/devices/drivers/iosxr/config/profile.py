@@ -111,7 +111,7 @@ def check_segment_routing(configuration: JsonObject) -> Iterator[ObjectDiagnosti
 
 
 def upgrade_ids(record: Ownership, root: YangNode) -> Ownership:
-    """Convert the node ids in an ownership record of an earlier version.
+    """Convert the node ids in an ownership record of gitops-ctl 0.1.0.
 
     Those ids had the number of an entry, and AS numbers in their dotted form.
     """
@@ -148,7 +148,7 @@ def _upgrade_path(path: NodePath, root: YangNode) -> NodePath:
 
 
 def _upgrade_id(node_id: NodeId, schema: YangNode | None) -> NodeId:
-    """Convert a node id from an older ownership record to the current form.
+    """Convert a node id from an ownership record of gitops-ctl 0.1.0 to the current form.
 
     An id that needs no conversion is returned as it is. So is one with the fingerprint of a secret key, which cannot be
     converted.

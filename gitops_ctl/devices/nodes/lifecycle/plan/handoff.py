@@ -173,8 +173,8 @@ def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> Js
 def plan_after_completion(device: JsonObject, *, now: datetime) -> JsonObject | None:
     """Return the status patch that takes a released device back once its request is removed; None for no change.
 
-    It also removes what the other owner left in our fields. An earlier release left a device with that owner when the
-    request was removed. So its record allows a return only after this release has seen it with the request.
+    It also removes what the other owner left in our fields. Releases up to 0.3.0 left a device with that owner when the
+    request was removed. So its record allows a return only after a later release has seen it with the request.
     """
     can_return = get_bool(device, "status", RECORD, CAN_RETURN)
     if get_request(device):

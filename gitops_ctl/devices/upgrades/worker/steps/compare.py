@@ -56,7 +56,7 @@ async def compare_with_baseline(ctx: StepContext, upgrade: Upgrade) -> JsonObjec
     try:
         before = await asyncio.to_thread(_load_baseline, ctx, upgrade)
         if before is None:
-            # A worker of an earlier release sent the reload without a baseline.
+            # Up to 0.2.0, the worker sent the reload without a baseline.
             is_expected = _is_required(upgrade) or upgrade.comparison.blocks_commit
             return _build_status("Unreadable", started, [_NO_BASELINE]) if is_expected else {}
         after = await _read_snapshot(ctx)

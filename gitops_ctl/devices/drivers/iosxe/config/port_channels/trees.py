@@ -114,7 +114,7 @@ def exclude_unmanaged(
 def _was_never_copied(block: SharedBlock, member: ConfigNode, present: ConfigNode, owned: Ownership | None) -> bool:
     """Return True if a member takes a block from its port channel, and a difference in it is no drift.
 
-    That holds if the device's port lacks the block, or if an earlier version has managed the port without it.
+    That holds if the device's port lacks the block, or if a release up to 0.2.0 has managed the port without it.
     """
     node = _find(member, block.path)
     if node is None or node.pointer != member.pointer or _is_owned(owned, member, block.path):
