@@ -16,7 +16,7 @@ from gitops_ctl.network_controllers.adapters.catalyst_center.rows import Rows
 from gitops_ctl.network_controllers.adapters.model import EntryKind
 
 
-def render_catalyst_center_keys() -> str:
+def render_keys() -> str:
     lines = [
         "# Keys of Catalyst Center",
         "",
