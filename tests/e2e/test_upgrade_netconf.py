@@ -158,7 +158,8 @@ def test_the_other_everyday_jobs_still_work(site):
 def test_the_fleet_policy_of_the_manual_replaces_the_default_one(site):
     site.enter("gitops-ctl trust add-rule --verb policy --kind ConfigMap --role policy-admin", code=None)
     site.run("commit", "--yes", "-m", "Allow changes of the fleet policy")
-    _, policy = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/howto/fleet-policy.md").read_text())
+    section = (ROOT / "docs/reference/rollout-documents.md").read_text().partition("### Replace the default policy")[2]
+    (policy,) = re.findall(r"(?s)```yaml\n(.*?)```", section.partition("\n### ")[0])
     site.write("clusters/network/policy.yaml", policy)
     site.enter("git add clusters/network/policy.yaml")
     site.run("commit", "--yes", "-m", "Allow four unavailable devices")

@@ -28,7 +28,7 @@ OAUTH2_PROXY = CondaPackage(
     16_678_333,
     ("bin/oauth2-proxy",),
 )
-_PAGE = Path(__file__).parents[3] / "docs/howto/web-view.md"
+_PAGE = Path(__file__).parents[3] / "docs/howto/history.md"
 
 
 def _encode(data: bytes) -> str:

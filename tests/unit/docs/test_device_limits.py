@@ -59,7 +59,7 @@ STATED = {
         "SSH keepalive every # seconds": ssh._KEEPALIVE_S,
         "silent for # minutes": ssh._SILENCE_S / 60,
     },
-    "reference/diagnostics.md": {
+    "howto/diagnose.md": {
         "transcript has at most # KiB": transcript.MAX_TRANSCRIPT_BYTES / KIB,
         "shortened to about # KiB": MAX_SHOWN_CHARACTERS / KIB,
         "one of over # KiB": transcript.MAX_MESSAGE_CHARACTERS / KIB,
@@ -67,12 +67,14 @@ STATED = {
         "Time on the device | # seconds": device_operation.RUN_WITHIN_S,
         "fails after # minutes": device_operation.START_WITHIN_S / 60,
     },
-    "reference/history.md": {"less than # MiB": MIN_FREE_BYTES / MIB},
-    "howto/network-checks.md": {"A group has up to # ": network_checks.MAX_GROUP_MEMBERS},
-    "reference/network-checks.md": {
+    "howto/history.md": {"less than # MiB": MIN_FREE_BYTES / MIB},
+    "howto/network-checks.md": {
+        "A group has up to # ": network_checks.MAX_GROUP_MEMBERS,
+        "at least 10 and at most #. ": network_checks.MAX_SETTLE_S,
+    },
+    "reference/check-reasons.md": {
         "behind it, up to # in all": scope.MAX_DEPENDENTS,
         "all of them if they are at most #. ": scope.MAX_DISTANT,
-        "at least 10 and at most #. ": network_checks.MAX_SETTLE_S,
     },
     "reference/onboarding.md": {"reply of up to # MiB": MAX_XML_BYTES / MIB},
     "reference/iosxr.md": {"three times in # s": sum(iosxr._EMPTY_READ_WAITS_S)},

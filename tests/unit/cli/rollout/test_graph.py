@@ -19,7 +19,7 @@ from tests.support.devices.upgrades.cluster import rollout_server, talking_to
 from tests.support.devices.upgrades.planning import NAMESPACE, device, policy_map
 from tests.unit.devices.upgrades.validation.test_rules import said
 
-PAGE = Path(__file__).parents[4] / "docs/reference/cabling.md"
+PAGE = Path(__file__).parents[4] / "docs/howto/outages.md"
 GRAPH = PAGE.read_text().split("```json\n")[1].split("```")[0]
 TO_SECOND = ObservedNeighbor("cdp", "access-2.example.net", "GigabitEthernet1/0/1")
 TO_CORE = ObservedNeighbor("cdp", "CORE-1", "TenGigabitEthernet1/1/1")

@@ -47,8 +47,8 @@ def test_a_policy_that_keeps_every_rule_is_none_to_speak_of():
 
 
 def test_the_policy_of_the_manual_keeps_every_rule():
-    page = (Path(__file__).parents[5] / "docs/howto/fleet-policy.md").read_text()
-    examples = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
+    page = (Path(__file__).parents[5] / "docs/reference/rollout-documents.md").read_text()
+    examples = re.findall(r"```yaml\n(.*?)```", page.partition("## The fleet policy\n")[2], re.DOTALL)
     assert [list(validate_policy(document(example))) for example in examples] == [[], []]
 
 
