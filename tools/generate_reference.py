@@ -16,6 +16,8 @@ from tools.reference_pages.consequences import render_link_rules, render_unjudge
 from tools.reference_pages.device_data import render_configuration_keys, render_iosxr_keys, render_template_functions
 from tools.reference_pages.errors import render_errors
 from tools.reference_pages.kinds import render_documents, render_kinds
+from tools.reference_pages.kube_proxy import render_kube_proxy_conflicts
+from tools.reference_pages.network_controllers import render_controller_keys
 from tools.reference_pages.telemetry import render_telemetry
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -28,6 +30,7 @@ def render_pages() -> dict[Path, str]:
     pages = {
         **render_kinds(),
         **render_commands(),
+        **render_controller_keys(),
         "trust.md": render_documents(),
         "chart-values.md": render_chart_values(),
         "configuration-keys.md": render_configuration_keys(),
@@ -35,6 +38,7 @@ def render_pages() -> dict[Path, str]:
         "template-functions.md": render_template_functions(),
         "link-rules.md": render_link_rules(),
         "not-judged.md": render_unjudged(),
+        "kube-proxy-conflicts.md": render_kube_proxy_conflicts(),
         "errors.md": render_errors(),
         "telemetry.md": render_telemetry(),
     }

@@ -34,7 +34,7 @@ _DESIGN: Final = {"switching_profile_site", *(handler.name for handler in settin
 _PROVISIONED: Final = ("PROVISION", "REPROVISION", "MARK_FOR_REPLACEMENT")
 _EMBEDDED: Final = "EMBEDDED_WIRELESS_CONTROLLER_NODE"
 _ROLES: Final = ("BORDER_NODE", CONTROL_PLANE, "EDGE_NODE", "EXTENDED_NODE", "WIRELESS_CONTROLLER_NODE", _EMBEDDED)
-_DEVICE: Final[FieldTable] = {
+DEVICE_FIELDS: Final[FieldTable] = {
     "name": Field("", to_name, required=True),
     "state": Field("", build_choice("INIT", "PNP", "ASSIGN", *_PROVISIONED), required=True),
     # `hostname` is what early releases of the module called `fqdn_name`.
@@ -134,7 +134,7 @@ class InventoryParser:
         self._devices = [
             _Device(pointer, node, values)
             for pointer, node in read_items(self._intent, self._section, "/inventory", "devices")
-            if (values := read_fields(self._intent, node, pointer, _DEVICE, children=_CHILDREN))
+            if (values := read_fields(self._intent, node, pointer, DEVICE_FIELDS, children=_CHILDREN))
         ]
         self._is_valid = len(self._intent.problems) == count
         self.names = {name: device.name for device in self._devices for name in (device.name, device.values["name"])}
@@ -292,7 +292,7 @@ class InventoryParser:
         intent = self._intent
         index = self._index
         early = ["state"] if node.get("state") == "DEPLOY" else []  # as early releases of the module required
-        table = {"name": _DEVICE["name"], "project_name": Field("", to_name), **_DEPLOY}
+        table = {"name": DEVICE_FIELDS["name"], "project_name": Field("", to_name), **_DEPLOY}
         values = read_fields(intent, node, pointer, table, children=("variables", *early))
         items = read_items(intent, node, pointer, "variables")
         variables: list[Any] = [read_fields(intent, item, here, _VARIABLE) for here, item in items]

@@ -94,14 +94,14 @@ _SPACE: Final[FieldTable] = {
     "prefix_length": Field("prefixLength", build_number(1, 128), required=True),
     **_SERVICES,
 }
-_POOL_FIELDS: Final[FieldTable] = {
+POOL_FIELDS: Final[FieldTable] = {
     "name": Field("", _to_pool_name, required=True),
     "type": Field("", build_choice("Generic", "Tunnel")),
     "ip_address_space": Field("", build_choice("IPv4", "IPv6")),
     "ip_pool_cidr": Field("", to_network, required=True),
     **_SERVICES,
 }
-_RESERVATION_FIELDS: Final[FieldTable] = {
+RESERVATION_FIELDS: Final[FieldTable] = {
     "name": Field("", _to_pool_name, required=True),
     "type": Field("", build_choice("Generic", "LAN", "Management", "Service", "WAN")),
     **_SPACE,
@@ -152,7 +152,7 @@ def parse_pools(intent: Intent, section: JsonObject, sites: Iterable[Site] | Non
 
 
 def _read_pool(intent: Intent, node: JsonObject, pointer: str) -> _Block | None:
-    values = read_fields(intent, node, pointer, _POOL_FIELDS, children=("ip_pools_reservations",))
+    values = read_fields(intent, node, pointer, POOL_FIELDS, children=("ip_pools_reservations",))
     if values is None:
         return None
     pool = _Block(values.pop("name"), pointer, ip_network(values["ip_pool_cidr"]), values)
@@ -169,7 +169,7 @@ def _read_pool(intent: Intent, node: JsonObject, pointer: str) -> _Block | None:
 
 def _read_spaces(intent: Intent, node: JsonObject, pool: _Block) -> Iterator[_Block]:
     for pointer, item in read_items(intent, node, pool.pointer, "ip_pools_reservations"):
-        values = read_fields(intent, item, pointer, _RESERVATION_FIELDS)
+        values = read_fields(intent, item, pointer, RESERVATION_FIELDS)
         if values is None:
             continue
         try:

@@ -65,7 +65,7 @@ def _to_banner(value: JsonValue) -> str:
     return to_text(value).replace("\r\n", "\n").rstrip()
 
 
-_AAA_SERVER: Final[FieldTable] = {
+AAA_SERVER: Final[FieldTable] = {
     "server_type": Field("server_type", build_choice("AAA", "ISE")),
     "protocol": Field("protocol", build_choice("RADIUS", "TACACS")),
     "primary_ip": Field("primary_server_ip", to_address),
@@ -73,7 +73,7 @@ _AAA_SERVER: Final[FieldTable] = {
     "pan": Field("pan", to_host),
     "shared_secret": Field("shared_secret", to_text),
 }
-_AAA_ROLES: Final = {"network_aaa": "network_aaa_", "client_and_endpoint_aaa": "client_aaa_"}
+AAA_ROLES: Final = {"network_aaa": "network_aaa_", "client_and_endpoint_aaa": "client_aaa_"}
 _TELEMETRY: Final[FieldTable] = {
     "wired_data_collection": Field("enable_wired_data_collection", to_bool),
     "wireless_telemetry": Field("enable_wireless_telemetry", to_bool),
@@ -150,7 +150,7 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
 
 def _list_servers(values: JsonObject) -> tuple[Key, ...]:
     """Return the keys of the `system_settings` entries that may define the AAA servers whose addresses `values` has."""
-    addresses = (get_str(values, role, key) for role in _AAA_ROLES for key in ("primary_ip", "secondary_ip"))
+    addresses = (get_str(values, role, key) for role in AAA_ROLES for key in ("primary_ip", "secondary_ip"))
     return tuple(Key(kind, item) for item in addresses if item for kind in ("aaa_server", "ise_server", "ise_trust"))
 
 
@@ -159,7 +159,7 @@ def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[st
     tables = {setting.name: setting.table for setting in _SETTINGS if setting.profile == profile}
     fields = {name: field for table in tables.values() for name, field in table.items()}
     fields["name"] = Field("", to_name, required=True)
-    roles = _AAA_ROLES if "aaa" in tables else {}
+    roles = AAA_ROLES if "aaa" in tables else {}
     profiles: dict[str, _Profile] = {}
     for pointer, node in read_items(intent, section, "/network_settings", profile):
         values = read_fields(intent, node, pointer, fields, children=roles)
@@ -174,7 +174,7 @@ def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[st
         settings = {kind: {n: values[n] for n in table if values.get(n) is not None} for kind, table in tables.items()}
         for role in roles:
             if server := read_fields(
-                intent, read_mapping(intent, node, pointer, role), f"{pointer}/{role}", _AAA_SERVER
+                intent, read_mapping(intent, node, pointer, role), f"{pointer}/{role}", AAA_SERVER
             ):
                 if server.get("server_type") == "AAA" and server.pop("pan", None):
                     intent.unused.append(IntentProblem(f"{pointer}/{role}/pan", "only ISE has an administration node"))
@@ -336,7 +336,7 @@ class _SettingType(Handler):
 
 
 def _select_server(attributes: Values, role: str) -> Values:
-    prefix = _AAA_ROLES[role]
+    prefix = AAA_ROLES[role]
     return {key.removeprefix(prefix): value for key, value in attributes.items() if key.startswith(prefix)}
 
 
@@ -363,15 +363,15 @@ class _SplitSettingType(_SettingType):
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _AaaType(_SplitSettingType):
     def _list_clearable(self) -> dict[tuple[str, ...], JsonValue]:
-        return dict.fromkeys(path for role in _AAA_ROLES for path in ((role,), (role, "secondary_ip")))
+        return dict.fromkeys(path for role in AAA_ROLES for path in ((role,), (role, "secondary_ip")))
 
     def _decode(self, reading: ControllerReading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
         effective = decode_body(self.resource, {"response": settings})
         own = decode_body(self.resource, {"response": _select_own_members(settings, site_id)})
         values: Values = {}
-        for role in _AAA_ROLES:
+        for role in AAA_ROLES:
             attributes = own if declared.get(role, {}) is None else effective
-            values[role] = decode_members(_select_server(attributes, role), _AAA_SERVER, get_object(declared, role))
+            values[role] = decode_members(_select_server(attributes, role), AAA_SERVER, get_object(declared, role))
         # While clients have a server too, TACACS for the network reads back as RADIUS:
         # https://github.com/CiscoDevNet/terraform-provider-catalystcenter/pull/266
         is_unreliable = (
@@ -388,9 +388,9 @@ class _AaaType(_SplitSettingType):
         present = decode_body(self.resource, {"response": settings})
         attributes = Values()
         own = decode_body(self.resource, {"response": _select_own_members(settings, site_id)})
-        for role, prefix in _AAA_ROLES.items():
+        for role, prefix in AAA_ROLES.items():
             if operation.values.get(role):
-                declared = encode_members(get_object(operation.values, role), _AAA_SERVER)
+                declared = encode_members(get_object(operation.values, role), AAA_SERVER)
                 server = _select_server(present, role) | declared
                 server["pan"] = (
                     (server["pan"] or server["primary_server_ip"]) if server["server_type"] == "ISE" else None
@@ -402,7 +402,7 @@ class _AaaType(_SplitSettingType):
                     "remove this config's on the controller" if operation.change == "Delete" else "declare that one too"
                 )
                 raise ControllerError("RequestRefused", f"the site also has a server for {role}; {fix}")
-        return self._clear_members(encode_body(self.resource, attributes), operation, _AAA_ROLES)
+        return self._clear_members(encode_body(self.resource, attributes), operation, AAA_ROLES)
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)

@@ -94,7 +94,7 @@ _FLOOR: Final[FieldTable] = {
     **{name: Field(name, build_number(0.001, 100_000, digits=3), tolerance=0.005) for name in _DIMENSIONS},
     "units_of_measure": Field("unitsOfMeasure", build_choice(*_METERS)),
 }
-_TYPES: Final = {
+TYPES: Final = {
     "area": _SiteType("areas", f"{V1}/areas", "area", {}),
     "building": _SiteType("buildings", f"{V2}/buildings", "area", _BUILDING),
     "floor": _SiteType("floors", f"{V2}/floors", "building", _FLOOR),
@@ -127,12 +127,12 @@ def parse_sites(intent: Intent, sections: JsonObject) -> list[Site]:
     Return the root site Global, and the sites that refer to reservations, settings or credentials.
     """
     section = read_mapping(intent, sections, "", "sites")
-    read_fields(intent, section, "/sites", {}, children=("global", *(row.plural for row in _TYPES.values())))
+    read_fields(intent, section, "/sites", {}, children=("global", *(row.plural for row in TYPES.values())))
     root = read_mapping(intent, section, "/sites", "global")
     read_fields(intent, root, "/sites/global", {}, children=REFERENCES)
     referring = [Site(ROOT, "/sites/global", root)]
     entries = []
-    for kind, row in _TYPES.items():
+    for kind, row in TYPES.items():
         fields = row.fields
         for pointer, node in read_items(intent, section, "/sites", row.plural):
             values = read_fields(intent, node, pointer, fields, children=REFERENCES)
@@ -215,7 +215,7 @@ def _decode_site(item: Values, entry: Entry) -> JsonObject:
             for name in _DIMENSIONS:
                 with suppress(KeyError, TypeError):
                     item[name] = float(item[name]) * _METERS[sent] / _METERS[unit]
-    return decode_members(item, _TYPES[entry.key.kind].table, entry.values)
+    return decode_members(item, TYPES[entry.key.kind].table, entry.values)
 
 
 def build_site_request(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
@@ -223,7 +223,7 @@ def build_site_request(operation: EntryOperation, observed: Mapping[Key, Observe
 
     An update replaces the whole site, so it repeats the observed values that the document does not name.
     """
-    row = _TYPES[operation.key.kind]
+    row = TYPES[operation.key.kind]
     current = observed.get(operation.key)
     if operation.change == "Delete":
         return build_change(row.path, current, None)
