@@ -14,6 +14,7 @@ from tools.reference_pages.chart import render_chart_values
 from tools.reference_pages.commands import render_commands
 from tools.reference_pages.consequences import render_link_rules, render_unjudged
 from tools.reference_pages.device_data import render_configuration_keys, render_iosxr_keys, render_template_functions
+from tools.reference_pages.effects import render_effects
 from tools.reference_pages.errors import render_errors
 from tools.reference_pages.kinds import render_documents, render_kinds
 from tools.reference_pages.kube_proxy import render_kube_proxy_conflicts
@@ -36,6 +37,7 @@ def render_pages() -> dict[Path, str]:
         "configuration-keys.md": render_configuration_keys(),
         "iosxr-keys.md": render_iosxr_keys(),
         "template-functions.md": render_template_functions(),
+        "effects.md": render_effects(),
         "link-rules.md": render_link_rules(),
         "not-judged.md": render_unjudged(),
         "kube-proxy-conflicts.md": render_kube_proxy_conflicts(),
