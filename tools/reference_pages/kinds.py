@@ -5,6 +5,9 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from gitops_ctl.api.cisco.device_config import DeviceConfig
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.api.gitops.trust_policy import ConsentDocument, TrustPolicyDocument
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import POLICY_PATH
@@ -13,6 +16,8 @@ from gitops_ctl.api.schemas.json_schema import build_editor_schema
 from tools.kind_samples import render_sample
 
 _COLUMNS = ("| Field | Type | Default | Description |", "|---|---|---|---|")
+_VARIANT_OF = {IOSXRConfig: IOSXEConfig, DeviceConfig: IOSXEConfig}
+"""Kinds that have almost the same fields as another, and so share its page."""
 
 
 def render_kinds() -> dict[str, str]:
@@ -20,24 +25,64 @@ def render_kinds() -> dict[str, str]:
     pages = {}
     index = ["# Kinds", "", "| Kind | API group | Purpose |", "|---|---|---|"]
     for kind in sorted(ALL_KINDS, key=lambda kind: kind.__name__):
+        link = _name_page(kind)
+        if kind in _VARIANT_OF:
+            link = f"{_name_page(_VARIANT_OF[kind])}#{kind.__name__.lower()}"
+        else:
+            pages[link] = _render_page(kind)
         crd: Any = build_crd(kind)
-        names = crd["spec"]["names"]
-        group = crd["spec"]["group"]
-        version = crd["spec"]["versions"][0]
-        page = f"kinds/{names['kind'].lower()}.md"
-        description = inspect.cleandoc(kind.__doc__ or "")
-        index.append(f"| [{names['kind']}]({page}) | `{group}` | {description.splitlines()[0]} |")
-        short = "".join(f", short name `{name}`" for name in names.get("shortNames", ()))
-        lines = [f"# {names['kind']}", "", description, ""]
-        lines += render_sample(get_custom_kind(kind))
-        lines += [f"API version `{group}/{version['name']}`, plural `{names['plural']}`{short}.", ""]
-        schema = version["schema"]["openAPIV3Schema"]
-        for part in ("spec", "status"):
-            if part in schema["properties"]:
-                lines += [f"## {part.title()}", "", *_COLUMNS, *_rows(schema["properties"][part], prefix=""), ""]
-        pages[page] = "\n".join((*lines, *_rules(schema, heading="##")))
+        index.append(f"| [{kind.__name__}]({link}) | `{crd['spec']['group']}` | {_describe(kind).splitlines()[0]} |")
     index += ["", "The trust policy and consents are [documents that exist only in Git](trust.md).", ""]
     return {"kinds.md": "\n".join(index), **pages}
+
+
+def _name_page(kind: Any) -> str:
+    return f"kinds/{kind.__name__.lower()}.md"
+
+
+def _describe(kind: Any) -> str:
+    return inspect.cleandoc(kind.__doc__ or "")
+
+
+def _get_schema(kind: Any) -> Any:
+    crd: Any = build_crd(kind)
+    return crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]
+
+
+def _render_page(kind: Any) -> str:
+    lines = _introduce(kind, heading="#")
+    schema = _get_schema(kind)
+    for part in ("spec", "status"):
+        if part in schema["properties"]:
+            lines += [f"## {part.title()}", "", *_COLUMNS, *_rows(schema["properties"][part], prefix=""), ""]
+    lines += _rules(schema, heading="##")
+    for variant, base in _VARIANT_OF.items():
+        if base is kind:
+            lines += _introduce(variant, heading="##")
+            lines += _list_differences(variant, base)
+    return "\n".join(lines)
+
+
+def _introduce(kind: Any, *, heading: str) -> list[str]:
+    crd: Any = build_crd(kind)
+    names = crd["spec"]["names"]
+    version = f"{crd['spec']['group']}/{crd['spec']['versions'][0]['name']}"
+    short = "".join(f", short name `{name}`" for name in names.get("shortNames", ()))
+    lines = [f"{heading} {names['kind']}", "", _describe(kind), ""]
+    lines += render_sample(get_custom_kind(kind))
+    return [*lines, f"API version `{version}`, plural `{names['plural']}`{short}.", ""]
+
+
+def _list_differences(variant: Any, base: Any) -> list[str]:
+    schema, base_schema = _get_schema(variant), _get_schema(base)
+    base_rows = set(_rows(base_schema, prefix=""))
+    rows = [row for row in _rows(schema, prefix="") if row not in base_rows]
+    lines = [f"It has the fields and rules of {base.__name__}, with these differences:", "", *_COLUMNS, *rows, ""]
+
+    base_rules = set(_walk_rules(base_schema, path=""))
+    if rules := [rule for rule in _walk_rules(schema, path="") if rule not in base_rules]:
+        lines += [*rules, ""]
+    return lines
 
 
 def render_documents() -> str:
