@@ -1,4 +1,4 @@
-"""The scripts of action.yml and of the GitLab job in docs/reference/forges.md, with the variables that each forge sets."""
+"""The scripts of action.yml and of the GitLab job in docs/howto/review.md, with the variables that each forge sets."""
 
 import re
 import sys
@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 ROOT = Path(__file__).parents[2]
 STEPS = {step["name"]: step for step in yaml.safe_load((ROOT / "action.yml").read_text())["runs"]["steps"]}
-GITLAB_SECTION = (ROOT / "docs/reference/forges.md").read_text().split("### GitLab CI\n")[1]
+GITLAB_SECTION = (ROOT / "docs/howto/review.md").read_text().split("### GitLab CI\n")[1]
 GITLAB_JOB = yaml.safe_load(re.findall(r"```yaml\n(.*?)```", GITLAB_SECTION, re.DOTALL)[0])
 CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: b}\n"
 

@@ -30,7 +30,7 @@ pytestmark = pytest.mark.ci
 
 NODE = f"{NODES}/access-1"
 BLOCKED = f"False/{ErrorCode.HANDOFF_BLOCKED.reason}"
-HOWTO = Path(__file__).parents[4] / "docs/howto/managed-topology.md"
+HOWTO = Path(__file__).parents[4] / "docs/howto/install.md"
 
 
 async def request(harness: DeviceHarness) -> str:
