@@ -1,4 +1,4 @@
-"""The commands of docs/howto/rehearse.md for backups, from an installed wheel, and a replacement of a twin."""
+"""The commands of docs/howto/try.md for backups, from an installed wheel, and a replacement of a twin."""
 
 import re
 
@@ -13,7 +13,7 @@ from tests.support.devices.config import backups
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
-SECTION = (ROOT / "docs/howto/rehearse.md").read_text().split("## Try it on your backups\n")[1].split("\n## ")[0]
+SECTION = (ROOT / "docs/howto/try.md").read_text().split("## Rehearse on your backups\n")[1].split("\n## ")[0]
 FILES = {
     "access-1": backups.save_as_oxidized(backups.build_text("access-1")),
     "configs/access-2": backups.save_as_rancid(backups.build_text("access-2", release="17.9", number=2)),

@@ -1,4 +1,4 @@
-"""docs/tutorial-everyday-jobs.md from top to bottom: on a terminal, from an installed wheel, and without kubectl.
+"""The everyday jobs of docs/howto/configure-devices.md: on a terminal, from an installed wheel, and without kubectl.
 
 test_upgrade_netconf.py types its section on upgrades.
 """

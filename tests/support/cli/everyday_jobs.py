@@ -1,4 +1,4 @@
-"""The jobs of docs/tutorial-everyday-jobs.md, and a reader who types them."""
+"""The everyday jobs of docs/howto/configure-devices.md, and a reader who types them."""
 
 import re
 from contextlib import AbstractContextManager
@@ -9,7 +9,8 @@ from tests.support.cli.installed import ROOT, link_programs
 from tests.support.cli.terminal import YES, open_terminal
 from tests.support.cluster.site import Site, open_empty_site
 
-_SECTIONS = re.split(r"(?m)^## ", (ROOT / "docs/tutorial-everyday-jobs.md").read_text())[1:]
+_TEXT = (ROOT / "docs/howto/configure-devices.md").read_text().split("\n## Everyday jobs\n")[1].split("\n## ")[0]
+_SECTIONS = re.split(r"(?m)^### ", _TEXT)[1:]
 JOBS = {section.partition("\n")[0]: re.findall(r"(?m)^\$ (.*)", section) for section in _SECTIONS}
 UPGRADE = "Upgrade the software"
 NEW_PASSWORD = "tulip-field"

@@ -230,8 +230,9 @@ def test_the_hint_for_the_name_of_a_feature_has_its_key(key, right):
 
 
 def test_the_manual_shows_the_real_output(checkout):
-    page = (Path(__file__).parents[3] / "docs/howto/find-keys.md").read_text()
-    command, _, output = page.split("```")[1].removeprefix("console\n$ gitops-ctl ").partition("\n")
+    page = (Path(__file__).parents[3] / "docs/reference/network-as-code.md").read_text()
+    section = page.split("## Find the key for a command\n")[1]
+    command, _, output = section.split("```")[1].removeprefix("console\n$ gitops-ctl ").partition("\n")
     assert checkout.run(*shlex.split(command)).out == output
 
 

@@ -303,7 +303,7 @@ def test_check_finds_what_ios_refuses(settings, key, severity):
 
 
 def test_the_example_of_the_manual_is_valid():
-    page = (Path(__file__).parents[6] / "docs/reference/campus-ports.md").read_text()
+    page = (Path(__file__).parents[6] / "docs/reference/data-examples.md").read_text()
     data = yaml.safe_load(page.split("```")[1].removeprefix("yaml")) | {"vlan": {"vlans": [{"id": 10}]}}
     data["routing"] = {"eigrp_processes": [{"autonomous_system": 100}]}
     assert list(IOS_XE.check_data(data, PROFILE, ())) == []

@@ -21,7 +21,7 @@ from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
 
 XE = Profile("17.18")
-MANUAL = Path(__file__).parents[6] / "docs/reference/routes-and-filters.md"
+MANUAL = Path(__file__).parents[6] / "docs/reference/data-examples.md"
 
 
 def parse(xml):
@@ -121,7 +121,8 @@ def test_a_command_is_imported_whole_and_reads_as_ios(xml, lines):
 
 
 def test_the_examples_of_the_manual_are_valid():
-    examples = list(map(yaml.safe_load, re.findall(r"```yaml\n(.*?)```", MANUAL.read_text(), re.DOTALL)))
+    sections = MANUAL.read_text().split("## Static routes\n")[1]
+    examples = list(map(yaml.safe_load, re.findall(r"```yaml\n(.*?)```", sections, re.DOTALL)))
 
     assert len(examples) == 4
     for data in examples:
