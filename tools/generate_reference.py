@@ -16,6 +16,7 @@ from tools.reference_pages.consequences import render_link_rules, render_unjudge
 from tools.reference_pages.device_data import render_configuration_keys, render_iosxr_keys, render_template_functions
 from tools.reference_pages.effects import render_effects
 from tools.reference_pages.errors import render_errors
+from tools.reference_pages.ios_habits import render_ios_habits
 from tools.reference_pages.kinds import render_documents, render_kinds
 from tools.reference_pages.kube_proxy import render_kube_proxy_conflicts
 from tools.reference_pages.network_controllers import render_controller_keys
@@ -35,6 +36,7 @@ def render_pages() -> dict[Path, str]:
         "trust.md": render_documents(),
         "chart-values.md": render_chart_values(),
         "configuration-keys.md": render_configuration_keys(),
+        "ios-habits.md": render_ios_habits(),
         "iosxr-keys.md": render_iosxr_keys(),
         "template-functions.md": render_template_functions(),
         "effects.md": render_effects(),

@@ -53,9 +53,6 @@ STATED = {
         "# minutes after `confirmTimeoutSeconds`": writer.LEASE_MARGIN_S / 60,
         "After # repairs in a row": status.FREE_REPAIRS,
         "would exceed # KiB": iosxe_config_status.MAX_OWNERSHIP_LENGTH / KIB,
-        "A block has at most # characters": iosxe_config.MAX_CLI_BLOCK_LENGTH,
-    },
-    "reference/logins.md": {
         "SSH keepalive every # seconds": ssh._KEEPALIVE_S,
         "silent for # minutes": ssh._SILENCE_S / 60,
     },
@@ -76,8 +73,9 @@ STATED = {
         "behind it, up to # in all": scope.MAX_DEPENDENTS,
         "all of them if they are at most #. ": scope.MAX_DISTANT,
     },
-    "reference/onboarding.md": {"reply of up to # MiB": MAX_XML_BYTES / MIB},
-    "reference/iosxr.md": {"three times in # s": sum(iosxr._EMPTY_READ_WAITS_S)},
+    "reference/input-files.md": {"reply of up to # MiB": MAX_XML_BYTES / MIB},
+    "reference/data-rules.md": {"One CLI block | # characters": iosxe_config.MAX_CLI_BLOCK_LENGTH},
+    "develop/iosxr-behavior.md": {"three times in # s": sum(iosxr._EMPTY_READ_WAITS_S)},
     "reference/reasons.md": {"it waits up to # minutes": state.BUSY_POLLS * state.SYNC_POLL_S / 60},
 }
 

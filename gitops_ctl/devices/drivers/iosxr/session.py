@@ -1,4 +1,4 @@
-"""A NETCONF session with IOS-XR. docs/reference/iosxr.md names the source of each behaviour that it allows for."""
+"""A NETCONF session with IOS-XR. docs/develop/iosxr-behavior.md names the source of each behaviour."""
 
 from collections.abc import Callable, Iterable, Sequence
 from copy import deepcopy

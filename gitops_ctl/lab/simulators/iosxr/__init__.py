@@ -1,1 +1,1 @@
-"""A simulated IOS-XR router. docs/reference/iosxr.md names the source of each behaviour."""
+"""A simulated IOS-XR router. docs/develop/iosxr-behavior.md names the source of each behaviour."""

@@ -3,7 +3,7 @@
 Each module has its own top-level nodes, which are the children of the root `config`. Several modules use one name, so a
 child is `module:name`, such as `router-bgp:router`, unless its module has its name, as for `ntp`.
 
-docs/reference/iosxr.md names the sources of the rules.
+docs/develop/iosxr-behavior.md names the sources of the rules.
 """
 
 import re

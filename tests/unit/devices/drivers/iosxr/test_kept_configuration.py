@@ -1,4 +1,7 @@
-"""The worker with a router that keeps its configuration otherwise than it was sent. docs/reference/iosxr.md has the sources."""
+"""The worker with a router that keeps its configuration otherwise than it was sent.
+
+docs/develop/iosxr-behavior.md has the sources.
+"""
 
 import pytest
 from lxml import etree

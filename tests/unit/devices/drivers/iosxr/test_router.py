@@ -1,4 +1,4 @@
-"""The driver with the simulated router. docs/reference/iosxr.md names the source of each behaviour."""
+"""The driver with the simulated router. docs/develop/iosxr-behavior.md names the source of each behaviour."""
 
 from contextlib import asynccontextmanager
 from types import SimpleNamespace
