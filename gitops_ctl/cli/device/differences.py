@@ -48,7 +48,7 @@ def describe_leftovers(declared: ChassisSettings, new: ChassisSettings, cause: s
     diff = compare_settings(declared, new)
     yield ""
     yield f"What the old switch had outside Git is not known: {cause}."
-    yield "Compare with a backup: SNMP hosts, for example, are never imported."
+    yield "Compare with a backup: commands without a key, for example, are never imported."
     yield from _format_section("The new switch keeps this, which is not in Git:", (*diff.changed, *diff.added))
 
 
