@@ -63,9 +63,14 @@ class _NameIndex:
         name = _get_name(node.func) if isinstance(node, ast.Call) else _get_name(node)
         if name in self._values and name not in followed and (name.isupper() or isinstance(node, ast.Call)):
             modules = self._values[name]
-            for origin in [path] if path in modules else list(modules) if len(modules) == 1 else []:
-                for value in modules[origin]:
-                    yield from self.evaluate(value, origin, followed | {name})
+            if path in modules:
+                origin = path
+            elif len(modules) == 1:
+                (origin,) = modules
+            else:  # it is not known which of several modules the name comes from
+                return
+            for value in modules[origin]:
+                yield from self.evaluate(value, origin, followed | {name})
 
 
 def _find_reported_values(node: ast.AST, index: _NameIndex) -> Iterator[ast.expr]:

@@ -386,7 +386,9 @@ class DeliveryMonitor(ManagedController):
 
     def _on_owned_change(self, change: CacheChange[WatchedConfig] | CacheChange[WatchedRollout]) -> None:
         old, new = change.values
-        for item in (old, new) if old != new else ():
+        if old == new:
+            return
+        for item in (old, new):
             if item is not None and item.owner is not None:
                 self._enqueue(NamespacedName(item.owner.namespace, item.owner.source))
 

@@ -66,8 +66,10 @@ def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
     """
     devices: dict[tuple[str, str], list[str]] = {}
     for summary in sorted(summaries, key=lambda summary: get_str(summary, "ready") != "False"):
-        # The step of a pause is printed with the pause.
-        for step in () if get_str(summary, "reason") == WRITES_PAUSED else get_objects(summary, "nextSteps")[:1]:
+        if get_str(summary, "reason") == WRITES_PAUSED:  # the step of a pause is printed with the pause
+            continue
+        if steps := get_objects(summary, "nextSteps"):
+            step = steps[0]
             devices.setdefault((get_str(step, "text"), get_str(step, "command")), []).append(get_str(summary, "name"))
     if devices:
         yield from ("", "next:")

@@ -72,8 +72,10 @@ def _flatten(obj: JsonObject) -> Iterator[JsonObject]:
         if obj:
             yield obj
         return
+    if not isinstance(items, list):
+        return
     item_kind = get_str(obj, "kind").removesuffix("List")
-    for item in items if isinstance(items, list) else ():
+    for item in items:
         if isinstance(item, dict):
             # The items of a typed list have no kind.
             yield item if get_str(item, "kind") or not item_kind else {**item, "kind": item_kind}

@@ -90,7 +90,9 @@ class NetworkControllerManager(ManagedController):
 
     def _on_config_change(self, change: CacheChange[ConfigState]) -> None:
         old, new = change.values
-        for config in (old, new) if old != new else ():
+        if old == new:
+            return
+        for config in (old, new):
             if config is not None:
                 self.queue.add(NamespacedName(change.key.namespace, config.controller))
 

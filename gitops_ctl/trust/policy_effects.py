@@ -51,8 +51,10 @@ class PolicyChange:
         """
         store = self.checkout.store
         revocations = self.revocations
+        if not revocations:
+            return {}
         found: dict[str, bool] = {}
-        for commit, signer in self._list_signers() if revocations else ():
+        for commit, signer in self._list_signers():
             raw = store.commit(commit)
             if entries := [entry for entry in revocations if entry.fingerprint in signer.fingerprints]:
                 found[commit] = any(is_distrusted(store, raw, entry, at=raw.committer_time) for entry in entries)

@@ -75,12 +75,13 @@ async def _find_commit(request: PageRequest) -> tuple[Key, CommitRow]:
     sources = snapshot.get_objects(resources.GIT_SOURCE)
     owners = request.state.commits.find_sources(commit)
     keys = sorted(sources, key=lambda key: ("/".join(key) != request.query.get("source"), key not in owners))
-    for key in keys if _COMMIT_ID.fullmatch(commit) else ():
-        if (row := await request.reader.read_commit(sources[key], commit)) is not None:
-            return key, row
-        if key in owners:  # there is no checkout, but the manager grants only what it has accepted
-            return key, CommitRow(
-                commit, "Accepted", "True", later=frozenset({get_accepted_commit(sources[key])} - {commit})
-            )
+    if _COMMIT_ID.fullmatch(commit):
+        for key in keys:
+            if (row := await request.reader.read_commit(sources[key], commit)) is not None:
+                return key, row
+            if key in owners:  # there is no checkout, but the manager grants only what it has accepted
+                return key, CommitRow(
+                    commit, "Accepted", "True", later=frozenset({get_accepted_commit(sources[key])} - {commit})
+                )
     hint = "start `gitops-ctl ui` in a clone that has it, or pass one with `-C DIRECTORY`"
     raise NotFound(f"no source is known to have the commit {commit[:64]}", hint=hint)

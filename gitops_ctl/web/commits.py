@@ -91,12 +91,13 @@ def find_checkout(directories: Sequence[Path], source: JsonObject) -> Path:
     root = _get_root(source)
     commit = get_accepted_commit(source) or root
     outdated = None
-    for directory in directories if commit else ():
-        with suppress(GitopsError), open_checkout(directory) as checkout:
-            if checkout.store.contains(commit):
-                return directory
-            if root and checkout.store.contains(root):
-                outdated = checkout.path
+    if commit:
+        for directory in directories:
+            with suppress(GitopsError), open_checkout(directory) as checkout:
+                if checkout.store.contains(commit):
+                    return directory
+                if root and checkout.store.contains(root):
+                    outdated = checkout.path
     if outdated is not None:
         raise NotFound(f"{outdated} lacks the accepted commit {commit[:12]}", hint="run `git fetch` there")
     raise NotFound(

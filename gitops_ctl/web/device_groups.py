@@ -102,7 +102,9 @@ def _list_memberships(files: ListedFiles, path: str, product: str) -> Iterator[t
     A device may list its groups, or a group its devices.
     """
     text = read_text(files, path)
-    for document in YamlLoader(path, []).load_documents(text) if "device_groups" in text else ():
+    if "device_groups" not in text:  # spares parsing the file
+        return
+    for document in YamlLoader(path, []).load_documents(text):
         data = document.to_plain() if type(document.value) is dict else {}
         for device in get_objects(data, product, "devices"):
             yield from ((str(device.get("name")), str(group)) for group in get_list(device, "device_groups"))

@@ -52,12 +52,13 @@ async def build_search(request: PageRequest) -> Values:
     readable = _list_readable(request)
     answers: list[HistoryAnswer] = []
     errors: list[GitopsError] = []
-    for namespace in sorted({namespace for namespace, _ in readable}) if text else ():
-        try:
-            names = {name for space, name in readable if space == namespace}
-            answers += await _search_devices(_open_history(request, namespace), text, names)
-        except GitopsError as error:
-            errors.append(error)
+    if text:
+        for namespace in sorted({namespace for namespace, _ in readable}):
+            try:
+                names = {name for space, name in readable if space == namespace}
+                answers += await _search_devices(_open_history(request, namespace), text, names)
+            except GitopsError as error:
+                errors.append(error)
     paths = group_matches(match for answer in answers for match in answer.matches)
     searched = {device for answer in answers for device in answer.searched}
     visible = {None, *readable}

@@ -98,9 +98,10 @@ async def bare_loop(env: BenchEnvironment, requests: list[dict[str, str]], **job
 
 def kinds_in(files: Sequence[tuple[str, str]]) -> list[str]:
     """The collections that the documents go to."""
-    kinds = {
-        str(document.tree["kind"]) for name, text in files[:1] for document in load(text.encode(), file=name).documents
-    }
+    if not files:
+        return []
+    name, text = files[0]
+    kinds = {str(document.tree["kind"]) for document in load(text.encode(), file=name).documents}
     return [path.format(NAMESPACE) for kind, path in PATHS.items() if kind in kinds]
 
 

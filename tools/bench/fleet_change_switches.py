@@ -79,8 +79,9 @@ class SwitchFleet:
         free_ports = [(f"GigabitEthernet1/0/{port}" for port in count(1)) for _ in self._switches]
         for near, far in cables:
             connect_devices(self._switches[near], next(free_ports[near]), self._switches[far], next(free_ports[far]))
-        for switch in self._switches if cables else ():
-            switch.edit(f'<lldp xmlns="{_MODELS}lldp"><run/></lldp>')
+        if cables:
+            for switch in self._switches:
+                switch.edit(f'<lldp xmlns="{_MODELS}lldp"><run/></lldp>')
         self._ports = {switch.name: self._server.add(switch).port for switch in self._switches}
         self._requests: list[_TimedRequests] = []
         self._most_sessions = 0

@@ -114,9 +114,10 @@ def strip_elf(content: bytes) -> bytes:
 def compile_source(source: Path, *, keeps_docstrings: bool) -> bytes:
     """Return the content of a `.pyc` file. Unlike `-OO`, this keeps assertions, and each `__doc__` stays a string."""
     tree = ast.parse(source.read_bytes(), source)
-    for node in () if keeps_docstrings else ast.walk(tree):
-        if isinstance(node, _DOCUMENTED) and ast.get_docstring(node, clean=False):
-            node.body[0].value.value = ""
+    if not keeps_docstrings:
+        for node in ast.walk(tree):
+            if isinstance(node, _DOCUMENTED) and ast.get_docstring(node, clean=False):
+                node.body[0].value.value = ""
     return _UNCHECKED_HEADER + marshal.dumps(compile(tree, source, "exec", dont_inherit=True))
 
 

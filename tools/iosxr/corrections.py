@@ -40,7 +40,9 @@ def correct_tables(tables: dict[str, Any]) -> None:
     """Change the generated tables in place."""
     _correct_interfaces(tables["interfaces"])
     for line in tables["line"].values():
-        for direction in ("input", "output") if is_group(line) else ():
+        if not is_group(line):
+            continue
+        for direction in ("input", "output"):
             line[f"transport_{direction}"] = [
                 {"$to": f"transport/{direction}/{path}", "$convert": "transports"}
                 for path in ("{.:all|none|ssh|telnet}", "ssh/{.:ssh telnet=telnet}")

@@ -112,7 +112,9 @@ def _flatten(series: Term) -> Iterator[Element]:
     if isinstance(series, Reference):
         yield Element(((*series.key, ITEM),), ALWAYS, Reference((*series.key, ITEM)))
         return
-    for outer in series.elements if isinstance(series, Series) else ():
+    if not isinstance(series, Series):
+        return
+    for outer in series.elements:
         for inner in _flatten(outer.value) if isinstance(outer.value, Series) else [Element((), ALWAYS, outer.value)]:
             if (tests := conjoin(outer.tests, inner.tests)) is not None:
                 yield Element((*outer.loops, *inner.loops), tests, inner.value)

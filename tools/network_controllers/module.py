@@ -104,7 +104,8 @@ class ModuleReader:
         elif isinstance(node, hcl.For):
             yield from self._bind_loop(node.loop.collection, node.loop.value_name)
             yield from self._bind_loop(node.value, result)
-            yield from [node.condition] if node.condition else []
+            if node.condition:
+                yield node.condition
         elif isinstance(node, hcl.MappingConstructor):
             for key, value in node.entries:
                 yield from self._bind_loop(value, f"{result}.{_evaluate(key)}")
@@ -240,7 +241,8 @@ def _list_keys(rule: Rule, scopes: list[set[str]], *, only_results: bool = False
             yield from _list_keys(child, scopes, only_results=only_results)
     elif isinstance(rule, dict) and "each" in rule:
         items = set(_list_keys(rule["each"], scopes, only_results=True))
-        yield from () if only_results else _list_keys(rule["each"], scopes)
+        if not only_results:
+            yield from _list_keys(rule["each"], scopes)
         yield from _list_keys(rule["item"], [*scopes, items], only_results=only_results)
     elif isinstance(rule, dict) and "value" not in rule:
         hidden = ("id", "if", "fields", "keys") if only_results else ("id",)

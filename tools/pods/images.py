@@ -166,10 +166,10 @@ async def _list_apt_settings() -> list[str]:
     """Return this machine's Debian mirror and proxies as arguments of mmdebstrap."""
     mirrors = await run("apt-get", "indextargets", "--format=$(REPO_URI)", "Label: Debian")
     proxies = await run("apt-config", "dump", "--no-empty", "Acquire::http::Proxy", "Acquire::https::Proxy")
-    return [
-        *(f"deb {mirror} {_SUITE} main" for mirror in mirrors.split()[:1]),
-        *(f"--aptopt={line}" for line in proxies.splitlines()),
-    ]
+    settings = []
+    if addresses := mirrors.split():
+        settings.append(f"deb {addresses[0]} {_SUITE} main")
+    return settings + [f"--aptopt={line}" for line in proxies.splitlines()]
 
 
 def _get_cache() -> Path:

@@ -213,9 +213,11 @@ def _list_differences(forms: dict[Target, dict[str, Any]]) -> dict[str, dict[str
 
 def _format_targets(targets: set[Target], among: set[Target]) -> str:
     """Return few words that select these targets, and no other of `among`."""
+    if not targets:
+        return ""
     words = []
     left = set(targets)
-    for word in (*RELEASES, *PLATFORMS, OTHER_PLATFORM, *map("/".join, sorted(targets))) if targets else ():
+    for word in (*RELEASES, *PLATFORMS, OTHER_PLATFORM, *map("/".join, sorted(targets))):
         if (selected := FACTS.select_targets(word) & among) <= targets and selected & left:
             words.append(word)
             left -= selected

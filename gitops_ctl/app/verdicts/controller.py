@@ -175,12 +175,16 @@ class VerdictController(ManagedController):
 
     def _can_judge(self, resource: Resource) -> bool:
         """Return True if the cache of a kind is current, and those of our related kinds have been listed."""
+        if not self._kinds[resource.gvk.kind].informer.usable:
+            return False
         kind = registry.find_kind(resource.gvk.group_kind)
+        if kind is None:
+            return True
+
         # The kind of another project, such as Kueue's queue, is never listed in a cluster that lacks it.
-        ours = (other for other in (kind.related if kind else ()) if other.gvk.group in OUR_GROUPS)
+        ours = (other for other in kind.related if other.gvk.group in OUR_GROUPS)
         related = (self._kinds.get(other.gvk.kind) for other in ours)
-        is_listed = all(cached is None or cached.informer.settled.is_set() for cached in related)
-        return is_listed and self._kinds[resource.gvk.kind].informer.usable
+        return all(cached is None or cached.informer.settled.is_set() for cached in related)
 
     def _remember(self, item: NamespacedName, judged: JudgedObject) -> None:
         self._unjudged.discard(item)
@@ -248,7 +252,9 @@ class VerdictController(ManagedController):
 
         # The verdict on an object also depends on its neighbors, such as that on a config on its controller.
         # Devices change too often for that, and an unfinished rollout is judged periodically.
-        for kind in registry.KINDS if resource != DEVICE else ():
+        if resource == DEVICE:
+            return
+        for kind in registry.KINDS:
             if resource in kind.related:
                 self._enqueue_namespace(kind.resource.gvk.kind, change.key.namespace)
 

@@ -89,11 +89,11 @@ def reconcile(
     if retry_login and ref.kind not in DEVICE_CONFIGS:
         raise click.UsageError("--retry-login needs the name of a device")
 
-    # Each step must be handled before the next is requested, even with --no-wait.
-    codes = [
-        run_async(_request_reconcile(target, ref=step, limit_s=timeout, clock=SystemClock()))
-        for step in (run_async(_list_sources(target, ref)) if with_source else ())
-    ]
+    codes = []
+    if with_source:
+        # Each step must be handled before the next is requested, even with --no-wait.
+        for step in run_async(_list_sources(target, ref)):
+            codes.append(run_async(_request_reconcile(target, ref=step, limit_s=timeout, clock=SystemClock())))
     limit_s = timeout if wait else 0.0
     request = _request_reconcile(target, ref=ref, limit_s=limit_s, clock=SystemClock(), retry_login=retry_login)
     codes.append(run_async(request))

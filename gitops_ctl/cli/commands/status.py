@@ -231,7 +231,8 @@ def _print_details(item: JsonObject, *, is_plain: bool = False) -> None:
         for name in ("reason", "person", "key", "path", "verb", "rule", "hint"):
             if get_str(rejected, name):
                 echo(f"  {name + ':':<8}{get_str(rejected, name)}")
-    for record in get_objects(item, "recoveries")[-1:]:
+    if recoveries := get_objects(item, "recoveries"):
+        record = recoveries[-1]
         echo(
             "",
             f"{label}: last recovery {get_str(record, 'commit')[:12]} by {get_str(record, 'person')}, for the rejected "

@@ -20,5 +20,6 @@ def version(output: OutputFormat) -> None:
     data: JsonObject = {"version": __version__, "python": platform.python_version(), "missingLibraries": packages}
     write_result(CommandResult("Version", data, table, (__version__,)), form=output)
 
-    for library in missing if output.is_table else ():
-        echo(f"note: {library.package} is not installed, so these do not run: {library.features}", err=True)
+    if output.is_table:
+        for library in missing:
+            echo(f"note: {library.package} is not installed, so these do not run: {library.features}", err=True)

@@ -137,7 +137,7 @@ def warn_of_overrides(checkout: Checkout, draft: CommitDraft, updates: Sequence[
 
 def require_safe_edits(changed: ChangedSpecs) -> None:
     """Refuse an edit that a device's driver knows to do harm, such as one that suspends a member of a port channel."""
-    for error in list_unsafe_edits(changed):
+    if error := next(list_unsafe_edits(changed), None):
         raise Refused(f"nothing was committed: {error.message}", code=error.code, hint=error.hint)
 
 

@@ -128,7 +128,9 @@ def _consent_to_removal(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> No
         limits = PruneSpec(max_percent=view.spec.prune.max_percent)
         total = view.status.counts.objects
         guard = check_size_guard(tuple(map(Deletion, entries)), remaining=1, total=total, spec=limits)
-        for document in change.list_documents("Sync") if guard.message else ():
+        if not guard.message:  # within the prune limit
+            continue
+        for document in change.list_documents("Sync"):
             found = document.id
             if (found.kind, found.name) == ("Sync", key.name) and found.namespace in ("", key.namespace):
                 change.annotate(document, ANNOTATION_ALLOW_PRUNE, guard.digest)
@@ -240,10 +242,11 @@ def _require_renamable(device: DeclaredDevice, live: LiveDevice) -> None:
     if not live.device or len(live.configs) < len(device.configs):
         hint = "run `gitops-ctl follow`, then this command again"
         raise Refused(f"the controller does not have {device.name} yet", code=ErrorCode.USAGE, hint=hint)
-    for item in (item for item in device.configs if item.id.name != device.name):
-        message = f"{device.name} has a configuration with another name, {item.id.name}"
-        hint = "keep all its keys in the data, under its own name"
-        raise Refused(message, code=ErrorCode.USAGE, subject=str(item.file), hint=hint)
+    for item in device.configs:
+        if item.id.name != device.name:
+            message = f"{device.name} has a configuration with another name, {item.id.name}"
+            hint = "keep all its keys in the data, under its own name"
+            raise Refused(message, code=ErrorCode.USAGE, subject=str(item.file), hint=hint)
 
 
 def _rename_host(data: ProjectEditor, old: str, new: str, *, is_kept: bool) -> str:

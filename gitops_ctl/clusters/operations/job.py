@@ -152,7 +152,9 @@ class OperationDescription(KindDescription):
 def _assess_machine(cluster: JsonObject, changed: ChangedInput) -> Progress:
     """Return whether a machine that is new, or no longer on hold, has the patches of the cluster's last rollout."""
     is_held = get_str(changed.new, "metadata", "annotations", ANNOTATION_HOLD) == "true"
-    for record in get_objects(cluster, "status", "maintenance") if changed.new and not is_held else ():
+    if not changed.new or is_held:
+        return Progress(CommitStage.APPLIED)
+    for record in get_objects(cluster, "status", "maintenance"):
         if "machines" in record and changed.name.name not in get_strings(record, "machines"):
             return Progress(CommitStage.WAITING, message=f"{changed.name.name} does not have the patches yet")
     return Progress(CommitStage.APPLIED)

@@ -72,9 +72,10 @@ def _get_current_condition(status: JsonObject) -> JsonObject:
 def _list_deadlines(status: JsonObject) -> dict[str, str]:
     """Return the deadline of each of an operation's waits, by name. That of a drain comes from the worker."""
     deadlines = {get_str(clock, "name"): get_str(clock, "deadline") for clock in get_objects(status, "clocks")}
-    for machine in get_objects(status, "observed", "machines") if "request" in deadlines else ():
-        if deadline := get_str(machine, "drain", "deadline"):
-            deadlines["drain"] = deadline
+    if "request" in deadlines:
+        for machine in get_objects(status, "observed", "machines"):
+            if deadline := get_str(machine, "drain", "deadline"):
+                deadlines["drain"] = deadline
     return deadlines
 
 

@@ -188,10 +188,12 @@ class _AncestryWalk:
             flags = self.marks[commit]
             self._one_sided -= flags in _ONE_SIDE
             links = _find_links(self._store, commit)
-            if links is None and not flags & _BELOW:
-                raise _unavailable_error(commit)
+            if links is None:
+                if not flags & _BELOW:
+                    raise _unavailable_error(commit)
+                continue
             inherited = flags | _BELOW if flags & _BOTH == _BOTH else flags
-            for parent in links.parents if links else ():
+            for parent in links.parents:
                 self._mark(parent, inherited)
         return self.marks
 

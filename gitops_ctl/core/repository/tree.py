@@ -221,7 +221,9 @@ def find_entry(store: TreeReader, tree: str, path: str) -> TreeEntry | None:
         Refused: MALFORMED_OBJECT or REPOSITORY_DAMAGED.
     """
     entry = TreeEntry("", DIRECTORY, tree)
-    for name in path.strip("/").split("/") if path.strip("/") else ():
+    if not path.strip("/"):
+        return entry
+    for name in path.strip("/").split("/"):
         if entry.mode != DIRECTORY:
             return None
         encoded = name.encode(errors="surrogatepass")

@@ -146,9 +146,11 @@ def find_claims(
 def find_claims_from_above(renderers: Collection[RendererFile], files: Collection[str]) -> dict[str, Diagnostic]:
     """Return the error for each of `files` that a renderer in an ancestor directory lists and transforms."""
     by_input = {path: renderer for renderer in renderers if renderer.transforms for path in renderer.inputs}
+    if not by_input:
+        return {}
     return {
         file: by_input[location].explain(file)
-        for file in (files if by_input else ())
+        for file in files
         for location in (*list_parents(file), file)
         if location in by_input
     }

@@ -353,11 +353,12 @@ def _find_set_flags(node: Node, path: tuple[str, ...]) -> Iterator[tuple[Node, t
     if type(node.value) is list:
         for item in node.value:
             yield from _find_set_flags(item, path)
-    for key, child in node.value.items() if type(node.value) is dict else ():
-        if child.layer != _MODULE_LAYER or child.value is not True:
-            yield from _find_set_flags(child, (*path, key))
-        elif "managed" not in node.value or node.value["managed"].value is not False:
-            yield node, (*path, key)
+    elif type(node.value) is dict:
+        for key, child in node.value.items():
+            if child.layer != _MODULE_LAYER or child.value is not True:
+                yield from _find_set_flags(child, (*path, key))
+            elif "managed" not in node.value or node.value["managed"].value is not False:
+                yield node, (*path, key)
 
 
 def _extract_configuration(

@@ -263,10 +263,11 @@ def read_resolved_files(
     contents = []
     unreadable = None
     try:
-        for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
-            is_yaml = path.endswith((".yaml", ".yml")) and not posixpath.basename(path).startswith(".")
-            if is_yaml and files.is_file(path) and SOURCE_ANNOTATION.encode() in (data := files.read_file(path)):
-                contents.append((path, data))
+        if files.is_directory(directory):
+            for path in sorted(files.list_directory(directory)):
+                is_yaml = path.endswith((".yaml", ".yml")) and not posixpath.basename(path).startswith(".")
+                if is_yaml and files.is_file(path) and SOURCE_ANNOTATION.encode() in (data := files.read_file(path)):
+                    contents.append((path, data))
     except NacError as error:
         unreadable = error
     processes = count_processes(sum(len(data) for _, data in contents) // _BYTES_PER_PROCESS)

@@ -69,7 +69,9 @@ class InterfaceExpander:
     def _compare_with_ranges(self, ports: Node, kind: str, generated: Node) -> None:
         """Report what the ports that are also listed one by one do not take from their range."""
         in_ranges = {name_port(item, kind): item for item in generated.value}
-        for port in ports.value if type(ports.value) is list else ():
+        if type(ports.value) is not list:
+            return
+        for port in ports.value:
             if port.find_child("id") and (shared := in_ranges.get(name_port(port, kind))):
                 self._overrides.add_joined_vlans(port, kind, shared)
                 self.problems.extend(_explain_unmerged(port, kind, shared))

@@ -24,8 +24,9 @@ class OverrideFinder:
 
     def add_range(self, node: Node, name: str) -> None:
         self.ranges[node.origin] = name
-        for child in node.value.values() if type(node.value) is dict else ():
-            self.add_range(child, name)
+        if type(node.value) is dict:
+            for child in node.value.values():
+                self.add_range(child, name)
 
     def add_port_use(self, port_id: object, *origins: Origin) -> None:
         self.port_uses.setdefault(str(port_id), []).extend(origins)

@@ -38,11 +38,12 @@ def check_foreign(document: Document) -> Iterator[ObjectDiagnostic]:
     annotations = get_object(document.tree, "metadata", "annotations")
     if ANNOTATION_APPLY in annotations or (is_rendered_file(document.file) and parse_hook(document.tree)):
         return
-    for name, meaning in _FOREIGN_ANNOTATIONS.items() if annotations else ():
-        if annotations.get(name, "") not in _HARMLESS:
-            pointer = format_pointer(("metadata", "annotations", name))
-            hint = _HOW_TO_RUN if name in (HELM_HOOK, ARGO_HOOK) else _HOW_TO_APPLY
-            yield ObjectDiagnostic(ErrorCode.NOT_RESOLVED, f"the object is {meaning}", pointer, hint)
+    if annotations:
+        for name, meaning in _FOREIGN_ANNOTATIONS.items():
+            if annotations.get(name, "") not in _HARMLESS:
+                pointer = format_pointer(("metadata", "annotations", name))
+                hint = _HOW_TO_RUN if name in (HELM_HOOK, ARGO_HOOK) else _HOW_TO_APPLY
+                yield ObjectDiagnostic(ErrorCode.NOT_RESOLVED, f"the object is {meaning}", pointer, hint)
     if _is_ytt_template(document):
         hint = "render it with ytt before committing, and list the template in .gitops-ctlignore"
         yield ObjectDiagnostic(

@@ -116,7 +116,9 @@ def fill_identity(
         live: the object in the cluster, if any.
     """
     spec = _IDENTITIES.get(GroupVersionKind.from_object(obj).group_kind)
-    for identity in spec.fields if spec else ():
+    if spec is None:
+        return obj
+    for identity in spec.fields:
         block = _get_mapping(obj, identity.block)
         if block is None or (identity.trigger_field and not block.get(identity.trigger_field)):
             continue

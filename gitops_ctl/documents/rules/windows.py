@@ -66,7 +66,8 @@ def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowS
     if not windows:
         return WindowState()
     for index, window in enumerate(windows):
-        for field, problem in _list_problems(window):
+        if invalid := next(_list_problems(window), None):
+            field, problem = invalid
             return WindowState(f"spec.windows[{index}].{field} {problem}")
     parsed = [_parse(window) for window in windows]
     now = now.replace(microsecond=0)

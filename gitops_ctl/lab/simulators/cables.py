@@ -224,7 +224,9 @@ def _read_switch(native: Tree) -> _Routing:
     if get_node(native, "cdp", "run-enable") != "false":
         routing.cdp_name = ".".join(filter(None, (native.get("hostname"), get_node(native, "ip", "domain", "name"))))
     for kind, entries in native.get("interface", {}).items():
-        for entry in entries.values() if kind != "Port-channel-subinterface" else ():
+        if kind == "Port-channel-subinterface":
+            continue
+        for entry in entries.values():
             name = kind + entry["name"]
             primary = get_node(entry, "ip", "address", "primary") or {}
             routing.shut |= {name} if "shutdown" in entry else set()

@@ -194,8 +194,10 @@ def read_items(intent: Intent, node: JsonObject, pointer: str, name: str) -> Ite
 def read_names(intent: Intent, node: JsonObject, pointer: str, name: str) -> dict[str, str]:
     """Return the distinct names in the list `node[name]`, by pointer. An invalid list adds a problem to `intent`."""
     values = read_fields(intent, node, pointer, {name: Field("", build_list(to_name))}, children=node) or {}
+    if not values.get(name):
+        return {}
     pointers: dict[str, str] = {}
-    for index, item in enumerate(get_list(node, name) if values.get(name) else ()):
+    for index, item in enumerate(get_list(node, name)):
         pointers.setdefault(to_name(item), f"{pointer}/{name}/{index}")
     return {here: item for item, here in pointers.items()}
 

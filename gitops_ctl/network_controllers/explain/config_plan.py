@@ -91,7 +91,9 @@ def plan_configs(change: DeclaredChange, adapters: AdapterRegistry = ADAPTERS) -
 def _list_changed_configs(change: DeclaredChange) -> Iterator[tuple[ObjectId, JsonObject, JsonObject]]:
     yield from change.list_changed(NETWORK_CONTROLLER_CONFIG)
     config_maps = {name for name, _, _ in change.list_changed(CONFIG_MAP)}
-    for name, config in change.read_after().items() if config_maps else ():
+    if not config_maps:
+        return
+    for name, config in change.read_after().items():
         is_config = name.group_kind == NETWORK_CONTROLLER_CONFIG.gvk.group_kind
         if is_config and name not in change.new and _name_source(name, config) in config_maps:
             yield name, config, config
@@ -121,11 +123,12 @@ def plan_config(revisions: ConfigRevisions) -> ObjectPlan:
     removals = _list_removals(revisions, journal)
     changes = [*_list_writes(revisions, journal, removals), *removals]
     dead_end = next((change.dead_end for change in changes if change.dead_end), "")
-    for change in removals if dead_end else ():
-        # Only the controller tells whether the obstacle is real: it may have the declared values already.
-        if change.sign == DELETED:
-            change.sign = UNKNOWN
-            change.note = f"not deleted while {dead_end}"
+    if dead_end:
+        for change in removals:
+            # Only the controller tells whether the obstacle is real: it may have the declared values already.
+            if change.sign == DELETED:
+                change.sign = UNKNOWN
+                change.note = f"not deleted while {dead_end}"
 
     lines = [line for change in changes for line in change.format_lines()]
     effects = (*_describe_settings(revisions), *lines, _summarize(revisions, changes))
@@ -206,16 +209,16 @@ def _list_removals(revisions: ConfigRevisions, journal: Journal | None) -> list[
 def _list_named_removals(revisions: ConfigRevisions, journal: Journal | None) -> Iterator[EntryChange]:
     old = revisions.old
     new = revisions.new
-    kept_parts = predict_kept_parts(old, new, journal) if old else {}
-    for key in reversed(list(old.entries)) if old else ():
-        assert old is not None
-        if new is not None and key in new.entries:
-            continue
-        # An entry that cannot be deleted but serves another is a step or a state, such as a router's status.
-        kind = old.kinds[key.kind]
-        if kind.changes - {"Update"} or not old.entries[key].needs:
-            sign, note, dead_end = kept_parts.get(key) or predict_removal(key, old, new, journal)
-            yield EntryChange(sign, key, note=note, dead_end=dead_end)
+    if old:
+        kept_parts = predict_kept_parts(old, new, journal)
+        for key in reversed(list(old.entries)):
+            if new is not None and key in new.entries:
+                continue
+            # An entry that cannot be deleted but serves another is a step or a state, such as a router's status.
+            kind = old.kinds[key.kind]
+            if kind.changes - {"Update"} or not old.entries[key].needs:
+                sign, note, dead_end = kept_parts.get(key) or predict_removal(key, old, new, journal)
+                yield EntryChange(sign, key, note=note, dead_end=dead_end)
 
     # An entry that left the data earlier may wait for a policy that this commit sets.
     for item in view_as(NetworkControllerConfig, revisions.live).status.drift:

@@ -99,7 +99,9 @@ def _find_user(key: Key, config: DeclaredConfig) -> Key | None:
 
 def _find_circular_wait(key: Key, old: DeclaredConfig, new: DeclaredConfig) -> str:
     claims = old.entries[key].claims if key in old.entries else frozenset()
-    for user in old.entries.values() if claims else ():
+    if not claims:
+        return ""
+    for user in old.entries.values():
         if key not in user.needs or user.key not in new.entries:
             continue
         if circle := find_circular_wait(new.entries[user.key], key, claims, new.entries):

@@ -57,9 +57,11 @@ def check_identity(inputs: HoldInputs) -> ObjectDiagnostic | None:
     no way around it: the deletion would wait for the configs of a controller, and would run the `deletionPolicy` of a
     config.
     """
+    if inputs.old is None:
+        return None
     kind = get_str(inputs.new, "kind")
-    for path, default in _IMMUTABLE_FIELDS[kind] if inputs.old is not None else ():
-        if get_str(inputs.new, *path, default=default) != get_str(inputs.old or {}, *path, default=default):
+    for path, default in _IMMUTABLE_FIELDS[kind]:
+        if get_str(inputs.new, *path, default=default) != get_str(inputs.old, *path, default=default):
             message = f"{'.'.join(path)} must not change; declare a {kind} with another name instead"
             return ObjectDiagnostic(ErrorCode.RULE, message, format_pointer(path))
     return None

@@ -183,9 +183,11 @@ class SectionApplier:
     def _list_ready(self) -> list[Difference]:
         progress = self._progress
         assert progress.plan is not None
+        if not self._count_free_slots():
+            return []
         return [
             difference
-            for difference in (progress.plan.ready if self._count_free_slots() else ())
+            for difference in progress.plan.ready
             if (difference.key, difference.change, difference.part) not in self._tried
             and difference.section not in progress.unleased
         ]

@@ -54,7 +54,10 @@ def find_other_owners(
     owners: dict[str, str] = {}
     for peer in sorted(peers, key=rank):
         is_rival = peer.name != config.name and (peer.controller, peer.scope) == (config.controller, config.scope)
-        for section in peer.sections if is_rival and rank(peer) < rank(config) else ():
+        takes_precedence = is_rival and rank(peer) < rank(config)
+        if not takes_precedence:
+            continue
+        for section in peer.sections:
             if section in config.sections:
                 owners.setdefault(section, peer.name)
     return owners

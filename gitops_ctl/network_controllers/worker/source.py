@@ -68,11 +68,7 @@ def build_desired_state(
         unsupported.setdefault(parse_pointer(pointer)[0], []).append(pointer)
     document_digest = digest_sections(get_object(document, stripe), spec.managed_sections, aliases)
     return DesiredState(
-        hashed_values={
-            entry.key: cast("JsonObject", hashed)
-            for entry in (intent.entries if hashes else ())
-            if (hashed := _fill_secrets(entry.values, hashes)) != entry.values
-        },
+        hashed_values=_build_hashed_values(intent, hashes),
         entries=_order_entries(intent, secrets),
         fingerprints=_fingerprint_entries(intent, adapter, hashes),
         unsupported=unsupported,
@@ -116,12 +112,24 @@ def _hash_secret(value: str, *, salt: str) -> str:
     return hashlib.scrypt(value.encode(), salt=salt.encode(), n=1 << 14, r=8, p=1, dklen=16).hex()
 
 
+def _build_hashed_values(intent: Intent, hashes: Mapping[str, str]) -> dict[Key, JsonObject]:
+    """Return the values of each entry that has a secret, with the secret's hash in its place."""
+    if not hashes:
+        return {}
+    return {
+        entry.key: cast("JsonObject", hashed)
+        for entry in intent.entries
+        if (hashed := _fill_secrets(entry.values, hashes)) != entry.values
+    }
+
+
 def _order_entries(intent: Intent, secrets: Mapping[str, str]) -> dict[Key, Entry]:
     by_key = {entry.key: entry for entry in intent.entries}
     order = TopologicalSorter({key: entry.needs for key, entry in by_key.items()}).static_order()
     entries = {key: by_key[key] for key in order if key in by_key}
-    for key, entry in entries.items() if secrets else ():
-        entries[key] = replace(entry, values=cast("JsonObject", _fill_secrets(entry.values, secrets)))
+    if secrets:
+        for key, entry in entries.items():
+            entries[key] = replace(entry, values=cast("JsonObject", _fill_secrets(entry.values, secrets)))
     return entries
 
 
@@ -144,7 +152,9 @@ def _locate_values(entry: Entry, values: JsonObject) -> JsonObject:
 
 def _fill_secrets(value: JsonValue, by_alias: Mapping[str, str]) -> JsonValue:
     if isinstance(value, str):
-        for alias, secret in by_alias.items() if contains_secret(value) else ():
+        if not contains_secret(value):
+            return value
+        for alias, secret in by_alias.items():
             value = value.replace(str(build_env_marker(alias)), secret)
         return value
     if isinstance(value, Mapping):

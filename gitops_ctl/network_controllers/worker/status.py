@@ -322,7 +322,9 @@ def _list_conditions(result: ConfigResult, verdict: ReconcileVerdict) -> Iterato
 def _describe_section(result: ConfigResult, name: str) -> JsonObject:
     progress = result.progress
     kinds = {kind.name for kind in progress.policy.kinds.values() if kind.section == name}
-    differences = [item for item in (progress.plan.differences if progress.plan else ()) if item.section == name]
+    differences = []
+    if progress.plan:
+        differences = [item for item in progress.plan.differences if item.section == name]
     attempts = {**progress.journal.undelivered, **progress.journal.attempts}.values()
     phases = {item.phase for item in attempts if item.kind in kinds and progress.policy.applies}
     unsupported = progress.desired.unsupported.get(name, ())

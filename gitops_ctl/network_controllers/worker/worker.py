@@ -148,9 +148,9 @@ class ControllerWorker(ManagedController):
     def _on_controller_change(self, change: CacheChange[ConfigGrants | None]) -> None:
         self.monitor.request_publish()
         old, new = change.values
-        for config in (
-            self._list_configs() if old != new and change.key.name == self.deps.controller.metadata.name else ()
-        ):
+        if old == new or change.key.name != self.deps.controller.metadata.name:
+            return
+        for config in self._list_configs():
             is_own = (old and old.find(config.name)) != (new and new.find(config.name))
             self._queue.add(NamespacedName(self._namespace, config.name), urgent=is_own)
 
@@ -163,8 +163,10 @@ class ControllerWorker(ManagedController):
         """Set the status of every config to Paused if the controller is paused, since nothing will refresh it."""
         kube = self.deps.kube
         live = await kube.find(NETWORK_CONTROLLER.path(self._namespace, self.deps.controller.metadata.name))
+        if not get_bool(live or {}, "spec", "paused"):
+            return
         verdict = ReconcileVerdict("Paused", ConfigReason.PAUSED, "the NetworkController is paused")
-        for config in list(self._list_configs()) if get_bool(live or {}, "spec", "paused") else ():
+        for config in list(self._list_configs()):
             if obj := await kube.find(NETWORK_CONTROLLER_CONFIG.path(self._namespace, config.name)):
                 status = build_stopped_status(obj, verdict, [], self.deps.clock.wall())
                 await replace_status(kube, NETWORK_CONTROLLER_CONFIG, obj, status, manager=FIELD_MANAGER)

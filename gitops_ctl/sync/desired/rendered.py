@@ -78,13 +78,14 @@ def hold_unauthorized(state: DesiredState, entries: Mapping[ObjectId, InventoryE
             held.append(HeldObject(item, ErrorCode.RENDER_NOT_AUTHORIZED, text, desired.file, desired.line))
         elif not is_applied and (text := guard.unauthorized.get((item.group_kind, item.name), "")):
             held.append(HeldObject(item, ErrorCode.AUTHORITY_MISSING, text, desired.file, desired.line))
-    for item in entries.keys() - state.declared_ids if prunes else ():
-        if not was_deleted_from_git(item, entries[item].file, guard.plain_names) and (
-            text := guard.find_denial(item.group_kind, "delete", False)
-        ):
-            held.append(HeldObject(item, ErrorCode.RENDER_NOT_AUTHORIZED, text, entries[item].file))
-        elif text := guard.undeletable.get(item, ""):
-            held.append(HeldObject(item, ErrorCode.AUTHORITY_MISSING, text, entries[item].file))
+    if prunes:
+        for item in entries.keys() - state.declared_ids:
+            if not was_deleted_from_git(item, entries[item].file, guard.plain_names) and (
+                text := guard.find_denial(item.group_kind, "delete", False)
+            ):
+                held.append(HeldObject(item, ErrorCode.RENDER_NOT_AUTHORIZED, text, entries[item].file))
+            elif text := guard.undeletable.get(item, ""):
+                held.append(HeldObject(item, ErrorCode.AUTHORITY_MISSING, text, entries[item].file))
     if not held:
         return state
     denied = {item.id for item in held}

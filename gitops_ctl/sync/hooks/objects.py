@@ -251,7 +251,8 @@ def compute_task_result(live: JsonObject) -> ObjectHealth:
         outcomes = {words.get((get_str(item, "type"), get_str(item, "status")), ""): item for item in conditions}
     else:
         outcomes = {get_str(live, "status", "phase"): get_object(live, "status")}
-    for word in outcomes.keys() & {"Failed", "Error", "Inconclusive"}:
-        cause = get_str(outcomes[word], "message") or get_str(outcomes[word], "reason")
+    if failures := outcomes.keys() & {"Failed", "Error", "Inconclusive"}:
+        failure = outcomes[min(failures)]
+        cause = get_str(failure, "message") or get_str(failure, "reason")
         return ObjectHealth(HealthStatus.FAILED, cause or "see its logs")
     return CURRENT if outcomes.keys() & {"Complete", "Succeeded", "Successful"} else RUNNING

@@ -124,7 +124,8 @@ def _list_dependencies(checkout: RepositoryFiles, directory: str, seen: set[str]
         archive = re.compile(rf"{re.escape(vendored)}-[v0-9][^/]*\.tgz")
         if repository.startswith("file://"):
             target = join_path(directory, repository.removeprefix("file://"))
-            yield from _list_dependencies(checkout, target, seen) if target is not None and target not in seen else ()
+            if target is not None and target not in seen:
+                yield from _list_dependencies(checkout, target, seen)
         elif (
             repository
             and not checkout.has_directory(vendored)

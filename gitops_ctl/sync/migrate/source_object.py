@@ -59,10 +59,11 @@ class SourceObject:
 
     def locate(self, path: str = "") -> tuple[str, int]:
         """Return the file and line of a field, or of the object if a patch added the field."""
-        steps = ("spec", *path.split("."))
-        for document in self.declarations if path else ():
-            if _descend(document.tree, steps) is not None:
-                return document.file, document.where(format_pointer(steps))[0]
+        if path:
+            steps = ("spec", *path.split("."))
+            for document in self.declarations:
+                if _descend(document.tree, steps) is not None:
+                    return document.file, document.where(format_pointer(steps))[0]
         return (self.declarations[0].file, self.declarations[0].line) if self.declarations else (self.fallback, 1)
 
     def report(self, severity: FindingSeverity, path: str, message: str) -> None:

@@ -280,7 +280,7 @@ class ClusterWalk:
         context = self._context
         drafts = (draft for draft in context.drafts if _reads_manifests(draft) and draft.objects is not None)
         paths = {get_str(draft.spec, "path") for draft in drafts}
-        files = {document.file for source in context.known.values() for document in source.declarations[:1]}
+        files = {source.declarations[0].file for source in context.known.values() if source.declarations}
         return files.union(*map(context.checkout.walk_inputs, paths))
 
 

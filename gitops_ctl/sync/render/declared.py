@@ -42,9 +42,10 @@ class DeclaredSync:
 
 def require_no_nulls(document: Document) -> None:
     """Reject a null in the inline values. In Helm it deletes a default, but the API server would drop it."""
-    for pointer in (null for null in document.nulls if null.startswith("/spec/render/helm/values/")):
-        message = f"{document.file}: {pointer} is null, which a Sync cannot store"
-        raise build_render_error(message, hint="move the values to valuesYaml or to a values file")
+    for pointer in document.nulls:
+        if pointer.startswith("/spec/render/helm/values/"):
+            message = f"{document.file}: {pointer} is null, which a Sync cannot store"
+            raise build_render_error(message, hint="move the values to valuesYaml or to a values file")
 
 
 def list_declared_syncs(documents: Iterable[Document]) -> Iterator[DeclaredSync]:

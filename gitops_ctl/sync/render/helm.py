@@ -81,8 +81,9 @@ class ChartCollector:
         `source` is the tree and directory that the Sync reads. `release` is the default release name.
         """
         chart = self.add_archive(options.chart) if options.chart else self.add_directory(*source)
-        remote = self._pins.settings.remote
-        files = [(source[0], file) for file in (remote.values_files if remote else ())]
+        files = []
+        if remote := self._pins.settings.remote:
+            files += [(source[0], file) for file in remote.values_files]
         files += [(self._workspace.repository, file) for file in options.values_files]
         values = [mount.locate(mount.require_file(file).path) for mount, file in files]
         values += [self.add_values(options.values_yaml.encode())] if options.values_yaml else []

@@ -49,6 +49,7 @@ def _add_imports(mount: Mount, file: TreeFile, libraries: Sequence[str]) -> Iter
         for path in filter(None, (join_path(home, name) for home in (posixpath.dirname(file.path), *libraries))):
             if (found := mount.find(path)) is not None and stat.S_ISREG(found.mode):
                 mount.add(found)
-                yield from () if is_data else (found,)
+                if not is_data:
+                    yield found
                 break
             mount.lists.add(path)  # deleting this file decides which one is imported instead

@@ -256,7 +256,9 @@ def _add_named_files(mount: Mount, directory: str, content: JsonValue) -> None:
     A reference that this misses fails in Kustomize as a missing file.
     """
     for text in find_path_candidates(content):
-        for relative in () if "\n" in text else {text, text.partition("=")[2]} - {""}:
+        if "\n" in text:
+            continue
+        for relative in {text, text.partition("=")[2]} - {""}:
             path = join_path(directory, relative)
             if path and (found := mount.find(path)) is not None and stat.S_ISREG(found.mode):
                 mount.add(found)
@@ -297,7 +299,8 @@ def _list_resources(mount: Mount, root: str, *, ignored: Sequence[str]) -> Itera
 
 def _parse_rules(data: bytes, directory: str) -> IgnoreRules:
     rules = parse_ignore(data, directory=directory)
-    for problem in rules.problems:
+    if rules.problems:
+        problem = rules.problems[0]
         raise build_render_error(f"{problem.place}: {problem.message}")
     return rules
 

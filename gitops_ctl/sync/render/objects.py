@@ -121,7 +121,9 @@ def _is_left_out(document: Document, settings: Render) -> bool:
 def _warn_of_hooks(
     documents: Sequence[Document], settings: Render, locate: Callable[[str], str]
 ) -> Iterator[Diagnostic]:
-    for item in documents if settings.hooks == "Run" else ():
+    if settings.hooks != "Run":
+        return
+    for item in documents:
         if list_hook_events(item.tree) & RUN_EVENTS and (unknown := list_unknown_values(item.tree)):
             values = ", ".join(map(locate, unknown))
             message = f"the hook has an unknown event, weight or delete policy, which is ignored: {values}"

@@ -206,8 +206,9 @@ class SyncRenderer:
     def _read_variables(self, settings: Substitution, mount: Mount) -> Iterator[tuple[str, str]]:
         for file in settings.files:
             loaded = self._parse_input(mount, mount.require_file(file))
-            for problem in (problem for problem in loaded.problems if problem.is_error):
-                raise build_render_error(f"no variables are read from {problem.place}: {problem.message}")
+            for problem in loaded.problems:
+                if problem.is_error:
+                    raise build_render_error(f"no variables are read from {problem.place}: {problem.message}")
             for document in loaded.documents:
                 if is_encrypted(document.tree) or document.id.kind not in ("ConfigMap", "Secret"):
                     raise build_render_error(f"{file}:{document.line} is not an unencrypted ConfigMap or Secret")
@@ -268,10 +269,10 @@ class SyncRenderer:
             forms = first.install_forms.items()
             unstable |= {name for name, form in forms if second.install_forms.get(name, form).digest != form.digest}
         mount = job.workspace.repository
-        files = [mount.files[name] for name in sorted(mount.resources) if is_document_name(name)]
-        plain = [
-            item for entry in (() if settings.helm else files) for item in self._parse_input(mount, entry).documents
-        ]
+        plain = []
+        if not settings.helm:
+            files = [mount.files[name] for name in sorted(mount.resources) if is_document_name(name)]
+            plain = [item for entry in files for item in self._parse_input(mount, entry).documents]
         output = mark_encrypted(output, list(_list_encrypted_files(mount)) if decrypts else None)
         locate = cache(partial(_locate_hook_value, mount))
         return build_document_set(

@@ -62,7 +62,9 @@ class Mount:
     def find(self, path: str, *, hops: int = 0) -> TreeFile | None:
         """Return the file or directory at a normalized path, or None. Symlinks are followed and recorded as inputs."""
         entry: TreeFile | None = TreeFile("", stat.S_IFDIR)
-        for name in path.split("/") if path else ():
+        if not path:  # the root
+            return entry
+        for name in path.split("/"):
             if entry is None or not stat.S_ISDIR(entry.mode):
                 return None
             entry = self.tree.list_directory(entry.path).get(name)
@@ -133,7 +135,8 @@ class Mount:
         if len(data) > _MAX_PARSED_BYTES:
             raise build_render_error(f"{entry.path} is larger than {_MAX_PARSED_BYTES // 2**20} MiB")
         parsed = parse_yaml(data, limits=ParseLimits(size=16 * len(data) + 2**16), relaxed=True)
-        for problem in parsed.diagnostics:
+        if parsed.diagnostics:
+            problem = parsed.diagnostics[0]
             raise build_render_error(f"{entry.path}:{problem.line}: {problem.message}", hint=problem.hint)
         if not isinstance(parsed.value, dict | None):
             raise build_render_error(f"{entry.path} does not contain a YAML mapping")

@@ -235,15 +235,16 @@ class DeclarationReader:
             shard = await self._client.find(f"{_API}/namespaces/{namespace}/inventories/{name}-{number}")
             if not shard:
                 break
-            is_owner = get_str(shard, "spec", "owner", "uid") == sync_uid
-            for entry in get_objects(shard, "spec", "entries") if is_owner else ():
+            number += 1
+            if get_str(shard, "spec", "owner", "uid") != sync_uid:
+                continue
+            for entry in get_objects(shard, "spec", "entries"):
                 identity = ObjectId(*(get_str(entry, part) for part in ("group", "kind", "namespace", "name")))
                 if identity in missing and get_str(entry, "uid") in ("", uids[identity]):
                     missing.remove(identity)
                     self._listed.add((uids[identity], sync_uid))
                 elif identity in missing:
                     former_uids[identity] = get_str(entry, "uid")
-            number += 1
         return _InventoryMatch([identity for identity in uids if identity not in missing], former_uids)
 
 

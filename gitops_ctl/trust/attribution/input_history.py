@@ -310,8 +310,9 @@ class InputHistoryReader:
             persons = self._verifier.list_persons(commit, near=step) if paths else ()
             counted: dict[str, set[str]] = {}
             try:
-                for decision in self._verifier.verify(commit, step=step).decisions if has_consents and persons else ():
-                    counted.setdefault(decision.change.path, set()).update(decision.persons)
+                if has_consents and persons:
+                    for decision in self._verifier.verify(commit, step=step).decisions:
+                        counted.setdefault(decision.change.path, set()).update(decision.persons)
             except CommitRefused as error:
                 if policy.requires_review and error.details.needs_inspection:
                     persons = ()  # reviewers counted toward a threshold, and `require_evidence` asks for them

@@ -77,7 +77,9 @@ class AuthorityAudit:
         needs.
         """
         needs = self._writes.list_needs(document, namespace=namespace)
-        for history in inputs if needs else ():
+        if not needs:
+            return ""
+        for history in inputs:
             steps = {change.commit: version.step for version in history.versions for change in version.changes}
             explain = partial(self._explain_input, needs, history.path, steps)
             if change := find_open_change(history, explain):
@@ -201,8 +203,10 @@ class AuthorityAudit:
         result is -1 if it has always applied, and None if only someone without the verb caused it. It then does not
         count, because anyone could otherwise have a Secret held by referring to it.
         """
+        if need.write is None:  # no document caused it, so it has always applied
+            return -1
         was_in_force = True
-        for step, path, before, after in self._trace(need.write) if need.write is not None else ():
+        for step, path, before, after in self._trace(need.write):
             was_in_force = before is not None and need.is_in_force(before.tree)
             if not was_in_force and after is not None and need.is_in_force(after.tree):
                 authors = self._history.list_authors(step, path)

@@ -79,7 +79,9 @@ class AnnotationVerbs:
 
     def __call__(self, old: JsonObject | None, new: JsonObject | None) -> VerbFields:
         verbs = dict(self.others(old, new)) if self.others else {}
-        for pointer in self.pointers if new is not None else ():
+        if new is None:
+            return verbs
+        for pointer in self.pointers:
             value = get_value(new, pointer)
             if value is not None and not is_same_json(value, get_value(old, pointer)):
                 verbs["consent"] = (*verbs.get("consent", ()), pointer)

@@ -190,8 +190,9 @@ class _PolicyParser:
             for index, plain in enumerate(proposer.keys):
                 self._read_key(plain, owner=owner, pointer=f"/proposers/{number}/keys/{index}")
             self._parse_globs(proposer.paths, f"/proposers/{number}/paths")
-        for index, plain in enumerate(model.merges.forge_keys if model.merges else ()):
-            self._read_key(plain, owner=KeyOwner(OwnerKind.FORGE, ""), pointer=f"/merges/forgeKeys/{index}")
+        if model.merges:
+            for index, plain in enumerate(model.merges.forge_keys):
+                self._read_key(plain, owner=KeyOwner(OwnerKind.FORGE, ""), pointer=f"/merges/forgeKeys/{index}")
 
     def _read_key(self, key: PersonKey | PlainKey, *, owner: KeyOwner, pointer: str) -> None:
         ca = key.ssh_certificate_authority if isinstance(key, PersonKey) else None
@@ -275,9 +276,10 @@ class _PolicyParser:
             for number, name in enumerate(members):
                 if name not in people:
                     self._report(format_pointer(("roles", role, number)), f"there is no person {name}")
-        for number, role in enumerate(model.merges.reviewer_roles if model.merges else ()):
-            if role not in model.roles:
-                self._report(f"/merges/reviewerRoles/{number}", f"there is no role {role}")
+        if model.merges:
+            for number, role in enumerate(model.merges.reviewer_roles):
+                if role not in model.roles:
+                    self._report(f"/merges/reviewerRoles/{number}", f"there is no role {role}")
 
     def _parse_rules(self, model: TrustPolicyDocument) -> Iterator[PolicyRule]:
         for number, rule in enumerate(model.rules):

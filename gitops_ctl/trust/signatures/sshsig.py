@@ -141,8 +141,8 @@ def _find_certificate_entry(certificate: SshCertificate, *, keys: KeyRing, at: d
         raise refused(f"certificate authority {certificate.ca.fingerprint} is not listed in the trust policy")
     if not certificate.is_user:
         raise refused("the certificate is not a user certificate")
-    for option in certificate.unknown_options:
-        raise refused(f"the certificate has the unknown critical option {option!r}")
+    if certificate.unknown_options:
+        raise refused(f"the certificate has the unknown critical option {certificate.unknown_options[0]!r}")
     if certificate.valid_after is not None and at < certificate.valid_after:
         raise refused(f"the certificate is valid only from {to_rfc3339(certificate.valid_after)}", hint=SIGN_AGAIN_HINT)
     if certificate.valid_before is not None and at >= certificate.valid_before:

@@ -38,7 +38,7 @@ def require_authorized_data(store: ObjectStore, request: RangeRequest, updates: 
     policy = PolicyReader(store, path=request.policy_path, cache=LruCache(1)).get(request.tip)
     for update in updates:
         for files in _list_guarded_files(policy, update, update.plan.changed):
-            for error in _find_foreign_changes(store, request, update, files, since=request.tip):
+            if error := next(_find_foreign_changes(store, request, update, files, since=request.tip), None):
                 raise Refused(error.message, code=error.code, hint=error.hint)
 
 

@@ -54,9 +54,12 @@ def _add_versions(
 ) -> list[list[EarlierSpec]]:
     """Add the version in `parent` to each history whose file is among `files`. Return those that go further back."""
     touched = {file.path for file in files} & {history[-1].spec.file for history in histories}
+    if not touched:
+        return [history for history in histories if _continues(history)]
+
     before = {
         document.id: read_device_spec(document.tree, file=document.file)
-        for file in (files if touched else ())
+        for file in files
         if file.path in touched or file.new is None
         for document in load_configs(store, file.path, file.old)
     }

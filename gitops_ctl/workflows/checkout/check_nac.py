@@ -201,7 +201,9 @@ def _list_files_with_changed_types(root: Path) -> tuple[str, list[str]]:
 
 def _find_base(root: Path) -> str:
     """Return the commit that edits start from: the merge base with the upstream branch, or else HEAD, or else ""."""
-    for revision in ("@{upstream}", "HEAD") if (root / ".git").exists() else ():
+    if not (root / ".git").exists():
+        return ""
+    for revision in ("@{upstream}", "HEAD"):
         with suppress(Refused):  # there is no upstream branch, or no commit yet
             return run_git("merge-base", revision, "HEAD", directory=root)
     return ""

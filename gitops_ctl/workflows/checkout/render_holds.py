@@ -122,9 +122,12 @@ class _Prediction:
         for problem in dict.fromkeys(audit.documents.problems):
             if problem.code is ErrorCode.AUTHORITY_MISSING and problem.file in encrypted:
                 yield problem if problem.file in changed else replace(problem, severity="warning")
+
+        if not sync.spec.prune.enabled:
+            return
         namespace = sync.spec.target_namespace or ""
         present = {name._replace(namespace=name.namespace or namespace) for name in documents.declared}
-        for name in sorted(audit.undeletable.keys() - present) if sync.spec.prune.enabled else ():
+        for name in sorted(audit.undeletable.keys() - present):
             yield _build_hold(declared, name, ErrorCode.AUTHORITY_MISSING, audit.undeletable[name], is_error=False)
 
     def _load(self, commit: str, path: str) -> DocumentSet:

@@ -89,8 +89,8 @@ class SupportBundle:
         await self._read_transcripts(client, fetch_transcript)
         with self._note_failure("the logs of Pods"):
             if manager := await find_manager(client):  # the Pods of a local system only stand for its processes
-                for container in get_objects(manager, "spec", "template", "spec", "containers")[:1]:
-                    self.versions["manager"] = get_str(container, "image").partition("@")[0].rpartition(":")[2]
+                if containers := get_objects(manager, "spec", "template", "spec", "containers"):
+                    self.versions["manager"] = get_str(containers[0], "image").partition("@")[0].rpartition(":")[2]
                 await self._read_pod_logs(installation, manager)
 
     async def _read_transcripts(self, client: KubeClient, fetch_transcript: TranscriptFetcher) -> None:
@@ -159,9 +159,10 @@ class SupportBundle:
     def _build_content(self, checks: JsonValue, anonymizer: Anonymizer) -> tuple[JsonObject, dict[str, int]]:
         texts = anonymizer.texts
         replace_messages = partial(anonymizer.replace_json, default=TextKind.MESSAGE)
-        for obj in self.objects if texts.is_learning else ():  # the file has no spec, but messages quote from it
-            for key, value in _list_texts(obj.get("spec")):
-                texts.replace(value, TextKind.NAME if _NAMING_KEY.search(key) else TextKind.MESSAGE)
+        if texts.is_learning:  # the file has no spec, but messages quote from it
+            for obj in self.objects:
+                for key, value in _list_texts(obj.get("spec")):
+                    texts.replace(value, TextKind.NAME if _NAMING_KEY.search(key) else TextKind.MESSAGE)
         versions = {"gitops-ctl": __version__, "python": platform.python_version(), "system": platform.system()}
         statuses = list(map(_summarize, self.objects))
         content: JsonObject = {
@@ -246,7 +247,8 @@ def _list_field_names() -> frozenset[str]:
 
     def walk(value: JsonValue, key: str = "") -> Iterator[str]:
         if isinstance(value, Mapping):
-            yield from value if key == "properties" else ()
+            if key == "properties":
+                yield from value
             for name, item in value.items():
                 yield from walk(item, name)
         elif isinstance(value, (list, tuple)):

@@ -318,11 +318,13 @@ class CommitFollower:
 
         A device may still have the change in between.
         """
+        if len(scope.commits) <= 1:
+            return {}
         store = self._store
         own = [sync for sync in syncs if sync.spec.source_ref.name == scope.source.name]
         known = {spec.id for spec in (*net.before, *net.after)}
         found: dict[ObjectId, NamespacedName] = {}
-        for commit in scope.commits if len(scope.commits) > 1 else ():
+        for commit in scope.commits:
             parent = next(iter(store.links(commit).parents), "")
             changed = load_changed_specs(store, parent, commit, cache=self._request.checkout.documents, preloads=False)
             for sync, spec in product(own, (spec for spec in changed.after if spec.id not in known)):

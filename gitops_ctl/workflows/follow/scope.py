@@ -162,8 +162,10 @@ def add_device_configs(scope: CommitScope, live: Iterable[JsonObject]) -> Commit
 
     Git does not show which rendered configurations a commit changes, so all of those are added too.
     """
+    if not scope.devices and not scope.objects.rendering:
+        return scope
     added = {}
-    for config in live if scope.devices or scope.objects.rendering else ():
+    for config in live:
         key = ObjectId.from_object(config)
         spec = view_config(config).spec
         is_released = (key.namespace, spec.device_ref.name) in scope.devices and spec.drift_policy == "revert"

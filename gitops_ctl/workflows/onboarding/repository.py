@@ -113,7 +113,8 @@ class DraftRepository(UserRepository):
         if not self.contents.devices or not run_git("status", "--porcelain", directory=self.checkout):
             return
         projects = (resolve_files(DirectoryFiles(self.checkout), root) for root in self.contents.list_roots())
-        for device in (device for project in projects for device in project.devices if device.object_name in names):
+        defined = (device for project in projects for device in project.devices if device.object_name in names)
+        if device := next(defined, None):
             message = f"the data of {device.name} is not committed"
             hint = "commit it with `gitops-ctl commit`, or remove it to have the device imported"
             raise Refused(message, code=ErrorCode.USAGE, subject=str(device.origin), hint=hint)
@@ -230,10 +231,12 @@ def _find_projects(files: DirectoryFiles, data_files: list[str], configs: Iterab
     named = {root for roots in resolved.values() for root in roots}
     for product in guessed.keys() - resolved.keys():
         resolved[product] = {next((old for old in named if is_same_source(old, new)), new) for new in guessed[product]}
-    for roots in (roots for roots in resolved.values() if len(roots) > 1):
-        raise Refused(
-            f"the repository has several Network as Code projects: {format_list(sorted(root or '.' for root in roots))}",
-            code=ErrorCode.USAGE,
-            hint="add devices to one of them with `gitops-ctl nac import`, or onboard them in a new directory",
-        )
+    for roots in resolved.values():
+        if len(roots) > 1:
+            listed = format_list(sorted(root or "." for root in roots))
+            raise Refused(
+                f"the repository has several Network as Code projects: {listed}",
+                code=ErrorCode.USAGE,
+                hint="add devices to one of them with `gitops-ctl nac import`, or onboard them in a new directory",
+            )
     return {product: min(resolved[product]) for product in KIND_BY_PRODUCT if product in resolved}

@@ -73,8 +73,9 @@ async def fetch_live_objects(
     every = [kind for kind in registry.KINDS if kind.resource.namespaced or not any(namespaces)]
     for kind in every if kinds is None else kinds:
         await read(kind.resource)
-        for resource in kind.related if objects.get(kind.resource.gvk.kind) else ():
-            await read(resource)
+        if objects.get(kind.resource.gvk.kind):
+            for resource in kind.related:
+                await read(resource)
     return LiveObjects(client.clock.wall(), objects, tuple(forbidden))
 
 

@@ -113,12 +113,14 @@ class TicketPlanner:
     def _carry(self, kind: str, name: str, project: ResolvedProject, members: Sequence[str], *, adds: bool) -> None:
         """Edit the sections of one device or group towards the results of `members`."""
         devices = [device for device in project.devices if device.name in members]
+        if not devices:
+            return
         before = [DataPart.build(_mark_secrets(device)) for device in devices]
         after = [DataPart.build(self._results[device.name].configuration) for device in devices]
         sections = [section for section in self._sections if (section.kind, section.name) == (kind, name)]
         sections.sort(key=lambda section: section.has_configuration)
 
-        for section in sections if devices else ():
+        for section in sections:
             text = self._edited.get(section.file, self._files[section.file])
             try:
                 own = read_configuration(text, section)
@@ -228,7 +230,9 @@ def _find_repeated_entry(configuration: JsonObject, node: DataNode | None, wante
     counts = Counter(tuple(str(entry.get(name)) for name in names) for entry in entries)
 
     parent = build_data_tree(TABLES, wanted).find(node.key[:-1])
-    for member in parent.members.values() if parent else ():
+    if parent is None:
+        return ()
+    for member in parent.members.values():
         entry = get_value(wanted, member.pointer)
         if member.kind == "entry" and member.name == node.name and counts[tuple(str(entry.get(n)) for n in names)] > 1:
             return member.key

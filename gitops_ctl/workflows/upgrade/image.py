@@ -110,8 +110,8 @@ def _read_version(file: Path, fields: Mapping[str, str]) -> str:
         hint = f"download {named}, or rename the file if you mean {version}"
         raise _refuse(file, f"the file is named {named}, but contains {version}", hint)
 
-    for problem in list_problems(RELEASES, lambda rules: filter(None, [rules.find_release_problem(version)])):
-        raise _refuse(file, problem, "choose a later release")
+    if problems := list_problems(RELEASES, lambda rules: filter(None, [rules.find_release_problem(version)])):
+        raise _refuse(file, problems[0], "choose a later release")
     return version
 
 

@@ -75,14 +75,15 @@ def offer_upgrade_rule(text: bytes, *, policy_path: str) -> UpgradeRuleOffer:
     steps: list[str] = []
 
     # One person may have started alone, and approved their own plans.
-    for own in _list_rules(policy, "approve") if policy.requires_review else ():
-        if (
-            own.kinds == frozenset({ROLLOUT})
-            and not own.is_distinct("approve")
-            and _count_people(policy, own.roles) > 1
-        ):
-            text = remove_rule_field(text, "distinctFromAuthor", rule_number=own.number)
-            steps.append("require that someone other than its author approves the plan of an upgrade")
+    if policy.requires_review:
+        for own in _list_rules(policy, "approve"):
+            if (
+                own.kinds == frozenset({ROLLOUT})
+                and not own.is_distinct("approve")
+                and _count_people(policy, own.roles) > 1
+            ):
+                text = remove_rule_field(text, "distinctFromAuthor", rule_number=own.number)
+                steps.append("require that someone other than its author approves the plan of an upgrade")
 
     if _list_rules(policy, "approve") and blocks_pull_request(policy):
         text = allow_verb(text, "approve")

@@ -147,8 +147,10 @@ def _list_voters(observed: ClusterObservation) -> frozenset[str]:
 
 def _check_selectors(inputs: StepInputs) -> Iterator[ClusterProblem]:
     rollout = inputs.operation.maintenance
+    if not isinstance(rollout, ConfigRollout):
+        return
     known = {machine.name for machine in inputs.machines}
-    for patch in rollout.patches if isinstance(rollout, ConfigRollout) else ():
+    for patch in rollout.patches:
         if unknown := [name for name in patch.machines if name not in known]:
             message = f"the patch {patch.name} names {format_list(unknown)}, which is no TalosMachine of this cluster"
             yield ClusterProblem("MachineUnknown", message)

@@ -156,8 +156,9 @@ def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
     if isinstance(value, dict):
         for key, child in value.items():
             yield from _list_paths(join_path(path, key), child)
-    for item in value if isinstance(value, list) else ():
-        yield from _list_paths(f"{path}[]", item)
+    elif isinstance(value, list):
+        for item in value:
+            yield from _list_paths(f"{path}[]", item)
 
 
 def _merge_document(

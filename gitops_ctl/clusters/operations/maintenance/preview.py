@@ -121,9 +121,10 @@ def _plan_cluster(name: str, old: _DeclaredCluster, new: _DeclaredCluster, live:
     risks = [line for line, outcome in lines.items() if outcome is not Outcome.REMOVED]
     if starts and old.machines and not live:
         risks.append("Not known without the cluster: what patches that were deleted earlier have added. It is removed.")
-    for machine in () if starts else joining:
-        if names := format_list([patch.name for patch in new.select(machine)]):
-            risks.append(f"{machine.name} gets the patches {names}, and may be drained and rebooted.")
+    if not starts:
+        for machine in joining:
+            if names := format_list([patch.name for patch in new.select(machine)]):
+                risks.append(f"{machine.name} gets the patches {names}, and may be drained and rebooted.")
     return ObjectPlan(f"Cluster {name}", tuple(effects), tuple(risks))
 
 

@@ -15,9 +15,10 @@ _VALUES: Final = "/spec/cni/helm/values"
 def check_helm(document: Document) -> Iterator[ObjectDiagnostic]:
     """Yield an error for each part of `spec.cni.helm` that the worker would refuse, and warn about nulls."""
     spec = parse_helm_spec(document.tree)
-    for location, cause in find_refusals(spec) if spec is not None else ():
-        pointer = format_pointer(("spec", "cni", "helm", *location))
-        yield ObjectDiagnostic(ErrorCode.HELM_VALUES_REFUSED, describe_refusal(location, cause), pointer)
+    if spec is not None:
+        for location, cause in find_refusals(spec):
+            pointer = format_pointer(("spec", "cni", "helm", *location))
+            yield ObjectDiagnostic(ErrorCode.HELM_VALUES_REFUSED, describe_refusal(location, cause), pointer)
     for pointer in document.nulls:
         if pointer.startswith(f"{_VALUES}/"):
             yield ObjectDiagnostic(

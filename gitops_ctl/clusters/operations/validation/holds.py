@@ -81,8 +81,8 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
     if not CEL_LIBRARY.is_installed:
         return _hold_unchecked_change(request.old, request.new)
     subject = AdmissionSubject(request.new, request.old, ICHOR_GROUP, VERSION, "talosclusters")
-    for diagnostic in consent_policy().evaluate(subject):
-        message = diagnostic.message.removeprefix(_prefix())
+    if denials := consent_policy().evaluate(subject):
+        message = denials[0].message.removeprefix(_prefix())
         return ObjectDiagnostic(ErrorCode.CONSENT_MISSING, message, CONSENT, consent=_get_due_consent(request))
     if request.authors is None or get_mode(request.new) == get_mode(request.old):
         return None

@@ -54,7 +54,8 @@ def require_spec(cluster: JsonObject) -> HelmSpec:
     spec = parse_helm_spec(cluster)
     if spec is None or spec.hash != get_str(cluster, "status", "cni", "authorizedHelmHash"):
         raise PreconditionFailed(NOT_AUTHORIZED, "the manager has not authorized the live spec.cni.helm")
-    for location, cause in find_refusals(spec):
+    if refusal := next(find_refusals(spec), None):
+        location, cause = refusal
         raise PreconditionFailed(ErrorCode.HELM_VALUES_REFUSED.reason, describe_refusal(location, cause))
     return spec
 

@@ -57,8 +57,9 @@ async def _prepare_machine(watch: MachineWatch, edit: MaintenanceEdit) -> Gitops
             if (desired := edit.build(active, watch.spec)) != active:
                 await machine.apply_configuration(desired, dry_run=True, staged=True)
             is_pulling = True
-            for image, is_kubelet in list_new_images(active, desired) if edit.version else ():
-                await machine.pull_image(image, system=is_kubelet)
+            if edit.version:
+                for image, is_kubelet in list_new_images(active, desired):
+                    await machine.pull_image(image, system=is_kubelet)
     except TransientError as error:
         return error
     except GitopsError as error:

@@ -275,8 +275,9 @@ def _prune_history(obj: JsonObject, operation: ClusterOperation, owned: WorkerFi
     step = operation.state.step if operation.maintenance is None else ""
     kept = retained_request_ids(get_object(obj, "status"), step=step)
     kept |= {request.id for request in operation.state.requests}
-    kept |= {get_str(item, "id") for item in get_objects(owned, "receipts")[-1:]}
-    receipts = {get_str(item, "id") for item in get_objects(owned, "receipts")}
+    receipts = [get_str(item, "id") for item in get_objects(owned, "receipts")]
+    if receipts:  # the newest one always stays
+        kept |= {receipts[-1]}
     for field_name in ("claims", "receipts"):
         if field_name in owned:
             entries = [(get_str(item, "id"), item) for item in get_objects(owned, field_name)]

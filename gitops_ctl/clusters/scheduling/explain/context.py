@@ -289,7 +289,9 @@ def _waiting_lines(
         text = f"no group covers it; Kueue leaves {format_list(names)} pending, unless its configuration excludes the resource"
         yield ExplanationLine(f"resource {resource}", text)
     levels = [levels for _, levels in _topologies(queue, live)]
-    for item in pending if levels else ():
+    if not levels:
+        return
+    for item in pending:
         for level in sorted(item.required):
             reason = check_level_available(level, levels)
             if reason:

@@ -21,7 +21,7 @@ from gitops_ctl.clusters.scheduling.names import (
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import is_list, selector_problems
 from gitops_ctl.core.go_duration import parse_nanoseconds
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object
 from gitops_ctl.core.name_formats import is_subdomain
 
 _PARTS: Final = re.compile(
@@ -74,10 +74,9 @@ def source_warnings(source: JsonObject, *, options: SchedulingOptions) -> tuple[
     These are levels too long for a workload to request and, if `short_staleness` is `warn`, a webhook's maxStaleness
     below its pollInterval.
     """
-    levels = get_object(source, "spec").get("levels")
     long = tuple(
         SpecProblem(f"spec.levels[{index}]", f"no workload can request it: more than {MAX_LABEL_LENGTH} characters")
-        for index, level in enumerate(levels if is_list(levels) else ())
+        for index, level in enumerate(get_list(source, "spec", "levels"))
         if isinstance(level, str) and len(level) > MAX_LABEL_LENGTH
     )
     webhook = get_object(source, "spec", "webhook")

@@ -226,9 +226,11 @@ def _flatten_pool(pool: Node) -> None:
 def _move_fabric_devices(tree: Node, problems: list[Diagnostic]) -> None:
     """Move the roles and ports of each fabric device to its inventory device, and the rest to `border_devices`."""
     fabric = tree.find_child("fabric")
+    if not fabric or type(fabric.value) is not dict:
+        return
     fabric_sites = _list_items(tree, "fabric", "fabric_sites")
     devices = _list_items(tree, "inventory", "devices")
-    for parent in (*fabric_sites, fabric) if fabric and type(fabric.value) is dict else ():
+    for parent in (*fabric_sites, fabric):
         nodes = _list_items(parent, "fabric_devices")
         if nodes != _get_value(parent.value, "fabric_devices"):
             continue

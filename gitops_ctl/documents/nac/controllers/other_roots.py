@@ -32,7 +32,8 @@ def require_no_limiting_root(files: ProjectFiles, inputs: ProjectInputs, product
             continue
         if other is None or set(other.data_files).isdisjoint(inputs.data_files):
             continue
-        for name in sorted(other.arguments.keys() - _WITHOUT_EFFECT):
+        if limiting := other.arguments.keys() - _WITHOUT_EFFECT:
+            name = min(limiting)
             message = f"this module block reads the same data, and {name} may limit what it manages"
             hint = f"resolve the Terraform root {root or '.'} instead of the data alone"
             raise NacError(message, other.arguments[name].origin, hint=hint)
@@ -46,6 +47,8 @@ def _list_roots(files: ProjectFiles, directory: str, depth: int) -> Iterator[str
         return
     if any(path.endswith(".tf") for path in paths):
         yield directory
-    for path in paths if depth else ():
+    if depth == 0:
+        return
+    for path in paths:
         if files.is_directory(path):
             yield from _list_roots(files, path, depth - 1)

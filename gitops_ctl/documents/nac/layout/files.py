@@ -104,7 +104,9 @@ def plan_data_files(
         )
         for name, parts in imported.items()
     ]
-    existing = {name: _read_group(group) for name, group in (inventory.groups if inventory else {}).items()}
+    existing = {}
+    if inventory:
+        existing = {name: _read_group(group) for name, group in inventory.groups.items()}
     misfits = tuple(_join_groups(members, existing))
     planned: dict[str, str] = {}
     for name, parts in create_groups(members, list(existing)).items():

@@ -135,12 +135,15 @@ class GiteaAdapter(GithubStyleAdapter):
         for page in range(1, MAX_PAGES + 1):
             query = {"limit": _PAGE_SIZE, "page": str(page)}
             response = await self._get(f"/issues/{pr.number}/timeline", query)
-            for event in response.objects if response.body else ():
-                if get_str(event, "type") == "merge_pull":
-                    return changed_at
-                if get_str(event, "type") == "change_target_branch":
-                    changed_at = get_time(event, "created_at")
-            empty_pages = 0 if response.body else empty_pages + 1
+            if response.body:
+                for event in response.objects:
+                    if get_str(event, "type") == "merge_pull":
+                        return changed_at
+                    if get_str(event, "type") == "change_target_branch":
+                        changed_at = get_time(event, "created_at")
+                empty_pages = 0
+            else:
+                empty_pages += 1
             if empty_pages > _MAX_EMPTY_PAGES:
                 if pr.state == "open":
                     return changed_at

@@ -179,12 +179,13 @@ async def _wait_for_discovery(client: KubeClient, kinds: set[GroupVersionKind]) 
     versions = {(kind.group, kind.version) for kind in kinds}
     while True:
         missing = kinds - (await RestMapper(client).get_discovery()).resources.keys()
-        for group, version in () if missing else versions:
-            plain = await client.find(f"/apis/{group}/{version}") or EMPTY
-            named = {get_str(item, "kind") for item in get_objects(plain, "resources")}
-            missing |= {
-                kind for kind in kinds if (kind.group, kind.version) == (group, version) and kind.kind not in named
-            }
+        if not missing:  # aggregated discovery has them all, so ask the legacy one
+            for group, version in versions:
+                plain = await client.find(f"/apis/{group}/{version}") or EMPTY
+                named = {get_str(item, "kind") for item in get_objects(plain, "resources")}
+                missing |= {
+                    kind for kind in kinds if (kind.group, kind.version) == (group, version) and kind.kind not in named
+                }
         if not missing:
             return
         if client.clock.boot_s() > deadline_s:

@@ -47,7 +47,9 @@ def _get_vrf(interface: Tree) -> str:
 
 def _list_interfaces(native: Tree) -> Iterator[tuple[str, str, Tree]]:
     for kind, entries in native.get("interface", {}).items():
-        for (name,), entry in entries.items() if kind != "Port-channel-subinterface" else ():
+        if kind == "Port-channel-subinterface":
+            continue
+        for (name,), entry in entries.items():
             yield f"{kind}{name}", get_node(entry, "ip", "address", "primary", "address") or "unassigned", entry
 
 
@@ -93,7 +95,8 @@ def show_boot_settings(state: dict[str, Any], command: str) -> Iterator[str]:
         return
     if state.get("showsPathList"):  # https://github.com/networktocode/pyntc/issues/286
         for number, variables in members.items():
-            yield from ("-" * 19, f"Switch {number}", "-" * 19) if number > 1 else ()
+            if number > 1:
+                yield from ("-" * 19, f"Switch {number}", "-" * 19)
             yield f"BOOT path-list      : {variables['BOOT']}"
             yield "Config file         : flash:/config.text"
             yield f"Manual Boot         : {variables.get('MANUAL_BOOT', 'no')}"

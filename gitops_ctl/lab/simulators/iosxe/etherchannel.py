@@ -49,7 +49,9 @@ def is_suspended(native: Tree, port: Tree) -> bool:
 def _list_members(tree: Tree) -> Iterator[tuple[TreePath, TreePath]]:
     """Yield the paths of each member and of its port channel."""
     channels = get_node(tree, *_INTERFACES, "Port-channel")
-    for kind, entries in get_node(tree, *_INTERFACES).items() if channels else ():
+    if not channels:
+        return
+    for kind, entries in get_node(tree, *_INTERFACES).items():
         for name, entry in entries.items():
             if (number := (get_node(entry, "channel-group", "number"),)) in channels:
                 yield (*_INTERFACES, kind, name), (*_INTERFACES, "Port-channel", number)

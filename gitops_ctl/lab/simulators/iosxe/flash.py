@@ -102,8 +102,9 @@ def finish_add(device: dict[str, Any], now: float) -> None:
     # A version that ran earlier is only present, and is added again for a downgrade.
     file = _get_file(device, path)
     size = get_size(file)
-    for package in device["packages"] if version else ():
-        package.setdefault("size", size)  # the releases of one platform are of about the same size
+    if version:
+        for package in device["packages"]:
+            package.setdefault("size", size)  # the releases of one platform are of about the same size
     for package in [item for item in device["packages"] if (item["version"], item["state"]) == (version, "inactive")]:
         device["packages"].remove(package)
         _free(_list_receivers(device), package["size"])

@@ -95,8 +95,9 @@ def check_commands(old: Tree, new: Tree) -> None:
     for _, _, before, after in _list_changed_interfaces(old, new):
         # Pull requests 592 and 643
         if _is_added(before, after, _MULTIPOINT):
-            for path in (path for path in _NEED_MULTIPOINT if _is_added(before, after, path)):
-                raise build_refusal(" ".join(path), "% Not supported in the current tunnel mode")
+            for path in _NEED_MULTIPOINT:
+                if _is_added(before, after, path):
+                    raise build_refusal(" ".join(path), "% Not supported in the current tunnel mode")
         # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/245
         if _is_added(before, after, _ACCESS_MODE) and _is_added(before, after, ("dot1x", "pae")):
             raise build_refusal(f"dot1x pae {after['dot1x']['pae']}", "% Invalid input detected")
@@ -137,7 +138,9 @@ def _is_added(before: Tree, after: Tree, path: tuple[str, ...]) -> bool:
 
 def _list_changed_interfaces(old: Tree, new: Tree) -> Iterator[tuple[str, Keys, Tree, Tree]]:
     for kind, entries in (get_node(new, "native", "interface") or {}).items():
-        for name, after in entries.items() if kind != "Port-channel-subinterface" else ():
+        if kind == "Port-channel-subinterface":
+            continue
+        for name, after in entries.items():
             if (before := get_node(old, "native", "interface", kind, name)) != after:
                 yield kind, name, before or {}, after
 

@@ -326,8 +326,9 @@ def _build_hardware(device: dict[str, Any], now: float) -> etree._Element:
     for chassis, slot in places:
         keys = {"fru": "device-hardware-fru-rp", "slotnum": slot, "baynum": 0, "chassisnum": chassis}
         entity = xml.add_path(xml.root, "entity-information", **keys)
-        for name, value in list_rommon(device)[chassis].items() if device.get("listsRommon", True) else ():
-            xml.add_path(entity, "rommon-entry", var_name=name, var_value=value)
+        if device.get("listsRommon", True):
+            for name, value in list_rommon(device)[chassis].items():
+                xml.add_path(entity, "rommon-entry", var_name=name, var_value=value)
         xml.add_path(entity, "cr-info", cr_next_hex=device.get("register", ""))
     return xml.root
 

@@ -122,7 +122,9 @@ class OperationalSession:
         operation = rpc[0]
         name = etree.QName(operation).localname
         source = operation if name == "app-hosting" else operation.find(f"{{{NETCONF}}}source")
-        points = (name, *(etree.QName(store).localname for store in (source if source is not None else ())))
+        points = [name]
+        if source is not None:
+            points += [etree.QName(store).localname for store in source]
         fault = self._take_fault(*points)
         reply = etree.fromstring(f'<rpc-reply xmlns="{NETCONF}"/>')
         for key, value in rpc.attrib.items():

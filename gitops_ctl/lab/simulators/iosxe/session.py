@@ -51,15 +51,15 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
 
     def _list_capabilities(self) -> list[str]:
         modules = ("native", "mdt-cfg", "yang-interfaces-cfg", *OPERATIONAL_MODULES)
-        return [
+        capabilities = [
             "urn:ietf:params:netconf:capability:validate:1.0",
             f"{CISCO_IA}?module=cisco-ia",
             *(f"{models.CISCO}{name}?module=Cisco-IOS-XE-{name}" for name in modules),
-            *(
-                f"http://openconfig.net/yang/{name}?module={name}"
-                for name in PLATFORM_MODULES.get(self._device.platform, ())[:1]
-            ),
         ]
+        if platform_modules := PLATFORM_MODULES.get(self._device.platform):
+            module = platform_modules[0]  # one is enough to tell the platform
+            capabilities.append(f"http://openconfig.net/yang/{module}?module={module}")
+        return capabilities
 
     def _build_refusal(self, fault: Fault) -> RpcFailure:
         return build_refusal(fault.bad_command, fault.parser_response, tag=fault.tag, message=fault.message)

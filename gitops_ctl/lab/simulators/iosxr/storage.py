@@ -21,7 +21,9 @@ def end_rpl_texts(element: etree._Element) -> None:
     `element` is changed in place, and only if it is `routing-policy`.
     https://github.com/CiscoDevNet/terraform-provider-iosxr/blob/94e95f64f466/gen/definitions/large_community_set.yaml
     """
-    for leaf in element.iter("{*}*") if etree.QName(element).localname == "routing-policy" else ():
+    if etree.QName(element).localname != "routing-policy":
+        return
+    for leaf in element.iter("{*}*"):
         if leaf.text and not len(leaf) and _RPL_LEAF.fullmatch(etree.QName(leaf).localname):
             leaf.text = leaf.text.strip() + "\n"
 

@@ -206,7 +206,9 @@ def _select_children(schema: YangNode, tree: Tree, filters: Sequence[etree._Elem
     for name in _list_names(schema, tree):
         node = schema.children[name]
         own = [element for element in filters if element.tag in (node.tag, node.name)]
-        for value in _list_instances(node, tree[name]) if own or name in schema.keys else ():
+        if not own and name not in schema.keys:
+            continue
+        for value in _list_instances(node, tree[name]):
             content = _select(node, value, own)
             is_selected |= content is not None
             if content is not None or name in schema.keys:

@@ -93,7 +93,9 @@ class _SsidVlanType(Handler):
         declared = {entry.needs[0] for entry in reading.list_entries(self.name)}
         for site, fabric in reading.list_objects("fabric_site"):
             is_wanted = site in declared or self.name in reading.scope.owned_kinds
-            for mapping in await self._fetch(reading.api, fabric.id) if is_wanted else ():
+            if not is_wanted:
+                continue
+            for mapping in await self._fetch(reading.api, fabric.id):
                 vlan = mapping["vlanName"]
                 ssids = [item["name"] for item in mapping.get("ssidDetails") or ()]
                 needs = (site, gateways.get((site.name, vlan), site), *(Key("ssid", name) for name in ssids))

@@ -149,10 +149,12 @@ class InventoryParser:
 
     def parse_borders(self) -> None:
         """Add the handoff entries of `fabric.border_devices`, and keep each border's settings for `parse_devices`."""
+        if not self._is_valid:
+            return
         intent = self._intent
         by_name = {device.name: device for device in self._devices}
         section = read_mapping(Intent(), self._found.sections, "", "fabric")
-        for pointer, node in read_items(intent, section, "/fabric", "border_devices") if self._is_valid else ():
+        for pointer, node in read_items(intent, section, "/fabric", "border_devices"):
             device = by_name.get(self.names.get(str(node.get("name")), ""))
             if device is None or not device.place["fabric"]:
                 message = "inventory.devices has no device of this name with a fabric_site"

@@ -77,8 +77,9 @@ def exclude_other_sites(intent: Intent, sections: JsonObject, arguments: Mapping
             intent.excluded.append(entry.key)
 
     unread = {key for key in intent.excluded if key.kind in _ONLY_FOR_ORDER}
-    for entry in own if unread else ():
-        entry.needs = tuple(need for need in entry.needs if need not in unread)
+    if unread:
+        for entry in own:
+            entry.needs = tuple(need for need in entry.needs if need not in unread)
 
     # A key that only another root would use must not keep this one from being in sync.
     foreign = {entry.pointer for entry in intent.entries} - {entry.pointer for entry in own}

@@ -104,12 +104,17 @@ class ObjectType(Handler):
         problems = found.intent.problems
         count = len(problems)
         declared = read_rows(found.intent, self.drop_unset(node), pointer, self.rows, children)
+        if len(problems) > count:
+            return None
+
         implied = {key: row.facts.default for key, row in self.rows.items() if row.facts.default is not None}
         values = {**implied, **self.defaults, **given, **declared}
-        if len(problems) == count:
-            missing = {*list_missing_keys(self.rows, values), *(key for key in self.identity if key not in values)}
+        missing = {*list_missing_keys(self.rows, values), *(key for key in self.identity if key not in values)}
+        if missing:
             problems += (IntentProblem(pointer, f"{key} is required") for key in sorted(missing))
-        for key in self.identity if len(problems) == count else ():
+            return None
+
+        for key in self.identity:
             try:
                 to_name(_get_identifying_value(values[key]))
             except ValueError as error:
@@ -182,10 +187,11 @@ class ObjectType(Handler):
             value = attributes.get(facts.name)
             if facts.bounds and type(value) is int and not facts.bounds[0] <= value <= facts.bounds[1]:
                 attributes[facts.name] = None
-        for key, row in self.rows.items() if current else ():
-            is_for_creation = "write_only" in row.facts.flags and not row.is_secret
-            if is_for_creation or key in self.kind.immutable:
-                values.pop(key, None)
+        if current:  # an update
+            for key, row in self.rows.items():
+                is_for_creation = "write_only" in row.facts.flags and not row.is_secret
+                if is_for_creation or key in self.kind.immutable:
+                    values.pop(key, None)
         return to_attributes(self.rows, values, partial(get_id, observed), attributes)
 
     async def build_request(

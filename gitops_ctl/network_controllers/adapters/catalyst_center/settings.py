@@ -141,11 +141,12 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
                 entry.sources = (profiles[profile][name].pointer, site.pointer)
                 entry.is_built_in = site.key == ROOT and kind in _KEPT_BY_ROOT
                 found.add(entry, _list_servers(values))
-    for profile in PROFILES if "sites" in found.sections else ():
-        items = read_items(intent, section, "/network_settings", profile)
-        intent.unused += (
-            IntentProblem(at, "no site names it") for at, item in items if (profile, str(item["name"])) not in named
-        )
+    if "sites" in found.sections:
+        for profile in PROFILES:
+            items = read_items(intent, section, "/network_settings", profile)
+            intent.unused += (
+                IntentProblem(at, "no site names it") for at, item in items if (profile, str(item["name"])) not in named
+            )
 
 
 def _list_servers(values: JsonObject) -> tuple[Key, ...]:
@@ -265,9 +266,10 @@ class _SettingType(Handler):
                 await scope.on_read(key, reading.observed.get(key))
 
         sites = [entry.needs[0] for entry in reading.list_entries(self.name) if entry.key not in scope.finished]
-        for site, _ in reading.list_objects(SITE) if self.name in scope.owned_kinds else ():
-            if (key := Key(self.name, site.name)) not in scope.entries and scope.is_owned(key):
-                sites.append(site)
+        if self.name in scope.owned_kinds:
+            for site, _ in reading.list_objects(SITE):
+                if (key := Key(self.name, site.name)) not in scope.entries and scope.is_owned(key):
+                    sites.append(site)
         await map_bounded(fetch, (site for site in sites if site in reading.observed), width=READERS)
 
     def _sets_any(self, reading: ControllerReading, own: Values, names: Collection[str], site_id: str) -> bool:

@@ -39,7 +39,9 @@ def decode_body(resource: ProviderResource, body: Any, *, is_request: bool = Fal
 
 def get_member(node: Any, path: str) -> Any:
     """Return the value at a dotted path, in which a number indexes a list, or None if it is missing."""
-    for step in path.split(".") if path else ():
+    if not path:
+        return node
+    for step in path.split("."):
         if isinstance(node, dict):
             node = node.get(step)
         elif isinstance(node, list) and step.isdecimal() and int(step) < len(node):
@@ -154,13 +156,11 @@ def _encode_wrapped(attribute: ProviderAttribute, path: str, values: Attributes)
     flags = attribute.flags
     members: dict[str, Any] = {}
     if attribute.attributes:
-        if value or "exclude_ignore" not in flags:
-            items = [_encode_wrapped_item(attribute, item) for item in value or ()]
-            members = {"vipType": "constant" if items else "ignore", "vipPrimaryKey": [*attribute.keys]}
-            members["vipValue"] = items
+        members = _wrap_list(attribute, value)
     elif "node_only_container" in flags:
         members = {"vipType": "ignore"} if value is False else {}
-        yield from [(path, {})] if value else []
+        if value:
+            yield path, {}
     elif variable is not None or value is not None:
         members = _wrap_value(attribute, value, variable)
     elif attribute.unset is not None:
@@ -169,8 +169,17 @@ def _encode_wrapped(attribute: ProviderAttribute, path: str, values: Attributes)
         members = {"vipType": "ignore"}
     elif "exclude_ignore" not in flags and "." in path:
         yield path.rpartition(".")[0], {}
-    for name, member in ({"vipObjectType": attribute.wrapper, **members} if members else {}).items():
+    if not members:
+        return
+    for name, member in {"vipObjectType": attribute.wrapper, **members}.items():
         yield f"{path}.{name}", member
+
+
+def _wrap_list(attribute: ProviderAttribute, value: Any) -> dict[str, Any]:
+    if not value and "exclude_ignore" in attribute.flags:
+        return {}
+    items = [_encode_wrapped_item(attribute, item) for item in value or ()]
+    return {"vipType": "constant" if items else "ignore", "vipPrimaryKey": [*attribute.keys], "vipValue": items}
 
 
 def _wrap_value(attribute: ProviderAttribute, value: Any, variable: str | None) -> dict[str, Any]:
@@ -257,9 +266,11 @@ def _decode_wrapped(attribute: ProviderAttribute, member: Any) -> Attributes:
     kind = get_member(member, "vipType")
     value = get_member(member, "vipValue")
     if attribute.attributes:
+        if kind == "ignore" or not isinstance(value, list):
+            return {attribute.name: None}
         items = [
             _decode_item(attribute.attributes, item, is_request=False) | {"optional": item.get("vipOptional") or None}
-            for item in (value if kind != "ignore" and isinstance(value, list) else ())
+            for item in value
         ]
         return {attribute.name: items or None}
     if "node_only_container" in attribute.flags and kind != "constant":

@@ -129,10 +129,12 @@ def index_interfaces(groups: list[Members], switch: str) -> Iterator[tuple[tuple
             members = {**(item.get("nvPairs") or {}), "mode": mode}
             serials = item.get("serialNumber", switch).split("~")
             members["INTF_VRF"] = members.get("INTF_VRF") or "default"
-            if len(serials) == 1 and mode:
-                yield (serials[0], item["ifName"].lower()), members
+            if len(serials) == 1:  # not a vPC
+                if mode:
+                    yield (serials[0], item["ifName"].lower()), members
+                continue
             # The order of the peers is the controller's: https://github.com/CiscoDevNet/ansible-dcnm/pull/631
-            for number, serial in enumerate(serials if len(serials) > 1 else (), 1):
+            for number, serial in enumerate(serials, 1):
                 own = {re.sub(rf"\APEER{number}_(PO_)?", "", key): value for key, value in members.items()}
                 vpc_id = item["ifName"].lower().removeprefix("vpc")
                 yield (serial, f"port-channel{own.get('PCID') or vpc_id}"), {**own, "vpc_id": vpc_id}

@@ -92,9 +92,10 @@ def to_lines(value: JsonValue) -> str:
 def to_interface(value: JsonValue) -> str:
     """Return the full name of an interface, such as `Ethernet1/1` for `eth1/1`."""
     match = _INTERFACE.fullmatch(value.strip()) if isinstance(value, str) else None
-    for name in _INTERFACE_TYPES if match else ():
-        if match and name.lower().startswith(match[1].lower()):
-            return name + match[2]
+    if match:
+        for name in _INTERFACE_TYPES:
+            if name.lower().startswith(match[1].lower()):
+                return name + match[2]
     raise ValueError("an interface name, such as Ethernet1/1, Port-channel10 or Loopback0")
 
 

@@ -161,5 +161,7 @@ def _wrap_secrets(
             variables.secret |= {name.strip("{}")} if is_secret else set()
         if is_secret and value is not None:
             values[attribute.name] = {SECRET: value}
-        for item in value if attribute.attributes and value else ():
-            _wrap_secrets(attribute.attributes, item, variables, is_optional=is_optional or bool(item.get("optional")))
+        if attribute.attributes and value:
+            for item in value:
+                is_item_optional = is_optional or bool(item.get("optional"))
+                _wrap_secrets(attribute.attributes, item, variables, is_optional=is_item_optional)

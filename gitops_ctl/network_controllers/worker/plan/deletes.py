@@ -43,8 +43,9 @@ def find_delete_obstacles(
             kept.add(key)
             dead_ends.append(circle)
 
-    for key in free.keys() - kept if dead_ends else ():
-        free[key].obstacle = f"nothing is deleted, because the change cannot finish: {dead_ends[0]}"
+    if dead_ends:
+        for key in free.keys() - kept:
+            free[key].obstacle = f"nothing is deleted, because the change cannot finish: {dead_ends[0]}"
 
 
 def find_circular_wait(user: Entry, used: Key, claims: frozenset[str], entries: Mapping[Key, Entry]) -> str:

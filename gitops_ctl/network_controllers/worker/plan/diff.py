@@ -1,6 +1,6 @@
 """Compares the declared values of one entry with the observed ones, leaf by leaf."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.pointer import format_pointer
@@ -29,16 +29,22 @@ def _compare(kind: EntryKind, declared: JsonValue, observed: JsonValue, path: Le
             if name not in kind.write_only:
                 yield from _compare(kind, value, present.get(name), (*path, name))
     elif isinstance(declared, (list, tuple)) and (observed is None or isinstance(observed, (list, tuple))):
-        items = observed or ()
-        if path[-1] in kind.unordered:
-            yield from [path] if set(map(repr, declared)) != set(map(repr, items)) else []
-        elif len(declared) != len(items):
-            yield path
-        else:
-            for index, value in enumerate(declared):
-                yield from _compare(kind, value, items[index], (*path, index))
+        yield from _compare_lists(kind, declared, observed or (), path)
     else:
         yield path
+
+
+def _compare_lists(
+    kind: EntryKind, declared: Sequence[JsonValue], observed: Sequence[JsonValue], path: LeafPath
+) -> Iterator[LeafPath]:
+    if path[-1] in kind.unordered:
+        if set(map(repr, declared)) != set(map(repr, observed)):
+            yield path
+    elif len(declared) != len(observed):
+        yield path
+    else:
+        for index, value in enumerate(declared):
+            yield from _compare(kind, value, observed[index], (*path, index))
 
 
 def find_write_only(kind: EntryKind, value: JsonValue, path: LeafPath = ()) -> Iterator[tuple[str, JsonValue]]:

@@ -55,7 +55,9 @@ def _choose_first(subject: Key, differences: Sequence[Difference], journal: Jour
     # A push that is under way or has failed stays the first one, even if the controller shows its values already.
     started = (item.key for item in journal.attempts.values() if _get_subject(item.key, desired) == subject)
     first = next(started, None) or next((item.key for item in differences if not item.obstacle), None)
-    for difference in differences if first else ():
+    if first is None:  # each push has an obstacle already
+        return
+    for difference in differences:
         push = desired.entries[difference.key].push
         if push and difference.key == first:
             difference.part = next((path for path in difference.paths if path in push.statuses), "")

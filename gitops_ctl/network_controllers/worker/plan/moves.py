@@ -13,7 +13,9 @@ def order_moves(differences: Mapping[Key, Difference], desired: DesiredState, ob
     """
     releases = {key: list_releases(key, desired, observed) for key in differences}
     givers = {claim: key for key, claims in releases.items() for claim in claims}
-    for key, difference in differences.items() if givers else ():
+    if not givers:
+        return
+    for key, difference in differences.items():
         if difference.obstacle or key not in desired.entries:
             continue
         held = observed[key].claims if key in observed else frozenset()

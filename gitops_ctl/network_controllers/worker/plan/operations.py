@@ -314,8 +314,10 @@ class _Planner:
 
         An entry waits for everything that it needs, also through entries that are in sync.
         """
+        if not writes:
+            return
         causes = {attempt.key: f"waits for {attempt.key}" for attempt in self.journal.attempts.values()}
-        for key, entry in self._desired.entries.items() if writes else ():
+        for key, entry in self._desired.entries.items():
             cause = ""
             for need in entry.needs:
                 if need in causes or need not in self._observed:

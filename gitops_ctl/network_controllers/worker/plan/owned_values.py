@@ -51,8 +51,10 @@ def add_values(entry: Entry, values: Mapping[str, JsonValue]) -> Entry:
 
 def find_dropped_values(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> dict[Key, dict[str, JsonValue]]:
     """Return, by entry and pointer, the value that clears each owned value that has left the data."""
+    if not policy.applies:
+        return {}
     found = {}
-    for key, entry in desired.entries.items() if policy.applies else ():
+    for key, entry in desired.entries.items():
         kind = policy.kinds[key.kind]
         record = journal.owned.get(build_entry_id(key)) if kind.clearable else None
         owned = record.list_owned_values(owns_declared=policy.owns_declared) if record else ()

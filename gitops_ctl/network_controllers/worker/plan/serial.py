@@ -19,7 +19,9 @@ def find_serial_obstacles(
         item for item in attempts if policy.kinds[item.kind].is_serial and item.phase not in ("Succeeded", "Failed")
     ]
     failed = [item for item in attempts if policy.kinds[item.kind].is_staged and item.phase == "Failed"]
-    for difference in differences if busy or failed else ():
+    if not busy and not failed:
+        return
+    for difference in differences:
         kind = policy.kinds[difference.key.kind]
         if kind.is_staged and failed and failed[0].key != difference.key:
             yield difference, f"stopped, because {failed[0].key} has failed"

@@ -141,7 +141,9 @@ def _find_outdated(attempts: Iterable[OperationAttempt], desired: DesiredState, 
     followers = {name for name, kind in policy.kinds.items() if kind.follows_needs}
     changed = {item.key for item in attempts if item.change == "Update" and not item.is_skipped}
     changed = {key for key in changed if key.kind not in followers}
-    for key, entry in desired.entries.items() if changed and followers else ():
+    if not changed or not followers:
+        return
+    for key, entry in desired.entries.items():
         if changed.isdisjoint(entry.needs):
             continue
         if key.kind in followers:
@@ -156,7 +158,9 @@ def _mark_deployments_owned(journal: Journal, policy: PlanPolicy) -> None:
     It does not matter who deployed the entry.
     """
     kinds = {kind.name: kind.deployed_by for kind in policy.kinds.values() if kind.deployed_by}
-    for entry_id, owned in list(journal.owned.items()) if kinds else ():
+    if not kinds:
+        return
+    for entry_id, owned in list(journal.owned.items()):
         kind, _, name_hash = entry_id.rpartition(":")
         if kind in kinds and policy.owns(owned):
             journal.owned[f"{kinds[kind]}:{name_hash}"] = owned

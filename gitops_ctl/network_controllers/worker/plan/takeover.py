@@ -117,7 +117,7 @@ def find_deletes(
     """
     dropped = journal.owned.keys() - desired.entry_ids
     prunable = list_prunable_ids(desired, journal, policy)
-    found = {entry_id: key for key in (observed if dropped else ()) if (entry_id := build_entry_id(key)) in dropped}
+    found = _find_keys(dropped, observed)
     if not policy.prunes:
         parts = {key for entry_id, key in found.items() if entry_id in prunable}
         kept_parts = find_kept_parts(parts, set(found.values()), partial(get_observed_needs, observed), policy.kinds)
@@ -149,6 +149,13 @@ def find_deletes(
     retained += set(map(str, list_left_parts(desired, observed, journal, policy))).difference(retained)
     _note_retained(journal, retained, desired.revision)
     return deletes, leftovers
+
+
+def _find_keys(entry_ids: set[str], observed: Mapping[Key, Observed]) -> dict[str, Key]:
+    """Return the keys of the observed objects that have these ids, by id."""
+    if not entry_ids:  # spares a hash of each key
+        return {}
+    return {entry_id: key for key in observed if (entry_id := build_entry_id(key)) in entry_ids}
 
 
 def _find_obstacle(kind: EntryKind, record: OwnedEntry, policy: PlanPolicy) -> str:

@@ -65,16 +65,16 @@ def apply_upgrade_hold(journal: Journal, writes: Collection[Difference], policy:
     The hold of partly compared kinds ends when none differs, so later drift is reverted as usual. That of newly applied
     kinds lasts as long as the revision, because nobody has asked for their drift to be reverted.
     """
-    for difference in writes if journal.held_kinds_revision else ():
-        if _is_kind_held(journal, policy.kinds[difference.key.kind], revision):
-            difference.obstacle = _OBSTACLE
+    if journal.held_kinds_revision:
+        for difference in writes:
+            if _is_kind_held(journal, policy.kinds[difference.key.kind], revision):
+                difference.obstacle = _OBSTACLE
     if journal.held_kinds_revision not in (None, "", revision):
         journal = replace(journal, held_kinds_revision="")
-    held = [
-        difference
-        for difference in (writes if journal.held_revision == revision else ())
-        if difference.is_visible and policy.kinds[difference.key.kind].was_partly_compared
-    ]
+
+    held = []
+    if journal.held_revision == revision:
+        held = [item for item in writes if item.is_visible and policy.kinds[item.key.kind].was_partly_compared]
     for difference in held:
         difference.obstacle = difference.obstacle or _OBSTACLE
     return journal if held else replace(journal, held_revision=journal.held_revision and "")

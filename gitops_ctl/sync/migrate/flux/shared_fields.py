@@ -255,8 +255,10 @@ def _resolve_artifact(context: ClusterContext, artifact: FluxSourceReference, pa
 
     As with `cp -r`, `a/` is copied into its target.
     """
+    if artifact.kind != "ExternalArtifact":
+        return None
     wanted = f"{join_path('', path)}/".lstrip("/")
-    for generator in context.list_known(ARTIFACT_GENERATOR) if artifact.kind == "ExternalArtifact" else ():
+    for generator in context.list_known(ARTIFACT_GENERATOR):
         aliases = {get_str(item, "alias"): item for item in get_objects(generator.tree, "spec", "sources")}
         artifacts = (
             get_objects(generator.tree, "spec", "artifacts") if generator.id.namespace == artifact.namespace else ()

@@ -395,8 +395,10 @@ class _Planner:
         ]
         own_files = {layer.file for layer in deployment.layers} | set(self._locator.also_sets)
         for other in [*self._search.deployments, *self._search.fallbacks]:
+            if other is deployment:
+                continue
             note = f"belongs to {other.title}" if other in self._search.deployments else "should be kept equal"
-            for setting in LayerStack(self._repository, other).setters(KEY) if other is not deployment else ():
+            for setting in LayerStack(self._repository, other).setters(KEY):
                 if setting.layer.file not in own_files:
                     warnings.append(f"{self._format_position(setting.layer)} sets {KEY} too and {note}")
         warnings += [trace.message for trace in self._search.mentions if trace.file not in own_files]

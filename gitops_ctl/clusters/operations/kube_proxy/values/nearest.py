@@ -43,7 +43,9 @@ def resolve_reference(
 
 def _generators(repository: RepositoryFiles, release: YamlDocument, name: str) -> Iterator[ReferencedObject]:
     for document in repository.containing("configMapGenerator", name):
-        for generator in get_objects(document.obj, "configMapGenerator") if is_kustomization(document) else ():
+        if not is_kustomization(document):
+            continue
+        for generator in get_objects(document.obj, "configMapGenerator"):
             if get_str(generator, "name") == name:
                 # A kustomization above the release sets the namespace of both.
                 given = get_str(document.obj, "namespace")

@@ -79,7 +79,9 @@ def observe_survey(
     """Summarize a survey for `status.observed.survey`."""
     evidence = {item.name: next(_find_signs(item.signs, survey, nodes), "") for item in CONFLICTS if item.signs}
     for machine in machines:
-        for name, setting in machine.configuration.signs.items() if machine.configuration else ():
+        if not machine.configuration:
+            continue
+        for name, setting in machine.configuration.signs.items():
             evidence[name] = evidence[name] or f"{machine.spec.name} has {setting}"
 
     if survey.other_system_node:

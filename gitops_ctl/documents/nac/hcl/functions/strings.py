@@ -73,9 +73,10 @@ def _extract_groups(match: Any) -> Any:
 
 
 def _find_first(pattern: str, text: str) -> Any:
-    for match in _find_matches(pattern, text):
-        return _extract_groups(match)
-    raise HclError("the pattern does not match")
+    match = next(_find_matches(pattern, text), None)
+    if match is None:
+        raise HclError("the pattern does not match")
+    return _extract_groups(match)
 
 
 def _replace_pattern(text: str, pattern: str, replacement: str) -> str:

@@ -60,7 +60,9 @@ def _list_vlans(store: SimulatedObjects, fabric_id: str) -> list[Record]:
 
 
 def _prepare_fabric(store: SimulatedObjects, fabric: Record, old: Record | None) -> None:
-    for name in () if old else _PROFILES:
+    if old:  # only a new fabric gets its own copies of the profiles
+        return
+    for name in _PROFILES:
         (shared,) = store.select("authenticationProfiles", authenticationProfileName=name, fabricId=None)
         identifier = store.design.create_id()
         store.rows["authenticationProfiles"][identifier] = shared | {"id": identifier, "fabricId": fabric["id"]}

@@ -33,9 +33,10 @@ class ApiCall:
 
     def find(self, table: str, part: str = "id") -> Record:
         """Return the object of `table` whose id is the URL's variable `part`. Raises ObjectNotFound."""
-        for record in self.store.select(table, id=self.ids[part]):
-            return record
-        raise ObjectNotFound
+        records = self.store.select(table, id=self.ids[part])
+        if not records:
+            raise ObjectNotFound
+        return records[0]
 
     def is_set(self, parameter: str) -> bool:
         return self.query.get(parameter, "").lower() == "true"

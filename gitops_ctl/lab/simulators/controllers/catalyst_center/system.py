@@ -113,11 +113,13 @@ def _trust_ise(call: ApiCall) -> Record:
 
 
 def _read_integration(call: ApiCall) -> Record:
-    for server in call.store.select("policyServers", isIseEnabled=True):
-        status = "COMPLETE" if server["state"] == "ACTIVE" else server["state"]
-        step = {"stepStatus": "WAITING_USER_INPUT" if status == "INPROGRESS" else status}
-        return {"aaaServerSettingId": server["id"], "overallStatus": status, "steps": [step]}
-    return {}
+    servers = call.store.select("policyServers", isIseEnabled=True)
+    if not servers:
+        return {}
+    server = servers[0]
+    status = "COMPLETE" if server["state"] == "ACTIVE" else server["state"]
+    step = {"stepStatus": "WAITING_USER_INPUT" if status == "INPROGRESS" else status}
+    return {"aaaServerSettingId": server["id"], "overallStatus": status, "steps": [step]}
 
 
 def _start_session(call: ApiCall) -> Callable[[], object]:

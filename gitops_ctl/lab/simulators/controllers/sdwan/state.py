@@ -254,7 +254,9 @@ class ManagerState:
 
     def _list_variables(self, group: Group, profile_type: str = "") -> Iterator[tuple[str, bool]]:
         for profile in (self.profiles[profile_id] for profile_id in group.profile_ids):
-            for parcel in profile.parcels.values() if profile_type in ("", profile.type) else ():
+            if profile_type and profile.type != profile_type:
+                continue
+            for parcel in profile.parcels.values():
                 yield from list_variables(PARCEL_TYPES[f"{profile.type}/{parcel.type}"], parcel.payload["data"])
 
 

@@ -96,7 +96,9 @@ def _list_leaves(node: Any, path: str = "", *, optional: bool = False) -> Iterat
         return
     rows = node.get("vipValue")
     if isinstance(rows, list) and rows and all(isinstance(row, dict) and "vipType" not in row for row in rows):
-        for index, row in enumerate(rows if node.get("vipType") != "ignore" else ()):
+        if node.get("vipType") == "ignore":
+            return
+        for index, row in enumerate(rows):
             key = "/".join(filter(None, (_name(row.get(name)) for name in node.get("vipPrimaryKey", ())))) or index
             yield from _list_leaves(row, f"{path}/{key}", optional=optional or row.get("vipOptional") in (True, "true"))
     elif "vipType" in node:

@@ -69,10 +69,12 @@ class OverlayParser:
                 intent.unused += (
                     IntentProblem(f"{pointer}/{name}", f"{other} turns it off") for name, other in disabled
                 )
+                has_unknown_keys = len(intent.unsupported) > known
                 # A misspelled key looks like an absent one, and must not clear a gateway.
-                for name in overlay.cleared if len(intent.unsupported) == known else ():
-                    values.setdefault(name, [] if isinstance(overlay.table[name], ItemList) else "")
-                self._add_definition(overlay, values, pointer, is_held=len(intent.unsupported) > known)
+                if not has_unknown_keys:
+                    for name in overlay.cleared:
+                        values.setdefault(name, [] if isinstance(overlay.table[name], ItemList) else "")
+                self._add_definition(overlay, values, pointer, is_held=has_unknown_keys)
                 if group in groups:
                     self._add_targets(overlay, values, at, groups[group])
                 elif group is not None:

@@ -29,7 +29,9 @@ async def observe_tags(api: ControllerApi, is_wanted: Callable[[Key], bool]) -> 
     for tag in await read_list(api, _PATH):
         key = Key(TAG, tag["name"])
         observed[key] = Observed(tag["id"], {})
-        for chassis in await _read_routers(api, tag) if is_wanted(key) else ():
+        if not is_wanted(key):
+            continue
+        for chassis in await _read_routers(api, tag):
             entry = build_router_tag(tag["name"], chassis, "")
             observed[entry.key] = Observed(tag["id"], entry.values, entry.needs)
     return observed
@@ -59,10 +61,11 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
     source = operation if is_add else observed[key]
     chassis = source.values["chassis_id"]
     tag_ids = [observed[source.needs[0]].id]
-    # The request replaces all tags of the router: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/745
-    for tag in await read_list(api, _PATH) if is_add else ():
-        if tag["id"] not in tag_ids and chassis in await _read_routers(api, tag):
-            tag_ids.append(tag["id"])
+    if is_add:
+        # The request replaces all tags of the router: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/745
+        for tag in await read_list(api, _PATH):
+            if tag["id"] not in tag_ids and chassis in await _read_routers(api, tag):
+                tag_ids.append(tag["id"])
     objects = [{"id": chassis, "objectType": "DEVICE"}]
     body: Any = {"data": [{"tagId": tag_id, "objects": objects} for tag_id in tag_ids]}
     return Request("POST", f"{_PATH}/associate", body, params=None if is_add else {"operationType": "DELETE"})

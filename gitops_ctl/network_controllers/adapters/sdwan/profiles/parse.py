@@ -41,8 +41,11 @@ def _list_known_keys(kind: str) -> tuple[str, ...]:
     keys = ["name", "description", *(feature.rules.keys if feature else ())]
     for child in feature.children if feature else model.PROFILES[kind].features:
         keys += [child.key] if child.key else child.rules.keys
+    if feature:
+        return tuple(keys)
+
     # A feature that lists others, as a firewall policy does, leaves their keys to them.
-    lists = tuple(f"{child.key}." for child in (() if feature else model.PROFILES[kind].features) if child.key)
+    lists = tuple(f"{child.key}." for child in model.PROFILES[kind].features if child.key)
     return tuple(key for key in keys if not key.startswith(lists))
 
 

@@ -48,8 +48,9 @@ def list_newer_keys(kind: str, values: Attributes, release: Release) -> list[str
             is_either = name.endswith("_address_type_variable") and release < _EITHER_RELEASE
             if value and (attribute is None or is_either):
                 yield f"{pointer}/{name}"
-            for index, child in enumerate(value if attribute and attribute.attributes and value else ()):
-                yield from find(known[name].attributes, child, f"{pointer}/{name}/{index}")
+            if value and attribute and attribute.attributes:
+                for index, child in enumerate(value):
+                    yield from find(known[name].attributes, child, f"{pointer}/{name}/{index}")
 
     return list(find(_select_resource(kind, release).attributes, values, ""))
 
@@ -62,11 +63,12 @@ def build_payload(kind: str, sent: Attributes, release: Release, held: Any = Non
     payload = _encode(kind, sent, release)
     if held is not None:
         keep_unknown_members(FEATURES[kind].resource.attributes, payload, _normalize_addresses(held))
-    for name in _ADDRESSES if kind.endswith("_ethernet") and release < _EITHER_RELEASE else ():
-        if address := get_member(payload, f"data.{name}.either"):
-            payload["data"][name] = {key: value for key, value in address.items() if key != "addressType"}
-            if not payload["data"][name]:
-                del payload["data"][name]
+    if kind.endswith("_ethernet") and release < _EITHER_RELEASE:
+        for name in _ADDRESSES:
+            if address := get_member(payload, f"data.{name}.either"):
+                payload["data"][name] = {key: value for key, value in address.items() if key != "addressType"}
+                if not payload["data"][name]:
+                    del payload["data"][name]
     return payload
 
 
