@@ -100,7 +100,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "worker": (".run.cluster_worker:worker", "Run a worker, which holds device or cluster credentials."),
 }
 
-# Spellings of earlier releases, and what the help lists in their place. They keep working.
+# The spellings up to 0.2.0, and what the help lists in their place. They keep working.
 OLD_SPELLINGS: Mapping[str, str] = {
     "approve": "rollout approve",
     "consent switch": "consent kube-proxy",

@@ -37,7 +37,7 @@ def summarize_object(kind: Resource, obj: JsonObject) -> JsonObject:
     ready = view_as(ConditionEntry, get_ready_condition(obj))
     readiness = str(ready.status) or "Unknown"
     resolved = next((item for item in sync.conditions if item.type == RESOLVED_FILES_STALE), None)
-    # The Ready condition of an earlier release is True whatever the resolved files are.
+    # Up to 0.4.0, the Ready condition is True whatever the resolved files are.
     if readiness == "True" and resolved and resolved.reason in READY_BY_RESOLVED_FILES:
         ready = resolved
         readiness = READY_BY_RESOLVED_FILES[resolved.reason]

@@ -67,7 +67,7 @@ def read_model_namespaces(directory: SystemDirectory) -> frozenset[str]:
 
 
 def _read_job(directory: SystemDirectory) -> JsonObject:
-    """Return how the manager was last started. Earlier releases did not record it."""
+    """Return how the manager was last started. Release 0.3.0 did not record it."""
     file = directory.certs / _JOB
     job: JsonObject = json.loads(file.read_bytes()) if file.is_file() else {}
     return job

@@ -58,7 +58,7 @@ class SystemOptions:
             options = msgspec.json.decode(directory.options.read_bytes(), type=SystemOptions)
             ip_address(options.address)
         except FileNotFoundError:
-            # An earlier release kept no options, but a directory for each namespace that had a worker.
+            # Up to 0.1.0 of 2026-12-28, a system kept no options, but a directory for each namespace with a worker.
             served = [path.name for path in directory.devices.glob("*") if path.is_dir()]
             return SystemOptions(devices=served[0] if len(served) == 1 else "")
         except (ValueError, msgspec.DecodeError) as error:

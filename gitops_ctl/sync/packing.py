@@ -1,7 +1,7 @@
 """Decides in which form the source of a device configuration is stored: plain or packed. No I/O.
 
-The network worker asks for the packed form with a condition on each configuration. An older worker drops that
-condition, so it never has to read the packed form for long.
+The network worker asks for the packed form with a condition on each configuration. A worker up to 0.3.0 drops
+that condition, so it never has to read the packed form for long.
 
 The other form is a new generation for the API server. That would end a failure, void a consent and forget what can be
 undone. So a source changes its form only together with its content, or in a *conversion*: an apply of its own, while
@@ -174,7 +174,7 @@ def _has_failed_last(obj: JsonObject, commit: str) -> bool:
 
 
 def _is_refused(obj: JsonObject) -> bool:
-    """Return True if an older worker cannot read the packed source, and no write of this generation has failed."""
+    """Return True if a worker up to 0.3.0 refuses the packed source, and no write of this generation has failed."""
     outcome = _get_current(obj, "outcome")
     is_refused = bool(get_packed_text(obj)) and _get_ready_reason(obj) == "ConfigurationInvalid"
     has_failed = get_str(outcome, "result") in ("Failed", "RolledBack")

@@ -1,4 +1,4 @@
-"""A former import path that programs of earlier releases use; see docs/reference/python.md."""
+"""The import path in 0.1.0 of 2026-12-26, which programs still use; see docs/reference/python.md."""
 
 from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
 

@@ -30,7 +30,7 @@ class ParsedFiles(Protocol):
 
 
 class _EarlierPolicies(PolicyReader):
-    """Reads policies as earlier releases did: IOSXESoftwareUpgrade in the `kinds` of a rule matches nothing."""
+    """Reads policies as up to 0.1.0 of 2026-12-28: IOSXESoftwareUpgrade in the `kinds` of a rule matches nothing."""
 
     def get(self, commit: str) -> TrustPolicy:
         policy = super().get(commit)
@@ -39,9 +39,9 @@ class _EarlierPolicies(PolicyReader):
 
 
 class _CompatibleVerifier(CommitVerifier):
-    """A verifier that retries a rejected commit of the accepted history under the rules of earlier releases.
+    """A verifier that retries a rejected commit of the accepted history under the rules up to 0.1.0 of 2026-12-28.
 
-    A revocation has that history verified again, and what an earlier release accepted must stay accepted.
+    A revocation has that history verified again, and what those releases accepted must stay accepted.
     """
 
     def verify(self, commit: str, *, step: MainlineStep) -> VerifiedCommit:

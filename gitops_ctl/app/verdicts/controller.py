@@ -156,7 +156,7 @@ class VerdictController(ManagedController):
         """Return a patch of a status with the verdict after it. If that is not known, a later write stores it."""
         cached = self._kinds[kind]
         entry = cached.informer.cache.get_entry(key)
-        # An older CRD or admission policy refuses each verdict, which would double the requests for grants.
+        # A CRD or admission policy up to 0.4.0 refuses each verdict, which would double the requests for grants.
         if entry is None or entry.version != version or kind not in self._stored_kinds:
             return patch
         try:

@@ -114,7 +114,7 @@ def allow_kube_proxy_mode(mode: str, file: Path, *, name: str, no_check: bool) -
     return _annotate(document, ANNOTATION_CONFIRM_SWITCH, mode, meaning, no_check=no_check, advice=advice)
 
 
-# The spelling of earlier releases.
+# The spelling up to 0.2.0.
 _switch = copy(allow_kube_proxy_mode)
 _switch.hidden = True
 consent.add_command(_switch, "switch")

@@ -41,7 +41,7 @@ def reopen(*, name: str, wait: bool, timeout: float, target: ClusterTarget) -> N
 
 
 propose = click.Group("propose", commands=proposal.commands, help=proposal.help, hidden=True)
-"""The spelling of earlier releases."""
+"""The spelling up to 0.2.0."""
 
 
 async def _reopen(target: ClusterTarget, *, name: str, limit_s: float, clock: Clock) -> None:

@@ -44,7 +44,7 @@ def resume(*, what: tuple[str, ...], yes: bool, target: ClusterTarget) -> None:
         raise click.UsageError("name devices, or one GitSource or Sync")
     ref = parse_object_ref(what[0], namespace=target.namespace)
     if ref.kind is SYNC:
-        # Scripts of earlier releases resume a Sync without --yes.
+        # Scripts for 0.1.0 resume a Sync without --yes.
         preview = run_with_client(target, partial(_preview_sync, ref=ref))
         _confirm_writes(preview, yes=yes or not sys.stdin.isatty(), is_suspended=True)
     run_async(set_suspend_and_report(target, ref=ref, value=False))

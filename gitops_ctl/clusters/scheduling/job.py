@@ -62,7 +62,7 @@ class TopologyDescription(KindDescription):
         """A source is delivered once the managed queues have followed it, and admit jobs."""
         progress = super().assess_delivery(obj, live)
         applied = get_str(obj, "status", "appliedState")
-        if progress.stage is not CommitStage.APPLIED or not applied:  # an older manager records no state
+        if progress.stage is not CommitStage.APPLIED or not applied:  # a manager up to 0.4.0 records no state
             return progress
         if resources.CLUSTER_QUEUE in live.forbidden:
             return Progress(CommitStage.NOT_ASSESSED, message="it is applied, but the queues cannot be read")
@@ -93,7 +93,8 @@ class TopologyDescription(KindDescription):
         old, new = (decode(get_str(document, "data", key)).snapshot for document in (changed.old, changed.new))
         if new is None or not has_applied(obj, new):
             return describe_unread(changed)
-        has_digest = bool(get_str(obj, "status", "snapshotDigest"))  # an older manager records none
+        # Up to 0.4.0, the manager recorded only the revision.
+        has_digest = bool(get_str(obj, "status", "snapshotDigest"))
         if not has_digest and old is not None and old.revision == new.revision and old.nodes != new.nodes:
             return describe_unproven(changed, "the snapshot has kept its `revision`; change that with each edit")
         return Progress(CommitStage.APPLIED)
@@ -207,7 +208,7 @@ def _assess_queue(obj: JsonObject, live: LiveObjects) -> Progress:
 
 
 def _selects_no_node(source: JsonObject) -> bool:
-    """Return True if a Ready source has no effect. An older manager records no state, and is not judged by this."""
+    """Return True if a Ready source has no effect. A manager up to 0.4.0 records no state, which gives False."""
     status = get_object(source, "status")
     is_applied = is_true(status, "Ready") and is_observed(source) and bool(get_str(status, "appliedState"))
     return is_applied and not get_int(status, "selectedNodes")

@@ -156,8 +156,8 @@ def build_document(
     policy = options.drift_policy or get_str(existing, "spec", "driftPolicy", default="report")
     content_digest = digest_bytes(encoded)
     checks = _build_checks(device.object_name, content_digest, existing, options)
-    # Earlier releases wrote a digest, in which any two changes conflict. It goes with the next change of the content:
-    # its removal alone would change the spec, which starts a rollout and voids consents.
+    # Releases up to 0.2.0 wrote a digest, in which any two changes conflict. It goes with the next change of the
+    # content: its removal alone would change the spec, which starts a rollout and voids consents.
     keeps_digest = get_str(existing, "spec", "modelSource", "digest") == content_digest
     spec = {
         "deviceRef": {"name": device.object_name},

@@ -43,7 +43,7 @@ class Acceptance:
         used_pin: the last pin that had its one chance to rewind the revision; empty if it is `root`.
         policy_path: the policy path under which it was accepted.
         recoveries: the newest recoveries, oldest first. No verdict depends on this record.
-        authority_since: the commit above which authority is audited; empty in the record of an earlier release.
+        authority_since: the commit above which authority is audited; empty in a record up to 0.1.0 of 2026-12-28.
     """
 
     revision: str

@@ -105,8 +105,8 @@ def is_acceptance_void(status: JsonObject) -> bool:
     if in_force := find_condition(conditions, IN_FORCE):
         return in_force.status != "True"
 
-    # Earlier releases said it only at the end of the message, which is cut if it is long. Then nothing is in force until
-    # the tip is verified again. This text is theirs, and must not follow a change of ours.
+    # Release 0.1.0 said it only at the end of the message, which is cut if it is long. Then nothing is in force until
+    # the tip is verified again. This is that release's text, and must not follow a change of ours.
     return not verified.message.endswith(" stays in force")
 
 

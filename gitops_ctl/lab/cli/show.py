@@ -56,7 +56,7 @@ def print_configuration(name: str, *, form: str) -> None:
 def _read_running(directory: LabDirectory, plan: LabPlan, name: str) -> etree._Element | None:
     """Return the running configuration of a switch, from its simulated console or else over NETCONF.
 
-    A recorded device has no console, and neither has a lab that an earlier release started.
+    A recorded device has no console, and neither has a lab that 0.1.0 started.
     """
     if directory.requests.exists():
         return etree.fromstring(send_request(directory, "read", name=name))

@@ -1,7 +1,7 @@
 """Keep the Secrets of a local system encrypted in etcd.
 
 The marker in etcd's directory says that no file there holds a Secret in plain text. A new system has it from its start;
-data of an earlier release gets it once it has been rewritten.
+data from releases up to 0.1.0 of 2026-12-28 gets it once it has been rewritten.
 """
 
 import json
@@ -44,7 +44,7 @@ def ensure_encryption_config(directory: SystemDirectory) -> None:
                 hint="without this file the data cannot be opened; restore a backup into a new directory",
             )
         key = {"name": "1", "secret": b64encode(secrets.token_bytes(32)).decode()}
-        # The first provider writes. The second reads what an earlier release stored.
+        # The first provider writes. The second reads what releases up to 0.1.0 of 2026-12-28 stored.
         providers = [{"secretbox": {"keys": [key]}}, {"identity": {}}]
         header = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration"}
         document = {**header, "resources": [{"resources": ["secrets"], "providers": providers}]}

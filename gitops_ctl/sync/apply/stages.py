@@ -254,9 +254,9 @@ def _has_failed(context: ApplyContext, entry: InventoryEntry, observed: LiveObse
 
 
 async def _add_order(context: ApplyContext, desired: DesiredManifest, observed: LiveView) -> InventoryEntry:
-    """Return the object's inventory entry with a digest that also covers list order, which older releases left out.
+    """Return the object's inventory entry with a digest that also covers list order.
 
-    The order comes from a dry run, because the live order may have drifted.
+    Release 0.1.0 of 2026-12-26 left it out. The order comes from a dry run, because the live order may have drifted.
     """
     entry = context.entries[desired.id]
     if not context.should_continue():

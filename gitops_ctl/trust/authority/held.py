@@ -27,8 +27,8 @@ def list_held_documents(
 ) -> Sequence[Diagnostic]:
     """Return a diagnostic for each document of the tip that is held because an author in the range lacks authority.
 
-    Without `request.accepted` they are warnings, because only the cluster knows what an earlier release accepted.
-    `drafts` are unsigned commits to read as if these people had signed them.
+    Without `request.accepted` they are warnings, because only the cluster knows what releases up to 0.1.0 of 2026-12-28
+    accepted. `drafts` are unsigned commits to read as if these people had signed them.
 
     Raises:
         NotFound, Refused: the history or the tree cannot be read.

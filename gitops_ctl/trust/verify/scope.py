@@ -21,7 +21,7 @@ class VerificationScope:
         revoked: revocations that are newer than the parents' policies.
         reviews: the forge's review evidence, by merge commit.
         drafts: who is about to sign each unsigned draft. Only `report_history`, which accepts nothing, sets it.
-        is_accepted: the commits were accepted before, so the rules under which an earlier release did that count too.
+        is_accepted: the commits were accepted before, so the rules up to 0.1.0 of 2026-12-28 count too.
         keeps_forge_approvals: only keys have changed since the commits were accepted. A review does not depend on a
             key, so the forge is not asked again for the approval of each pull request.
         judges_removals: removing a Talos patch needs `install`, as it always does in a draft.

@@ -61,7 +61,7 @@ class Backup(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
         workers: for each kind that has workers, the namespaces in which the installation ran them.
         gaps: descriptions of what could not be saved.
         objects: the objects as the API server returned them.
-        history: the configuration history of each namespace. A file of an earlier release has none.
+        history: the configuration history of each namespace. A file of 0.1.0 has none.
         endpoints: a local system's file of notification endpoints, if it has one.
     """
 

@@ -47,7 +47,7 @@ class ServiceAccountRef:
     def cluster_role(self) -> str:
         """The name of the account's ClusterRole.
 
-        Earlier releases printed cluster-wide rights under this name, so reusing it replaces them.
+        Release 0.1.0 of 2026-12-26 printed cluster-wide rights under this name, so reusing it replaces them.
         """
         return f"{self.namespace}-{self.name}"
 

@@ -57,7 +57,7 @@ class _Prediction:
         self._renderer = renderer
         self._cache = DocumentCache()
         request = checkout.build_range_request(f"{against}..HEAD" if against else None)
-        # Only the cluster knows what an earlier release accepted without the audit of authority.
+        # Only the cluster knows what releases up to 0.1.0 of 2026-12-28 accepted without the audit of authority.
         self._fork = find_fork(self._store, request) if request.accepted else request.tip
         self._is_strict = bool(against and request.accepted)
         self._audit = CheckoutAudit(checkout, replace(request, authority_since=self._fork))

@@ -36,8 +36,8 @@ def update_patched_machines(cluster: Cluster, machines: Sequence[Machine]) -> tu
     """Return the cluster's maintenance records, with only existing machines counted as patched.
 
     So a machine that is deleted and imported again gets the patches again. A cluster that has no patches leaves no
-    machine out. A rollout of an earlier release has left out only those on hold, or upgrading the manager could reboot
-    machines.
+    machine out. Up to 0.4.0, a rollout recorded no machines. It counts as having left out only those on hold, or
+    upgrading the manager could reboot machines.
     """
     present = {machine.name for machine in machines}
     held = {machine.name for machine in machines if machine.held}

@@ -104,7 +104,7 @@ def _read_commit(obj: JsonObject, name: str) -> str | None:
 class MaintenanceRecord(Record, frozen=True):
     """An entry in a TalosCluster's status: the last maintenance request of one kind that started, and its success.
 
-    `machines` are those that have a rollout's patches. It is None for an upgrade, and as earlier releases stored it.
+    `machines` are those that have a rollout's patches. It is None for an upgrade, and in a record up to 0.4.0.
     `inherited_removal` is the commit that had removed a patch when releases up to 0.5.0 started no rollout for that, or
     empty. It is None as they stored it, and for an upgrade.
     """

@@ -248,7 +248,7 @@ def _spec_difference(live: JsonObject, flavor: DesiredFlavor) -> str:
         return "" if get_tolerations(live) == flavor.tolerations else _TOLERATIONS
     for labels in (actual, desired):
         labels.pop(CPU_ONLY, None)
-    if actual.get(ACCELERATABLE) == "false":  # written by older versions for the same purpose
+    if actual.get(ACCELERATABLE) == "false":  # written before 0.1.0, for the same purpose
         del actual[ACCELERATABLE]
     if is_rest_same and actual == desired and not flavor.identity.is_accelerated:
         return _MIXING

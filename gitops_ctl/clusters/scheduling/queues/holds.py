@@ -36,7 +36,7 @@ def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
     """Return a ClusterQueue's fields with the stop policy for the write that adds its first resource groups.
 
     The controller's Hold on the empty queue is marked for release once Kueue has observed the groups. A `HoldAndDrain`,
-    as an older version left it, is replaced by the policy from Git.
+    as a controller before 0.1.0 left it, is replaced by the policy from Git.
     """
     managed = queue.managed
     if managed.policy == HOLD_AND_DRAIN:

@@ -29,7 +29,7 @@ def add_tolerations(
 ) -> DesiredFlavor:
     """Return the flavor with the tolerations that its queues declare. `live` are all existing ResourceFlavors.
 
-    Earlier releases tolerated every taint, and jobs may rely on that. So such a flavor, and new flavors of its
+    Up to 0.2.0, flavors tolerated every taint, and jobs may rely on that. So such a flavor, and new flavors of its
     queues, go on doing it until each of those queues has a declaration.
     """
     names = queues_for_flavor(build_flavor(flavor), queues)

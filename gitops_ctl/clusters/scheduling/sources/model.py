@@ -97,7 +97,7 @@ class TopologySource:
 
 
 def has_applied(source: JsonObject, snapshot: "TopologySnapshot") -> bool:
-    """Return True if this is the source's last applied snapshot. An earlier release recorded only its revision."""
+    """Return True if this is the source's last applied snapshot. Up to 0.4.0, only its revision was recorded."""
     if stored := get_str(source, "status", "snapshotDigest"):
         return stored == snapshot.digest
     return snapshot.revision == get_str(source, "status", "lastSuccessfulRevision")

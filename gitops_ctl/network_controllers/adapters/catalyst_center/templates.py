@@ -265,7 +265,7 @@ def _parse_template(found: Declarations, index: TemplateIndex, node: JsonObject,
     entry = TEMPLATE.declare(found, values, pointer, (Key(COMMIT.name, name) for name in values.get(_MEMBERS, ())))
     entry.needs += tuple(Key(TEMPLATE.name, name) for name in values.get(_MEMBERS, ()))
     if not values["composite"] and CONTENT not in values:
-        # Not an error: a document from an earlier release has no texts, and its other sections must keep working.
+        # Not an error: up to 0.1.0 of 2026-12-28, a document has no texts, and its other sections must keep working.
         entry.hold = f"the document has no {CONTENT} for it; run gitops-ctl nac resolve again"
         intent.warnings.append(IntentProblem(pointer, "the template has no text; add a file NAME.j2 to its directory"))
     name = entry.key.name

@@ -120,7 +120,7 @@ def _choose_prune_step(device: JsonObject, fabrics: Container[str], due_before_s
     try:
         missing_since = from_rfc3339(get_str(device, "metadata", "annotations", MISSING_ANNOTATION))
     except ValueError:
-        # There is no mark, or the mark `true` of an earlier release.
+        # There is no mark, or the mark `true` of 0.1.0.
         return "mark"
     return "delete" if missing_since.timestamp() <= due_before_s else "keep"
 

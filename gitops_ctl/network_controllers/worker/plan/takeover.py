@@ -46,7 +46,7 @@ def record_found_entries(
     `before` is the journal before the observation, which still has the attempts that have just ended.
     """
     known = dict(journal.owned)
-    # An earlier release recorded no found entries. Its pushes that wait behind an unfinished one are still due.
+    # Releases up to 0.3.0 recorded no found entries. Their pushes that wait behind an unfinished one are still due.
     has_due_pushes = bool(before.attempts) and not any(record.is_managed for record in before.owned.values())
 
     for key, entry in desired.entries.items():

@@ -101,7 +101,7 @@ def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:
 def _check_containers(observed: ClusterObservation, cilium: ObservedCilium) -> Iterator[ClusterProblem]:
     """Yield a problem for each workload whose container was not found, and therefore not checked."""
     if observed.survey is None:
-        return  # an old worker, which `check_survey` reports
+        return  # a worker up to 0.2.0, which `check_survey` reports
     found = {client.container for client in cilium.api_clients}
     for name, workload in (("cilium-agent", cilium.agents), ("cilium-operator", cilium.operator)):
         if workload is not None and name not in found:
