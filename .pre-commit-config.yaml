@@ -46,6 +46,11 @@ repos:
         language: system
         types: [python]
         pass_filenames: false
+      - id: hidden-ifs
+        name: loops that hide an if
+        entry: .venv/bin/python -m tools.check_hidden_ifs
+        language: system
+        files: ^(gitops_ctl|tools)/.*\.py$
       - id: generated
         name: CRDs and schemas are those of the models
         entry: .venv/bin/python -m gitops_ctl.api.schemas.generate --check

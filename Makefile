@@ -42,7 +42,7 @@ help:
 	@echo '                  the other jobs: demo-rollout, demo-routers, demo-controllers, demo-cni, demo-topology, demo-lab'
 	@echo 'make test         the quick tests: each guarantee, the write guards, and one signed commit that reaches a switch'
 	@echo '                  every level in the test directories of one name: make test AREA=devices, AREA=e2e'
-	@echo 'make check        format, lint, types, layers, sizes, generated files and workflows'
+	@echo 'make check        format, lint, types, layers, sizes, hidden ifs, generated files and workflows'
 	@echo '.ci/run           what a change must pass: make check docs test test-ci'
 	@echo 'make test-all     every level, for a release; after a failure: make test-all CONTINUE=1'
 	@echo 'make conformance  the drivers and adapters against the models of Cisco: make conformance CONFORMANCE_DATA=DIR'
@@ -133,6 +133,7 @@ check: .venv/.synced
 	@$(BIN)/mypy
 	@$(BIN)/lint-imports
 	@$(BIN)/python -m tools.check_sizes
+	@$(BIN)/python -m tools.check_hidden_ifs
 	@$(BIN)/python -m gitops_ctl.api.schemas.generate --check
 	@$(BIN)/python -m tools.render_install --check
 	@$(BIN)/python -m tools.check_workflows
