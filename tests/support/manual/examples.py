@@ -115,7 +115,7 @@ _IMPORTED = "an import writes it"
 NOT_COMMITTED = {
     ("howto/cilium.md", "kind: TalosCluster"): _IMPORTED,
     ("howto/cilium.md", "kind: TalosMachine"): _IMPORTED,
-    ("howto/managed-topology.md", "kind: CiscoDevice"): _IMPORTED,
+    ("howto/install.md", "kind: CiscoDevice"): _IMPORTED,
     ("howto/topology.md", "depends-on: ConfigMap/gpustack-system/racks"): _IMPORTED,
     ("howto/topology.md", "tolerate-taints"): _IMPORTED,
     (
