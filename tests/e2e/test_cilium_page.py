@@ -21,7 +21,7 @@ from tests.support.waiting import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.ci, pytest.mark.timeout(900)]
 
-PAGE = (ROOT / "docs/howto/cilium.md").read_text()
+PAGE = (ROOT / "docs/howto/cilium.md").read_text().partition("## Go back")[0]
 KUBE_PROXY = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
 RELEASE = "kubernetes/apps/cilium/helmrelease.yaml"
 FILES = {

@@ -11,7 +11,7 @@ ANSWERS = {r"\[y/N\]: ": "y", "User name on the controller: ": "admin", "Passwor
 
 
 def read_commands(replacements):
-    page = (ROOT / "docs/howto/network-controllers.md").read_text()
+    page = (ROOT / "docs/howto/network-controllers.md").read_text().partition("## What a revert takes back")[0]
     for example, real in replacements.items():
         page = page.replace(example, real)
     return re.findall(r"(?m)^\$ (.*)", page)
@@ -35,7 +35,7 @@ def take_over(terminal, project):
 
 
 def change_by_pull_request(team, project):
-    """Type the rest of the page, and approve and merge the pull request."""
+    """Type the section on pull requests, and approve and merge the pull request."""
     lead = team.lead
     connect, review, _, commit, pull, follow = read_commands(
         {

@@ -11,7 +11,7 @@ from gitops_ctl.cli.main import run
 
 pytestmark = pytest.mark.ci
 
-PAGE = Path(__file__).parents[3] / "docs/reference/scheduling.md"
+PAGE = Path(__file__).parents[3] / "docs/howto/topology.md"
 DOCUMENT = """\
 apiVersion: gitops-ctl.dev/v1alpha1
 kind: ModelDeployment

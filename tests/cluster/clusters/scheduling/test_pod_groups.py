@@ -14,7 +14,7 @@ from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
-PAGE = Path(__file__).parents[4] / "docs/reference/app-hosting.md"
+PAGE = Path(__file__).parents[4] / "docs/howto/app-hosting.md"
 DOCUMENTS = PAGE.read_text().split("## Place a group of Pods\n")[1].split("```yaml\n")[1].split("```")[0]
 WORKLOAD, GROUP = DOCUMENTS.split("---\n")
 API = "/apis/scheduling.k8s.io/v1beta1/namespaces"

@@ -19,7 +19,7 @@ from tests.support.waiting import block_until
 __all__ = ["plane"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.exclusive("kueue pods")]
 
-PAGE = (ROOT / "docs/reference/scheduling.md").read_text()
+PAGE = (ROOT / "docs/howto/topology.md").read_text().partition("## Run model servers")[2]
 
 
 @pytest.fixture

@@ -31,7 +31,7 @@ from tests.support.waiting import block_until
 __all__ = ["kueue_plane", "wheel_programs"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.exclusive("kueue webhooks")]
 
-PAGE = (ROOT / "docs/howto/topology.md").read_text()
+PAGE = (ROOT / "docs/howto/topology.md").read_text().partition("## Run model servers")[0]
 FILES = dict(re.findall(r'(?s)```\w+ title="(.*?)"\n(.*?)```', PAGE))
 COMMANDS = re.findall(r"(?m)^\$ (.*)", PAGE.replace("\\\n", ""))
 DEPLOYMENT = "/apis/apps/v1/namespaces/gitops-ctl-system/deployments/gitops-ctl-manager"

@@ -369,7 +369,8 @@ async def test_a_large_snapshot_is_evaluated_beside_the_event_loop(harness, coun
 
 def test_the_source_of_the_how_to_has_no_problems():
     page = Path(__file__).parents[5] / "docs" / "howto" / "topology.md"
-    blocks = [block.partition("\n")[2].partition("```")[0] for block in page.read_text().split("```yaml")[1:]]
+    text = page.read_text().partition("## Change a rack layout")[0]
+    blocks = [block.partition("\n")[2].partition("```")[0] for block in text.split("```yaml")[1:]]
     _job, source, config_map, *_queues, webhook = yaml.safe_load_all("---\n".join(blocks))
     assert decode(config_map["data"]["snapshot.yaml"]).problems == ()
     for tree in (source, webhook):

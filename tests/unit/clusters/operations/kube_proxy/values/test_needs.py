@@ -249,6 +249,6 @@ def test_the_setting_of_one_cluster_says_nothing_about_another() -> None:
 
 
 def test_the_manual_has_each_conflict_with_its_source() -> None:
-    lines = (Path(__file__).parents[6] / "docs/explanation/kube-proxy-switch.md").read_text().splitlines()
+    lines = (Path(__file__).parents[6] / "docs/reference/kube-proxy-conflicts.md").read_text().splitlines()
     for conflict in CONFLICTS:
         assert any(line.startswith(f"| `{conflict.name}`") and conflict.source in line for line in lines)
