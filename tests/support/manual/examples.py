@@ -45,7 +45,7 @@ def list_blocks(page: str) -> Iterator[str]:
 _SWITCHES = {"campus": "network", "access-a1, access-b1": "access-1", "access-a1": "access-1"}
 _ROLLOUTS = "reference/rollout-documents.md"
 _CONTROLLERS = "howto/network-controllers.md"
-_SCHEDULING = "reference/scheduling.md"
+_SCHEDULING = "howto/topology.md"
 
 EXAMPLES = (
     Example("vlan", "devices.config", "switches", "howto/configure-devices.md", "'vlan 30'"),
@@ -99,7 +99,7 @@ EXAMPLES = (
         "patch document",
         "clusters.operations",
         "talos",
-        "reference/talos.md",
+        "howto/maintain-talos.md",
         "kind: TalosConfigPatch",
         "clusters/north/inotify.yaml",
         {"namespace: network": "namespace: talos"},
@@ -124,6 +124,6 @@ NOT_COMMITTED = {
     ): "it replaces the import's source, and needs an inventory service",
     (_ROLLOUTS, "    url: https://"): "it needs an image server, and differs from the upgrade from flash only in that",
     ("reference/rack-lists.md", "kind: TopologySource"): "it replaces the import's source",
-    ("reference/talos.md", "handover: helmJob"): "it takes Cilium over from another tool, and needs that tool's values",
+    ("howto/cilium.md", "handover: helmJob"): "it takes Cilium over from another tool, and needs that tool's values",
 }
 """The other blocks with a document of a job, by page and marker, each with the reason."""
