@@ -54,6 +54,8 @@ class Effect(StrEnum):
 
 _NEED_NAMES: Final = {Effect.DHCP_LOST: "dhcp", Effect.DNS_LOST: "dns", Effect.ROUTE_OUT_LOST: "way-out"}
 """The needs of a VLAN that have a consent of their own."""
+_AAA_NAMES: Final = {"RADIUS": "radius", "TACACS+": "tacacs"}
+"""What a consent calls the servers of each protocol."""
 
 
 class Fault(StrEnum):
@@ -119,6 +121,7 @@ class Consequence(NamedTuple):
         ports: of those hosts.
         detail: what the words of `effect` name, such as the gateway.
         doubt: why this is no outage for certain.
+        aaa_protocol: that of the `ServerGroup` which the switch loses.
     """
 
     level: Level
@@ -130,6 +133,7 @@ class Consequence(NamedTuple):
     detail: str = ""
     doubt: str = ""
     vlan_name: str = ""
+    aaa_protocol: str = ""
 
     @property
     def vlan(self) -> int | None:
@@ -148,7 +152,7 @@ class Consequence(NamedTuple):
             case Effect.LOGIN_LOST:
                 return "login"
             case Effect.AAA_LOST:
-                return self.detail.lower().removesuffix("+")
+                return _AAA_NAMES[self.aaa_protocol]
             case _:
                 return f"{_NEED_NAMES.get(self.effect, 'vlan')}-{self.vlan}"
 

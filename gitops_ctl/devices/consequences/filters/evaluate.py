@@ -1,10 +1,17 @@
 """Passes packets through an access list, and says which entry decides each."""
 
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.consequences.filters.model import AccessList, Entry
-from gitops_ctl.devices.consequences.filters.packets import NO_PACKETS, PacketSet, select_matching, unite_packets
+from gitops_ctl.devices.consequences.filters.packets import (
+    ALL_PACKETS,
+    NO_PACKETS,
+    PacketSet,
+    select_matching,
+    unite_packets,
+)
 
 MAX_ENTRIES: Final = 5000
 """A longer list is not evaluated."""
@@ -61,6 +68,19 @@ def filter_packets(access_list: AccessList, packets: PacketSet) -> FilterResult:
     if all(item.is_certain for item in decisions):
         return FilterResult(may_pass, may_stop, NO_PACKETS, decisions)
     return FilterResult(may_pass - may_stop, may_stop - may_pass, may_pass & may_stop, decisions)
+
+
+@lru_cache(maxsize=256)  # the switches of a campus share their lists
+def admits_nothing(access_list: AccessList) -> bool:
+    """Return True if a list denies every ordinary packet. One without entries admits everything."""
+    if not any(entry.permits for entry in access_list.entries):
+        return bool(access_list.entries)
+
+    # The first permit that a packet reaches settles it, and in most lists that is an early one.
+    for count, decision in enumerate(_list_decisions(access_list, ALL_PACKETS)):
+        if decision.permits or count >= MAX_ENTRIES:
+            return False
+    return True
 
 
 def _list_decisions(access_list: AccessList, packets: PacketSet) -> Iterator[Decision]:

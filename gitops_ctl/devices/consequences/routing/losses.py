@@ -165,7 +165,8 @@ class RouteJudge:
 
             need = Need(after.follow_group(device, group), partial(_follow_groups, before, device, earlier))
             if loss := judge_need(need, self._differences):
-                yield _build_consequence(device, Effect.AAA_LOST, loss)._replace(detail=group.protocol)
+                found = _build_consequence(device, Effect.AAA_LOST, loss)
+                yield found._replace(detail=group.protocol, aaa_protocol=group.protocol)
 
 
 def _is_lesser_loss(item: Consequence) -> bool:

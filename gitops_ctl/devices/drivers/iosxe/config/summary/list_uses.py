@@ -3,9 +3,10 @@
 from collections.abc import Iterator
 from typing import Final, Literal
 
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
 from gitops_ctl.devices.consequences.filters.model import ListUse
 from gitops_ctl.devices.drivers.iosxe.config.summary.interfaces import INTERFACE_TYPES, list_declared
+from gitops_ctl.devices.drivers.iosxe.config.summary.templates import InterfaceTemplates
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 
 _DIRECTIONS: Final[tuple[Literal["in", "out"], ...]] = ("in", "out")
@@ -25,28 +26,18 @@ _SERVICES: Final = (
 
 def list_uses(configuration: JsonObject) -> Iterator[ListUse]:
     """Yield each place where a list filters. A port has the list of its template."""
-    templates = {
-        get_str(item, "name"): (item, f"/templates/{position}")
-        for position, item in enumerate(get_objects(configuration, "templates"))
-    }
+    templates = InterfaceTemplates(configuration)
     for name, item, pointer in list_declared(configuration, _INTERFACE_TYPES, having=_KEYS_WITH_LISTS):
         yield from _list_interface_uses(name, item, pointer, templates)
     yield from _list_vty_uses(configuration)
     yield from _list_service_uses(configuration)
 
 
-def _list_interface_uses(
-    name: str, item: JsonObject, pointer: str, templates: dict[str, tuple[JsonObject, str]]
-) -> Iterator[ListUse]:
-    # An interface's own list wins over that of its template, and that over the list of a nested template.
-    layers = [(item, pointer)]
-    for source in reversed(get_objects(item, "source_templates")):
-        template = templates.get(get_str(source, "name"), (EMPTY, ""))
-        layers += [template, templates.get(get_str(template[0], "source_template"), (EMPTY, ""))]
-
+def _list_interface_uses(name: str, item: JsonObject, pointer: str, templates: InterfaceTemplates) -> Iterator[ListUse]:
+    layers = list(templates.list_layers(item, pointer))
     for direction in _DIRECTIONS:
         key = f"access_group_{direction}"
-        for layer, where in layers:
+        for layer, where in reversed(layers):
             if key in (ipv4 := get_object(layer, "ipv4")):
                 yield ListUse(str(ipv4[key]), "interface", name, direction, f"{where}/ipv4/{key}")
                 break

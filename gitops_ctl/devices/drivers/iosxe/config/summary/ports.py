@@ -1,6 +1,6 @@
 """Reads the Ethernet ports of a switch. Each has the settings of its templates and its port channel."""
 
-from collections.abc import Iterator, Set
+from collections.abc import Set
 from functools import lru_cache
 from typing import Final, cast
 
@@ -11,7 +11,13 @@ from gitops_ctl.devices.consequences.switch import DEFAULT_MTU, Port, PortGroup,
 from gitops_ctl.devices.consequences.vlans import DEFAULT_VLAN, VlanSet, build_vlan_set
 from gitops_ctl.devices.drivers.iosxe.config.ports import DeclaredPort, list_ports, read_allowed_vlans
 from gitops_ctl.devices.drivers.iosxe.config.span import count_span_ports, has_span_port
-from gitops_ctl.devices.drivers.iosxe.config.summary.values import find_closed_list, read_number, read_vlan
+from gitops_ctl.devices.drivers.iosxe.config.summary.templates import InterfaceTemplates
+from gitops_ctl.devices.drivers.iosxe.config.summary.values import (
+    find_closed_list,
+    is_closed_inbound,
+    read_number,
+    read_vlan,
+)
 from gitops_ctl.devices.model.interfaces import get_parent_interface
 
 _BLOCKS: Final = ("switchport", "spanning_tree", "ipv4", "network_access_control")
@@ -30,7 +36,7 @@ class PortReader:
     def __init__(self, configuration: JsonObject, closed_lists: Set[str]) -> None:
         self._configuration = configuration
         self._closed_lists = closed_lists
-        self._templates = {get_str(item, "name"): item for item in get_objects(configuration, "templates")}
+        self._templates = InterfaceTemplates(configuration)
         self.channels = {port.name: port for port in list_ports(configuration, "port_channels")}
 
         sessions = get_objects(configuration, "monitor_sessions")
@@ -99,11 +105,12 @@ class PortReader:
             trusts_dhcp=ipv4.get("dhcp_snooping_trust") is True,
             trusts_arp=ipv4.get("arp_inspection_trust") is True,
             closed_list=find_closed_list(data, self._closed_lists),
+            is_closed_inbound=is_closed_inbound(data, self._closed_lists),
         )
 
     def _merge_layers(self, own: JsonObject, channel: JsonObject) -> JsonObject:
         """Return the blocks of a port. Its own values win over its templates', and those of its port channel over both."""
-        layers = (*self._list_templates(own), own, *self._list_templates(channel), channel)
+        layers = [layer for port in (own, channel) for layer, _ in self._templates.list_layers(port)]
         merged: dict[str, JsonValue] = {}
         for block in _BLOCKS:
             merged[block] = {key: value for layer in layers for key, value in get_object(layer, block).items()}
@@ -112,12 +119,6 @@ class PortReader:
         if "mode" in get_object(channel, "switchport"):
             merged["switchport"] = get_object(channel, "switchport")
         return merged
-
-    def _list_templates(self, port: JsonObject) -> Iterator[JsonObject]:
-        for source in get_objects(port, "source_templates"):
-            template = self._templates.get(get_str(source, "name"), EMPTY)
-            yield self._templates.get(get_str(template, "source_template"), EMPTY)
-            yield template
 
     def _has_bpdu_guard(self, spanning_tree: JsonObject, *, is_trunk: bool) -> bool:
         """Return True if BPDU guard is on: on the port, or by default for a port on which PortFast is in effect."""

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.consequences.filters.evaluate import admits_nothing
 from gitops_ctl.devices.consequences.switch import Dhcp, Switch, VlanDatabase
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, unite
 from gitops_ctl.devices.drivers.iosxe.config.summary.access_lists import read_access_lists
@@ -16,7 +17,6 @@ from gitops_ctl.devices.drivers.iosxe.config.summary.logins import list_login_fa
 from gitops_ctl.devices.drivers.iosxe.config.summary.ports import PortReader
 from gitops_ctl.devices.drivers.iosxe.config.summary.routing import read_routing
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import (
-    find_closed_lists,
     read_number,
     read_vlan,
     read_vlans,
@@ -29,10 +29,11 @@ _INSTANCES: Final = re.compile(r"([0-9]{1,4})(?:-([0-9]{1,4}))?")
 
 def read_switch(configuration: JsonObject) -> Switch:
     """Return what the model of the network needs of one device. A setting that the data lacks has its default."""
-    closed_lists = find_closed_lists(configuration)
+    uses = tuple(list_uses(configuration))
+    access_lists = read_access_lists(configuration, (use.name for use in uses))
+    closed_lists = {name for name, access_list in access_lists.items() if admits_nothing(access_list)}
     ports = PortReader(configuration, closed_lists)
     spanning_tree = get_object(configuration, "spanning_tree")
-    uses = tuple(list_uses(configuration))
     interfaces = tuple(list_interfaces(configuration, closed_lists))
     return Switch(
         groups=ports.read_groups(),
@@ -45,7 +46,7 @@ def read_switch(configuration: JsonObject) -> Switch:
         forwarding=read_forwarding(configuration, interfaces),
         dhcp=_read_dhcp(configuration),
         login_faults=list_login_faults(configuration, closed_lists),
-        access_lists=read_access_lists(configuration, (use.name for use in uses)),
+        access_lists=access_lists,
         list_uses=uses,
     )
 

@@ -1,4 +1,4 @@
-"""Reads the values that several parts of a summary need: VLANs, and the access lists that admit nothing."""
+"""Reads the values that several parts of a summary need: VLANs, numbers, addresses, and closed access lists."""
 
 from collections.abc import Iterable, Set
 from functools import lru_cache
@@ -6,7 +6,7 @@ from ipaddress import IPv4Address
 
 import msgspec
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
 from gitops_ctl.devices.drivers.iosxe.config.converters import MAX_VLAN, parse_vlans
 
@@ -36,37 +36,17 @@ def read_number(value: JsonValue, default: int = 0) -> int:
     return int(text) if text.isascii() and text.isdecimal() else default
 
 
-def find_closed_lists(configuration: JsonObject) -> Set[str]:
-    """Return the names of the IPv4 access lists that admit nothing. One without entries admits everything."""
-    lists = (item for kind in ("standard", "extended") for item in get_objects(configuration, "access_lists", kind))
-    return {str(item.get("name")) for item in lists if _admits_nothing(get_objects(item, "entries"))}
-
-
-def _admits_nothing(entries: Iterable[JsonObject]) -> bool:
-    rules = [entry for entry in entries if "action" in entry or "evaluate" in entry]
-    for rule in sorted(rules, key=lambda rule: read_number(rule.get("sequence"))):
-        if rule.get("action") != "deny":
-            return False
-        if _matches_everything(rule):
-            return True
-    return bool(rules)  # the implicit `deny any` follows
-
-
-def _matches_everything(rule: JsonObject) -> bool:
-    """Return True for `any`, and for `ip any any` without a further condition."""
-    conditions = rule.keys() - {"sequence", "action", "remark", "remarks", "log", "log_input"}
-    if conditions == {"any"}:
-        return True
-    ends = (get_object(rule, "source"), get_object(rule, "destination"))
-    is_any_ip = get_str(rule, "protocol") == "ip" and all(end == {"any": True} for end in ends)
-    return is_any_ip and conditions == {"protocol", "source", "destination"}
-
-
 def find_closed_list(interface: JsonObject, closed: Set[str]) -> str:
     """Return the name of a list among `closed` that filters an interface, in either direction; "" if none does."""
     ipv4 = get_object(interface, "ipv4")
     names = (str(ipv4[key]) for key in ("access_group_in", "access_group_out") if key in ipv4)
     return next((name for name in names if name in closed), "") if closed else ""
+
+
+def is_closed_inbound(interface: JsonObject, closed: Set[str]) -> bool:
+    """Return True if the inbound list of an interface is among `closed`."""
+    ipv4 = get_object(interface, "ipv4")
+    return "access_group_in" in ipv4 and str(ipv4["access_group_in"]) in closed
 
 
 def select_ips(values: Iterable[JsonValue]) -> tuple[str, ...]:
