@@ -1,4 +1,4 @@
-# Hooks for repositories of configuration; docs/reference/previews.md shows how to use them.
+# Hooks for repositories of configuration; docs/howto/configure-devices.md#2-see-what-it-will-do shows how to use them.
 - id: nac-resolve
   name: gitops-ctl nac resolve
   description: Resolve the staged Network as Code data into the files that devices and controllers get.

@@ -31,158 +31,132 @@ validation:
   anchors: warn
   links:
     not_found: warn
+# The maintainers' book has its own index, develop/README.md. The pages that only forward a released link are left out too.
 not_in_nav: |
+  /adr/*.md
+  /develop/*.md
+  /explanation/*.md
+  /what-can-go-wrong.md
+  /reference/claims.md
   /errors/*.md
   /reference/kinds/*.md
   /reference/cli/*.md
-  /adr/*.md
+  /howto/older-releases.md
+  /howto/find-keys.md
+  /howto/fleet-policy.md
+  /howto/gnoi-certificate.md
+  /howto/managed-topology.md
   /howto/one-switch-upgrade.md
+  /howto/topology-stops.md
   /howto/waves.md
+  /howto/web-view.md
+  /reference/cabling.md
+  /reference/device-nodes.md
+  /reference/forges.md
+  /reference/history.md
+  /reference/network-checks.md
+  /reference/packed-storage.md
+  /reference/rehearsals.md
+  /reference/rollouts.md
+  /reference/switch-telemetry.md
+  /reference/upgrade-steps.md
+  /reference/waves.md
+  /reference/web-view.md
+  /reference/worker-accounts.md
 nav:
   - index.md
   - Start:
       - tutorial-switches.md
-      - tutorial-everyday-jobs.md
       - tutorial-kubectl.md
-      - tutorial.md
-      - limits.md
+      - how-a-change-travels.md
       - explanation/guarantees.md
-  - Switch configuration:
+      - limits.md
+      - glossary.md
+  - Switches:
       - howto/try.md
+      - howto/device-access.md
+      - howto/onboard.md
       - howto/configure-devices.md
+      - reference/network-as-code.md
+      - howto/ownership.md
       - howto/outages.md
+      - howto/pause.md
+      - howto/network-checks.md
       - howto/diagnose.md
-      - Related jobs:
-          - howto/rehearse.md
-          - howto/device-access.md
-          - howto/find-keys.md
-          - howto/network-checks.md
-          - howto/pause.md
-          - howto/replace-switches.md
-          - howto/history.md
-          - howto/web-view.md
-      - How it works:
-          - explanation/device-configuration.md
-          - explanation/grants.md
-          - explanation/device-transactions.md
-          - explanation/checkout-commands.md
-          - explanation/history-and-diagnostics.md
-      - The data:
-          - Network as Code: reference/network-as-code.md
-          - reference/configuration-keys.md
-          - reference/campus-ports.md
-          - reference/routes-and-filters.md
-          - reference/iosxr-keys.md
-          - reference/template-functions.md
-      - Details:
-          - Device lists: reference/device-lists.md
-          - reference/onboarding.md
-          - reference/logins.md
-          - reference/lockouts.md
-          - reference/device-assumptions.md
-          - reference/ios-commands.md
-          - reference/previews.md
-          - reference/consequences.md
-          - reference/link-rules.md
-          - reference/routes-and-lists.md
-          - reference/access-lists.md
-          - reference/not-judged.md
-          - reference/waves.md
-          - reference/network-checks.md
-          - reference/history.md
-          - reference/web-view.md
-          - reference/diagnostics.md
-          - reference/rehearsals.md
-          - reference/iosxr.md
-  - Software upgrades:
+      - howto/history.md
+      - howto/replace-switches.md
+      - reference/iosxr.md
+  - Upgrades:
       - howto/upgrade-switches.md
       - howto/upgrade-stops.md
-      - howto/fleet-policy.md
-      - howto/gnoi-certificate.md
-      - reference/upgrade-steps.md
-      - reference/rollouts.md
       - reference/rollout-documents.md
-      - reference/cabling.md
-      - explanation/upgrades.md
   - Network controllers:
       - howto/network-controllers.md
       - howto/network-controller-stops.md
       - reference/network-controllers.md
-      - reference/controller-adapters.md
-      - reference/catalyst-center.md
-      - reference/sdwan.md
-      - explanation/network-controllers.md
-  - From kube-proxy to Cilium:
+  - Clusters:
       - howto/cilium.md
-      - howto/cilium-stops.md
       - howto/maintain-talos.md
-      - explanation/kube-proxy-switch.md
-      - explanation/talos-operations.md
-      - reference/talos.md
-  - Topology inventories:
       - howto/topology.md
-      - howto/topology-stops.md
+      - howto/cluster-stops.md
       - reference/rack-lists.md
-      - reference/scheduling.md
-  - Review and trust:
+  - A team:
       - howto/review.md
+      - howto/review-without-forge.md
       - howto/trust.md
-      - howto/refused-commit.md
-      - explanation/trust.md
+      - howto/consents.md
       - explanation/security-model.md
-      - reference/forges.md
-      - Trust documents: reference/trust.md
-  - Run the controller:
+  - Run it:
       - howto/server.md
       - howto/install.md
-      - howto/managed-topology.md
-      - howto/upgrade-notes.md
       - howto/monitoring.md
       - howto/backup.md
-      - troubleshooting.md
-      - performance.md
-      - what-can-go-wrong.md
-      - reference/manager.md
-      - reference/packed-storage.md
-      - reference/device-nodes.md
-      - reference/worker-accounts.md
-      - reference/notifications.md
-      - reference/switch-telemetry.md
-      - explanation/local-system.md
-      - explanation/web-view-and-notifications.md
-  - Other uses:
-      - Kubernetes manifests:
-          - tutorial-first-sync.md
-          - howto/render.md
-          - howto/migrate.md
-          - explanation/sync.md
-          - reference/rendering.md
-          - reference/migrate.md
-      - Pods on switches:
-          - howto/app-hosting.md
-          - reference/app-hosting.md
-          - explanation/device-nodes.md
-  - Reference:
-      - Command line: reference/cli.md
-      - Kinds: reference/kinds.md
-      - reference/recordings.md
-      - Supported systems: reference/supported-systems.md
-      - reference/claims.md
-      - reference/compatibility.md
-      - reference/annotations.md
-      - reference/chart-values.md
+      - howto/upgrade-notes.md
       - reference/status.md
-      - reference/reasons.md
-      - Errors: reference/errors.md
-      - Metrics and events: reference/telemetry.md
-      - Python: reference/python.md
-      - glossary.md
-  - Develop:
-      - explanation/architecture.md
-      - explanation/manager.md
-      - explanation/hand-written-code.md
-      - explanation/drivers.md
-      - Mapping tables: reference/mapping-tables.md
-      - develop/conformance.md
-      - develop/release.md
-      - Decisions: adr/README.md
+      - performance.md
+      - reference/supported-systems.md
+  - Other uses:
+      - tutorial-first-sync.md
+      - howto/render.md
+      - howto/migrate.md
+      - howto/app-hosting.md
+  - Look it up:
+      - Commands and kinds:
+          - reference/cli.md
+          - reference/kinds.md
+          - reference/trust.md
+          - reference/annotations.md
+          - reference/chart-values.md
+          - reference/telemetry.md
+          - reference/python.md
+          - reference/compatibility.md
+      - Reasons and errors:
+          - reference/reasons.md
+          - reference/errors.md
+          - reference/check-reasons.md
+          - reference/history-reasons.md
+          - reference/upgrade-reasons.md
+          - reference/node-reasons.md
+          - reference/cluster-reasons.md
+      - The data of switches:
+          - reference/configuration-keys.md
+          - reference/iosxr-keys.md
+          - reference/data-examples.md
+          - reference/data-rules.md
+          - reference/template-functions.md
+          - reference/ios-commands.md
+          - reference/ios-habits.md
+          - reference/input-files.md
+          - reference/recordings.md
+      - Outages:
+          - reference/consequences.md
+          - reference/effects.md
+          - reference/link-rules.md
+          - reference/not-judged.md
+      - Controllers and clusters:
+          - reference/controller-details.md
+          - reference/catalyst-center-keys.md
+          - reference/talos.md
+          - reference/kube-proxy-conflicts.md
+          - reference/scheduling.md
+          - reference/rendering.md

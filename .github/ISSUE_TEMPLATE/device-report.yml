@@ -11,7 +11,7 @@ body:
         $ gitops-ctl selftest ADDRESS --record device.json
         ```
 
-        That only reads. `docs/howto/rehearse.md` describes `--write`, which also tries the transaction.
+        That only reads. `docs/howto/try.md` describes `--write`, which also tries the transaction.
         The file has no secrets, and its names and addresses are replaced. `docs/reference/recordings.md` says what stays.
   - type: input
     id: device

@@ -58,7 +58,7 @@ async def outrun_a_backup(site: Site) -> None:
 
 
 async def take_the_way_out(site: Site) -> None:
-    """As in docs/reference/upgrade-steps.md, "A lost journal"."""
+    """As in docs/reference/upgrade-reasons.md, "A lost journal"."""
     await site.attest(CANARY)
     await site.until_target(CANARY, phase="Failed", reason=BY_HAND)
     await site.until_recovered()

@@ -1,4 +1,4 @@
-"""Arranges the writes of the module as mapping tables; see docs/reference/mapping-tables.md."""
+"""Arranges the writes of the module as mapping tables; see docs/develop/mapping-tables.md."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -26,7 +26,7 @@ def render_configuration_keys() -> str:
         "`gitops-ctl nac schema` has their types, and some need a",
         "[newer release or another platform](supported-systems.md#ios-xe-releases-and-platforms).",
         "",
-        "The IOS command of a key follows it. [`gitops-ctl explain`](../howto/find-keys.md) prints the YAML for a command.",
+        "The IOS command of a key follows it. [`gitops-ctl explain`](network-as-code.md#find-the-key-for-a-command) prints the YAML for a command.",
         "`(own)` marks a key that Cisco's Terraform module does not have.",
         "",
     ]
@@ -73,7 +73,7 @@ def render_template_functions() -> str:
     groups["Files"] = catalog.build_functions(DirectoryFiles(ROOT), "").keys() - set().union(*groups.values())
     lines = ["# Template functions", ""]
     lines += [
-        "[Network as Code templates](network-as-code.md#hcl) may call `can`, `try` and these functions of Terraform.",
+        "[Network as Code templates](data-rules.md#hcl) may call `can`, `try` and these functions of Terraform.",
         "",
     ]
     lines += ["| Kind | Functions |", "|---|---|"]

@@ -1,5 +1,5 @@
 # A Talos cluster that uses kube-proxy. To migrate to Cilium, change kubeProxy below in a signed commit
-# and give consent for that change. See docs/howto/trust.md#give-consent.
+# and give consent for that change. See docs/howto/consents.md.
 apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosCluster
 metadata:

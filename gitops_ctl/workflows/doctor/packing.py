@@ -67,7 +67,7 @@ def _summarize(config: JsonObject) -> _StoredConfig:
 
 def _list_still_packed(configs: Sequence[_StoredConfig]) -> Iterator[DoctorFinding]:
     message = "packed storage is off, but it is still stored packed"
-    fix = "wait; docs/reference/packed-storage.md#conversion says when it is converted"
+    fix = "wait; docs/performance.md#packed-storage says when it is converted"
     return (DoctorFinding(item.subject, message, fix, CheckOutcome.WARNING) for item in configs if item.is_packed)
 
 

@@ -34,7 +34,7 @@ async def add_rules(repository: Repository, *rules: str) -> None:
 
 
 async def grant_rights(repository: Repository, namespace: str) -> None:
-    """Let the Sync apply the kinds of the pushed commit, as docs/howto/trust.md#prepare-a-repository says."""
+    """Let the Sync apply the kinds of the pushed commit, as docs/tutorial-first-sync.md#prepare-a-repository says."""
     await repository.run(f"gitops-ctl reconcile gsrc/main -n {namespace} --timeout {DEADLINE_S:g}")
     await repository.run(f"gitops-ctl rights main -n {namespace} | kubectl apply --server-side --force-conflicts -f -")
     await repository.run(f"gitops-ctl reconcile gsync/main -n {namespace} --no-wait")

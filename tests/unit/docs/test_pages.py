@@ -34,6 +34,7 @@ PAGES = sorted(
 FENCE = re.compile(r"^ *```([a-z]*)[^\n]*\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)\s]+))?\)")
 INLINE = re.compile(r"`((?:gitops-ctl|kubectl gitops-ctl) [^`\n<][^`\n]*)`")
+MAX_WORDS_BEFORE_EXAMPLE = 100
 STOP = {"|", "&&", ";", ">"}
 
 
@@ -61,17 +62,34 @@ def test_every_relative_link_leads_somewhere():
     assert wrong == []
 
 
+def list_pages(node):
+    values = node.values() if isinstance(node, dict) else node if isinstance(node, list) else ()
+    return [node] if isinstance(node, str) else [page for value in values for page in list_pages(value)]
+
+
+def read_navigation():
+    return yaml.safe_load(ROOT.joinpath("mkdocs.yml").read_text())["nav"]
+
+
 def test_every_page_of_the_navigation_exists():
-    class Loader(yaml.SafeLoader):
-        pass
+    pages = list_pages(read_navigation())
+    assert pages
+    assert [page for page in pages if not (DOCS / page).is_file()] == []
 
-    def pages(node):
-        values = node.values() if isinstance(node, dict) else node if isinstance(node, list) else ()
-        return [node] if isinstance(node, str) else [page for value in values for page in pages(value)]
 
-    result = pages(yaml.load(ROOT.joinpath("mkdocs.yml").read_text(), Loader=Loader)["nav"])
-    assert result
-    assert [page for page in result if not (DOCS / page).is_file()] == []
+def test_each_page_of_the_manual_opens_with_an_example():
+    *manual, look_up = read_navigation()
+    assert list(look_up) == ["Look it up"]
+    openings = {page: (DOCS / page).read_text().partition("```")[0] for page in list_pages(manual)}
+    assert [page for page, text in openings.items() if len(text.split()) > MAX_WORDS_BEFORE_EXAMPLE] == []
+
+
+def test_each_page_outside_the_navigation_is_in_the_index_of_the_book():
+    index = DOCS / "develop/README.md"
+    linked = {(index.parent / target).resolve() for target, _ in LINK.findall(index.read_text())}
+    listed = {DOCS / page for page in list_pages(read_navigation())}
+    book = {*DOCS.glob("develop/*.md"), *DOCS.glob("explanation/*.md")}
+    assert book - listed - linked == {index}
 
 
 def test_the_generated_pages_are_as_generated():

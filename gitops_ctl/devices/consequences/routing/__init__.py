@@ -2,5 +2,5 @@
 
 Each module builds on the one before: `segments` (which routed interfaces hear each other), `neighbors` (OSPF and EIGRP),
 `announcements` and `tables` (routes), `forwarding` (hops), `delivery` (packets), `needs`, and `losses`, which compares
-two states. See docs/reference/routes-and-lists.md.
+two states. See docs/reference/consequences.md#past-the-gateway.
 """

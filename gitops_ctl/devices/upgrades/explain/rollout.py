@@ -81,7 +81,7 @@ def _explain_unplanned(inputs: ExplainInputs) -> Iterator[UnmetCondition]:
         )
     if inputs.policy is not None and inputs.policy.record is None:
         message = f"the fleet policy cannot be used: {inputs.policy.message or 'there is none'}"
-        yield UnmetCondition("PolicyUnavailable", message, "see docs/howto/fleet-policy.md")
+        yield UnmetCondition("PolicyUnavailable", message, "see docs/reference/rollout-documents.md#the-fleet-policy")
     message = get_str(status, "message") or "the manager has not planned it yet; it retries every few seconds"
     yield UnmetCondition(
         "PlanningDeferred", message, "`gitops-ctl plan rollout FILE` shows which device is not ready, and why"

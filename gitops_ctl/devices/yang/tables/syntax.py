@@ -1,4 +1,4 @@
-"""Templates, paths and conditions of the mapping tables; see docs/reference/mapping-tables.md."""
+"""Templates, paths and conditions of the mapping tables; see docs/develop/mapping-tables.md."""
 
 import re
 from collections.abc import Iterator, Mapping

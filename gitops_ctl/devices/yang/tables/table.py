@@ -1,4 +1,4 @@
-"""Loads the mapping tables, and chooses the form of a setting for a release; see docs/reference/mapping-tables.md.
+"""Loads the mapping tables, and chooses the form of a setting for a release; see docs/develop/mapping-tables.md.
 
 A table is a tree of groups (for mappings) and rows (for values). One key can have several of them, its variants. The
 variants of a `$first` are forms: the same setting in different releases, of which one applies.

@@ -6,7 +6,7 @@ https://cisco.com/c/en/us/td/docs/ios-xml/ios/prog/configuration/174/b_174_progr
 The ACL of an interface also filters what the switch itself receives:
 https://www.cisco.com/c/en/us/td/docs/switches/lan/catalyst2960cx_3650cx/software/release/15-2_5_e/configuration_guide/b_1525e_consolidated_3560cx_2960cx_cg/b_1525e_consolidated_3560cx_2960cx_cg_chapter_0111110.html
 
-docs/reference/device-assumptions.md lists what has no source.
+docs/develop/device-assumptions.md lists what has no source.
 """
 
 from dataclasses import dataclass

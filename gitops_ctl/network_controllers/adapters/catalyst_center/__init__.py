@@ -1,4 +1,4 @@
-"""The adapter for Cisco Catalyst Center. docs/reference/catalyst-center.md lists what it covers.
+"""The adapter for Cisco Catalyst Center. docs/reference/network-controllers.md#catalyst-center lists what it covers.
 
 In this package, *the module* is Cisco's Network as Code Terraform module, and *the provider* is the Terraform provider
 below it. *Facts* are the provider's resource definitions in `resources.json`.

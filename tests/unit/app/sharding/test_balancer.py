@@ -20,7 +20,7 @@ from tests.support.clocks import ShiftedClock
 DURATION_S = 15.0
 SOURCE = NamespacedName("team-a", "apps")
 HASHES = [2, 34]
-"""The shards of SOURCE out of 12 and 64, from the command in docs/reference/manager.md#run-several-managers."""
+"""The shards of SOURCE out of 12 and 64, from the command in docs/explanation/scaling.md#run-several-managers."""
 
 
 @dataclass

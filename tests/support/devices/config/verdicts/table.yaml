@@ -2,7 +2,7 @@
 # change stays, a change stays despite an unrelated event, and a harmful change is undone.
 #
 # Never move a row because the check disagrees. A false alarm that the device's data cannot tell from harm gets `limit`,
-# and a line in the limits of docs/reference/network-checks.md.
+# and a line in the limits of docs/howto/network-checks.md.
 #
 #   set     the change, as values by their path in networks.yaml; null removes, and + appends. By default, a new host name.
 #   first   the same, for what is different before the change
