@@ -8,6 +8,8 @@ from typing import Any
 
 import msgspec
 
+from tests.doubles.apiserver.api import Snapshot
+
 FIXTURES = Path(__file__).parent / "fixtures"
 RELEASES = sorted(FIXTURES.iterdir())
 """One directory per released commit."""
@@ -43,3 +45,13 @@ def extract_archive(archive: Path, directory: Path) -> Path:
         content.extraction_filter = lambda member, _path: member  # the archive is ours
         content.extractall(directory)
     return directory
+
+
+def restore_objects(api: Any, stored: Any) -> None:
+    """Add the recorded objects to today's CRDs and RBAC rules."""
+    objects: Any = api.snapshot().objects
+    for path, items in stored["objects"].items():
+        collection = objects.setdefault(tuple(path.split("/")), {})
+        collection |= {(item["metadata"].get("namespace", ""), item["metadata"]["name"]): item for item in items}
+    api.seed += 1  # or new objects would get the UIDs of recorded ones
+    api.restore(Snapshot(objects, max(stored["version"], api.store.version)))

@@ -1,4 +1,4 @@
-"""Start today's manager, workers and commands on a whole site that 7cd7c37e5 left behind (see README.md)."""
+"""Start today's manager, workers and commands on a whole site that a release left behind (see README.md)."""
 
 import asyncio
 import contextlib
@@ -7,13 +7,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.kube.resources import IOSXE_CONFIG
-from tests.compatibility.releases import FIXTURES, extract_archive
-from tests.doubles.apiserver.api import Snapshot
-from tests.support.devices.campus.system import NAMESPACE, _call, open_campus_system
+from tests.compatibility.releases import FIXTURES, extract_archive, read_json, restore_objects
+from tests.support.devices.campus.system import NAMESPACE, CampusSystem, _call, open_campus_system
+from tests.support.devices.config.worker import WRITES
 
-SITES = FIXTURES / "7cd7c37e5" / "state" / "sites"
 CONFIGS = (IOSXE_CONFIG.gvk.group, "iosxeconfigs")
+TWO_COMPARISONS_S = 700
 _RESTART_S = 60
 _MANAGER_START_S = 3
 
@@ -26,7 +27,7 @@ def resume_site(moment: str, home: Path, build: Any, get_switches: Any) -> Itera
         system.loop.now_s = stored["elapsedSeconds"]
         for name, switch in get_switches(system).items():
             _restore_switch(switch, stored["switches"][name])
-        _restore_objects(system.api, stored)
+        restore_objects(system.api, stored)
 
         system.loop.now_s += _RESTART_S
         _delay_workers(system)
@@ -37,6 +38,27 @@ def resume_site(moment: str, home: Path, build: Any, get_switches: Any) -> Itera
             print("\n".join(line for line in system.transcript if "    info: " not in line))
             raise
     assert system.errors == []
+
+
+def resume_campus(moment: str, home: Path, build: Any = CampusSystem) -> contextlib.AbstractContextManager[Any]:
+    """Resume a recording of the campus of six switches."""
+    return resume_site(moment, home, build, lambda system: system.network.switches)
+
+
+def list_written(system: Any) -> list[str]:
+    """Return the switches of the campus that were written since the upgrade."""
+    return [name for name, switch in system.network.switches.items() if WRITES & set(switch.requests)]
+
+
+def read_reasons(system: Any) -> dict[str, str]:
+    """Return the reason of each configuration's condition `Ready`."""
+    configs = read_stored(system, CONFIGS)
+    return {name: (get_condition(config["status"], "Ready") or {})["reason"] for name, config in configs.items()}
+
+
+def read_recorded(home: Path, collection: tuple[str, str]) -> dict[str, Any]:
+    """Return objects by name, as the release left them."""
+    return {item["metadata"]["name"]: item for item in read_json(home / "stored.json")["objects"]["/".join(collection)]}
 
 
 def read_stored(system: Any, collection: tuple[str, str]) -> dict[str, Any]:
@@ -57,7 +79,8 @@ def _delay_workers(system: Any) -> None:
 
 def _unpack_home(moment: str, home: Path) -> Any:
     """The checkout's settings and the GitSource name the directory in which they were recorded."""
-    text = (extract_archive(SITES / f"{moment}.tar.xz", home) / "stored.json").read_text()
+    (archive,) = FIXTURES.glob(f"*/state/sites/{moment}.tar.xz")
+    text = (extract_archive(archive, home) / "stored.json").read_text()
     former = json.loads(text)["home"]
     settings = home / "network" / ".git" / "config"
     settings.write_text(settings.read_text().replace(former, str(home)))
@@ -76,13 +99,3 @@ def _restore_switch(switch: Any, stored: Any) -> None:
     with switch.access() as datastores:
         datastores.startup = trees["startup"]
     switch.set_power(is_on=stored["isPowered"])
-
-
-def _restore_objects(api: Any, stored: Any) -> None:
-    """Add the recorded objects to today's CRDs and RBAC rules."""
-    objects: Any = api.snapshot().objects
-    for path, items in stored["objects"].items():
-        collection = objects.setdefault(tuple(path.split("/")), {})
-        collection |= {(item["metadata"].get("namespace", ""), item["metadata"]["name"]): item for item in items}
-    api.seed += 1  # or new objects would get the UIDs of recorded ones
-    api.restore(Snapshot(objects, max(stored["version"], api.store.version)))

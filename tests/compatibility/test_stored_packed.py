@@ -8,37 +8,23 @@ commits have renamed VLAN 20, and access-1 has an ACL entry that was made by han
 import pytest
 
 from gitops_ctl.api.names import PACKED_KEY
-from gitops_ctl.core.conditions import get_condition
-from tests.compatibility.releases import read_json
-from tests.compatibility.resumed_site import CONFIGS, read_stored, resume_site
+from tests.compatibility.resumed_site import (
+    CONFIGS,
+    TWO_COMPARISONS_S,
+    list_written,
+    read_reasons,
+    read_recorded,
+    read_stored,
+    resume_campus,
+)
 from tests.support.devices.campus.network import SWITCHES, UNUSED_VLAN
 from tests.support.devices.campus.system import CampusSystem, PackedCampusSystem
-from tests.support.devices.config.worker import WRITES
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
-
-TWO_COMPARISONS_S = 700
-
-
-def resume_campus(moment, home, build=PackedCampusSystem):
-    return resume_site(moment, home, build, lambda system: system.network.switches)
-
-
-def list_written(system):
-    return [name for name, switch in system.network.switches.items() if WRITES & set(switch.requests)]
 
 
 def list_with_vlan_60(system):
     return [name for name in SWITCHES if UNUSED_VLAN in system.network.read(name).vlans]
-
-
-def read_reasons(system):
-    configs = read_stored(system, CONFIGS)
-    return {name: (get_condition(config["status"], "Ready") or {})["reason"] for name, config in configs.items()}
-
-
-def read_recorded_configs(home):
-    return {item["metadata"]["name"]: item for item in read_json(home / "stored.json")["objects"]["/".join(CONFIGS)]}
 
 
 def test_packed_configurations_keep_their_bytes_and_no_switch_is_written(tmp_path):
@@ -48,10 +34,10 @@ def test_packed_configurations_keep_their_bytes_and_no_switch_is_written(tmp_pat
             for name, config in configs.items()
         }
 
-    with resume_campus("Packed", tmp_path) as system:
+    with resume_campus("Packed", tmp_path, PackedCampusSystem) as system:
         system.wait(TWO_COMPARISONS_S)
 
-        assert describe(read_stored(system, CONFIGS)) == describe(read_recorded_configs(tmp_path))
+        assert describe(read_stored(system, CONFIGS)) == describe(read_recorded(tmp_path, CONFIGS))
         assert read_reasons(system) == dict.fromkeys(SWITCHES, "InSync") | {"access-1": "ForeignEntry"}
         assert all("get-config" in switch.requests for switch in system.network.switches.values())
         assert list_written(system) == []
@@ -68,7 +54,7 @@ def test_turning_packed_storage_off_gives_the_data_and_the_whole_history(tmp_pat
 
 
 def test_the_next_commit_removes_what_the_release_owned_and_nothing_else(tmp_path):
-    with resume_campus("Packed", tmp_path) as system:
+    with resume_campus("Packed", tmp_path, PackedCampusSystem) as system:
         data = system.checkout / "data" / "global.nac.yaml"
         data.write_text(data.read_text().replace("203.0.113.1", "203.0.113.2"))
         assert system.run("commit", "--yes", "-m", "Use another time server").code == 0
@@ -80,7 +66,7 @@ def test_the_next_commit_removes_what_the_release_owned_and_nothing_else(tmp_pat
 
 
 def test_a_removal_that_waits_is_done_and_one_that_was_done_is_not_repeated(tmp_path):
-    with resume_campus("Removing", tmp_path) as system:
+    with resume_campus("Removing", tmp_path, PackedCampusSystem) as system:
         assert list_with_vlan_60(system) == ["dist-2", "access-3"]
         system.network.switches["access-3"].set_power(is_on=True)
         system.wait(TWO_COMPARISONS_S)
