@@ -37,6 +37,7 @@ class PortReader:
         self._configuration = configuration
         self._closed_lists = closed_lists
         self._templates = InterfaceTemplates(configuration)
+        self._system_mtu = get_object(configuration, "system").get("mtu")
         self.channels = {port.name: port for port in list_ports(configuration, "port_channels")}
 
         sessions = get_objects(configuration, "monitor_sessions")
@@ -73,7 +74,6 @@ class PortReader:
         access_control = get_object(data, "network_access_control")
         allowed, is_list_known = _read_allowed(switchport)
         speed = read_number(own.get("speed"))
-        system_mtu = get_object(self._configuration, "system").get("mtu")
 
         return Port(
             mode=_read_mode(switchport, (own, channel)),
@@ -91,7 +91,7 @@ class PortReader:
             differs_from_channel=_differs(get_object(own, "switchport"), get_object(channel, "switchport")),
             min_links=read_number(channel.get("min_links")),
             speed=str(speed or ""),
-            mtu=read_number(channel.get("mtu") or own.get("mtu") or system_mtu, DEFAULT_MTU),
+            mtu=read_number(channel.get("mtu") or own.get("mtu") or self._system_mtu, DEFAULT_MTU),
             guards_access=self._has_bpdu_guard(spanning_tree, is_trunk=False),
             guards_trunk=self._has_bpdu_guard(spanning_tree, is_trunk=True),
             guards_root=spanning_tree.get("guard") == "root",
