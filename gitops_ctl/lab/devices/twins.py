@@ -37,6 +37,7 @@ class SwitchTwin:
 
     Attributes:
         origins: the line of the text for each key of its data.
+        routing: that section of its data.
     """
 
     backup: Backup
@@ -44,6 +45,7 @@ class SwitchTwin:
     left_out: Sequence[TextOnlyLine]
     ports: TwinPorts
     origins: Sequence[KeyOrigin]
+    routing: JsonObject
 
 
 def plan_twins(backups: Sequence[Backup]) -> list[SwitchTwin | str]:
@@ -98,7 +100,7 @@ def plan_twin(backup: Backup) -> SwitchTwin:
         addresses=tuple(leaf.text or "" for leaf in addresses),
         discovery=frozenset(_list_discovery(root)),
     )
-    return SwitchTwin(backup, switch, left_out, ports, lookup.origins)
+    return SwitchTwin(backup, switch, left_out, ports, lookup.origins, get_object(configuration, "routing"))
 
 
 def _list_switch_trunks(configuration: JsonObject) -> Iterator[str]:

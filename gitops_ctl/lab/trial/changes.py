@@ -29,6 +29,7 @@ from gitops_ctl.devices.yang.data.tree import build_data_tree
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.lab.devices.twins import find_secrets
+from gitops_ctl.lab.trial.passive import PassiveDefaults, add_typed_exceptions
 from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.tickets.sections import GLOBAL
 
@@ -46,6 +47,7 @@ class SwitchChange:
 
     Attributes:
         before: None for a switch that only the second folder has.
+        passive_defaults: those after the change.
         source: what `origins` has the lines of: the ticket, or the second text.
         unjudged: the lines that differ between two texts and are not in the data, each with its file and line.
     """
@@ -53,6 +55,7 @@ class SwitchChange:
     name: str
     before: BackupSwitch | None
     after: JsonObject
+    passive_defaults: PassiveDefaults
     source: str
     origins: Sequence[KeyOrigin]
     is_ticket: bool
@@ -165,7 +168,8 @@ def _apply_to_switch(
         *IOS_XE.describe_effects(before, after),
     ]
     origins = list(list_origins(result.steps))
-    return SwitchChange(switch.backup.name, switch, after, source, origins, is_ticket=True, notes=notes)
+    defaults = add_typed_exceptions(switch.summary.passive_defaults, lines)
+    return SwitchChange(switch.backup.name, switch, after, defaults, source, origins, is_ticket=True, notes=notes)
 
 
 def _add_hidden_vlans(switch: BackupSwitch, lines: Sequence[TypedLine]) -> BackupSwitch:
@@ -253,8 +257,9 @@ def compare_switches(before: Mapping[str, BackupSwitch], after: Mapping[str, Bac
             unjudged = [*_list_other_lines(old, new, "-"), *_list_other_lines(new, old, "+")]
 
         source = str(new.backup.file)
-        change = SwitchChange(name, old, new.configuration, source, new.origins, False, notes, unjudged)
-        if change.diff.changes or unjudged:
+        defaults = new.summary.passive_defaults
+        change = SwitchChange(name, old, new.configuration, defaults, source, new.origins, False, notes, unjudged)
+        if change.diff.changes or unjudged or (old is not None and old.summary.passive_defaults != defaults):
             yield change
 
 

@@ -24,11 +24,12 @@ from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
-from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
 from gitops_ctl.lab.devices.cabling.records import TwinPorts
 from gitops_ctl.lab.devices.twins import plan_twin
+from gitops_ctl.lab.trial.passive import PassiveDefaults, find_passive_defaults, read_with_defaults
 
 _FILES_PER_PROCESS: Final = 4
 _FILES_PER_STEP: Final = 48
@@ -43,6 +44,7 @@ class TextSummary(msgspec.Struct, frozen=True):
     switch: Switch
     ports: TwinPorts
     left_out: tuple[TextOnlyLine, ...]
+    passive_defaults: PassiveDefaults
     configuration: msgspec.Raw
     origins: msgspec.Raw
 
@@ -76,7 +78,8 @@ class BackupSwitch:
     def replace_configuration(self, configuration: JsonObject) -> "BackupSwitch":
         """Return the same switch with other data."""
         encoded = msgspec.Raw(msgspec.json.encode(configuration))
-        summary = msgspec.structs.replace(self.summary, switch=IOS_XE.read_switch(configuration), configuration=encoded)
+        switch = read_with_defaults(configuration, self.summary.passive_defaults)
+        summary = msgspec.structs.replace(self.summary, switch=switch, configuration=encoded)
         return BackupSwitch(self.backup, summary)
 
 
@@ -153,12 +156,14 @@ def _summarize_backup(backup: Backup) -> TextSummary | str:
     profile = Profile(twin.switch.release, twin.switch.platform)
     observed = IMPORTER.parse(etree.fromstring(twin.switch.native), profile)
     configuration = import_resolvable(observed, profile).configuration
+    passive_defaults = find_passive_defaults(twin, configuration)
     return TextSummary(
         release=twin.switch.release,
         platform=twin.switch.platform,
-        switch=IOS_XE.read_switch(configuration),
+        switch=read_with_defaults(configuration, passive_defaults),
         ports=twin.ports,
         left_out=tuple(twin.left_out),
+        passive_defaults=passive_defaults,
         configuration=msgspec.Raw(msgspec.json.encode(configuration)),
         origins=msgspec.Raw(msgspec.json.encode(twin.origins)),
     )

@@ -23,6 +23,7 @@ from gitops_ctl.lab.devices.cabling.records import ProblemKind, TwinCabling, Twi
 from gitops_ctl.lab.devices.cabling.samples import build_samples
 from gitops_ctl.lab.devices.cabling.sources import read_cable_sources
 from gitops_ctl.lab.trial.changes import SwitchChange, compare_switches, pair_switches
+from gitops_ctl.lab.trial.passive import read_with_defaults
 from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
 
 
@@ -91,7 +92,7 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     """Return what the changes make worse, if they reach all their switches at once."""
     before = {name: switch.summary.switch for name, switch in site.switches.items()}
     before |= {change.name: change.before.summary.switch for change in changes if change.before}
-    after = {change.name: IOS_XE.read_switch(change.after) for change in changes}
+    after = {change.name: read_with_defaults(change.after, change.passive_defaults) for change in changes}
     found = find_consequences(before, after, site.build_cabling())
     found += filter(None, [_find_lockout(change, found) for change in changes])
     unjudged = (_find_unjudged(change, found) for change in changes)

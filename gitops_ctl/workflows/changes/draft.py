@@ -18,7 +18,7 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.repository.git_cli import has_git_identity, run_git, run_git_on_index
+from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.repository.tree_entries import compute_blob_id
 from gitops_ctl.documents.loader import load_generated
@@ -195,8 +195,11 @@ def _write_commit(index: DraftIndex, parent: str) -> tuple[str, str]:
     (tree,) = index.run("write-tree")
 
     # The trust policy judges a draft by its committer. `plan` asks no policy, and so works without an identity.
-    identity = () if has_git_identity(directory=index.checkout) else _STAND_IN_IDENTITY
-    (commit,) = index.run(*identity, "commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
+    arguments = ("commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
+    try:
+        (commit,) = index.run(*arguments)
+    except Refused:  # a cause other than a missing identity fails again
+        (commit,) = index.run(*_STAND_IN_IDENTITY, *arguments)
     return tree, commit
 
 

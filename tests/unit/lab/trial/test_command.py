@@ -275,3 +275,51 @@ def test_the_type_of_the_far_end_is_its_role(folder, try_json):
     edit(folder / "cables.csv", "firewall,port1,firewall", "nas,eth0,server")
 
     assert [item["role"] for item in try_json(code=0)["otherNeighbors"]] == ["Host"]
+
+
+PASSIVE = " passive-interface default\n no passive-interface TenGigabitEthernet1/1/1\n"
+PROCESSES = {"ospf": " network 10.0.0.0 0.0.255.255 area 0\n", "eigrp": " network 10.0.0.0 0.0.255.255\n"}
+STRANDED = ("acc", "TrafficLost", 210)
+
+
+def write_routed_pair(folder, protocol, passive=PASSIVE):
+    """Two switches of 17.12 with two routed links. With `PASSIVE`, only the first link has neighbors."""
+    shutil.rmtree(folder)
+    folder.mkdir()
+    for host, (name, vlan) in enumerate((("core", 60), ("acc", 210)), 1):
+        links = "".join(
+            f"interface TenGigabitEthernet1/1/{link}\n no switchport\n ip address 10.0.{link}.{host} 255.255.255.252\n"
+            for link in (1, 2)
+        )
+        (folder / f"{name}.cfg").write_text(
+            f"version 17.12\nhostname {name}\nip routing\nvlan {vlan}\n{links}"
+            f"interface GigabitEthernet1/0/1\n switchport access vlan {vlan}\n switchport mode access\n"
+            f"interface Vlan{vlan}\n ip address 10.0.{vlan}.1 255.255.255.0\n ip helper-address 10.0.60.10\n"
+            f"router {protocol} 1\n{passive}{PROCESSES[protocol]}end\n"
+        )
+    heading = (EXAMPLE_FOLDER / "cables.csv").read_text().splitlines()[0]
+    (folder / "cables.csv").write_text(f"{heading}\ncore,Te1/1/1,acc,Te1/1/1\ncore,Te1/1/2,acc,Te1/1/2\n")
+
+
+@pytest.mark.parametrize("protocol", PROCESSES)
+def test_a_link_that_is_passive_by_default_is_no_second_way(folder, try_json, protocol):
+    write_routed_pair(folder, protocol)
+
+    assert STRANDED in list_outages(try_json("acc", "interface Te1/1/1", "shutdown", code=2))
+    assert STRANDED in list_outages(try_json("acc", f"router {protocol} 1", "passive-interface Te1/1/1", code=2))
+    assert not list_outages(try_json("acc", "interface Te1/1/2", "shutdown", code=0))
+
+
+@pytest.mark.parametrize("line", ["no passive-interface Te1/1/2", "no passive-interface default"])
+def test_a_ticket_can_wake_a_link_that_is_passive_by_default(folder, try_json, line):
+    write_routed_pair(folder, "ospf")
+    edit(folder / "core.cfg", PASSIVE, "")
+
+    assert not list_outages(try_json("acc", "router ospf 1", line, "interface Te1/1/1", "shutdown", code=0))
+
+
+def test_a_second_folder_that_only_adds_the_passive_default_is_an_outage(folder, candidate, try_json):
+    write_routed_pair(folder, "ospf", passive="")
+    write_routed_pair(candidate, "ospf", passive=" passive-interface default\n")
+
+    assert STRANDED in list_outages(try_json("--after", candidate, code=2))

@@ -379,6 +379,13 @@ def test_commit_without_a_git_identity_asks_for_one(repo):
     assert (done.code, "GC9002" in done.err, "user.email" in done.err) == (1, True, True)
 
 
+def test_commit_asks_git_once_for_the_identity(repo, tmp_path, monkeypatch):
+    trace = tmp_path / "git-trace"
+    monkeypatch.setenv("GIT_TRACE", str(trace))
+    repo.checkout.run("commit", "--yes")
+    assert trace.read_text().count("git var GIT_AUTHOR_IDENT") == 1
+
+
 def test_plan_needs_no_git_identity(repo):
     for name in ("user.name", "user.email", "user.signingKey"):
         repo.git("config", "--unset", name)
