@@ -12,7 +12,7 @@ from gitops_ctl.api.write_holds import WRITES_PAUSED
 from gitops_ctl.cli.kinds import DEVICE_CONFIGS
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import NextStep, repeats_command
+from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.jobs.state import LiveObjects
 
@@ -62,8 +62,7 @@ def format_enforcing(summary: JsonObject) -> str:
 def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
     """Yield the `next:` lines of `status`: the first suggested command of each object that needs a person.
 
-    Objects with the same step share a line, and at most ten steps are listed. Paused devices are left out, and so is
-    an object whose message has that command.
+    Objects with the same step share a line, and at most ten steps are listed. Paused devices are left out.
     """
     devices: dict[tuple[str, str], list[str]] = {}
     for summary in sorted(summaries, key=lambda summary: get_str(summary, "ready") != "False"):
@@ -71,8 +70,6 @@ def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
             continue
         if steps := get_objects(summary, "nextSteps"):
             step = steps[0]
-            if repeats_command(f"`{get_str(step, 'command')}`", get_str(summary, "message")):
-                continue
             devices.setdefault((get_str(step, "text"), get_str(step, "command")), []).append(get_str(summary, "name"))
     if devices:
         yield from ("", "next:")

@@ -4,7 +4,6 @@ A user pastes these commands into a shell. So they are built from single values 
 a status message, which can repeat text from Git or from a device.
 """
 
-import re
 import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -57,12 +56,6 @@ class NextStep:
             return self
         path = f"./{file}" if file.startswith("-") else file
         return replace(self, words=tuple(path if word == FILE else word for word in self.words))
-
-
-def repeats_command(advice: str, message: str) -> bool:
-    """Return True if a message already has the whole command of some advice, so that printing it would add nothing."""
-    commands = re.findall("`[^`]+`", advice)
-    return bool(commands) and all(command in message for command in commands)
 
 
 def build_checkout_step(text: str, *words: str) -> NextStep:

@@ -18,7 +18,6 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.core.next_step import repeats_command
 from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding
 from gitops_ctl.jobs.state import CommitStage
@@ -231,11 +230,8 @@ def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:
         step = replace(step, reason="", message="")
     reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
     echo(f"{name}: {step.stage_name}{reason}{step.message and f': {step.message}'}", err=err)
-    if not step.next_step:
-        return
-    for line in (f"  next: {step.next_step}", *(f"  or:   {other}" for other in step.other_steps)):
-        if not repeats_command(line, step.message):
-            echo(line, err=err)
+    if step.next_step:
+        echo(f"  next: {step.next_step}", *(f"  or:   {other}" for other in step.other_steps), err=err)
 
 
 def _describe_proposals(proposals: Sequence[ProposedChange], *, by_pull_request: bool) -> Iterator[str]:
