@@ -61,7 +61,7 @@ class KeyClaims:
         An object in report mode counts only if its spec is from the same commit, which then moves the key.
         """
         own = self._claims.get(config.key)
-        if own is None:
+        if own is None or len(self._by_device[own.device]) == 1:  # most devices have one object
             return ()
         others = (other for other in self._by_device[own.device] if other.is_enforced or other.commit == own.commit)
         return tuple(sorted({key for other in others for key in other.keys} - own.keys))
