@@ -74,7 +74,8 @@ def _introduce(kind: Any, *, heading: str) -> list[str]:
 
 
 def _list_differences(variant: Any, base: Any) -> list[str]:
-    schema, base_schema = _get_schema(variant), _get_schema(base)
+    schema = _get_schema(variant)
+    base_schema = _get_schema(base)
     base_rows = set(_rows(base_schema, prefix=""))
     rows = [row for row in _rows(schema, prefix="") if row not in base_rows]
     lines = [f"It has the fields and rules of {base.__name__}, with these differences:", "", *_COLUMNS, *rows, ""]
