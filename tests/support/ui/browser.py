@@ -96,9 +96,10 @@ class Browser:
         """Return and forget the console messages, which include script errors and violations of the policy."""
         return [entry["message"] for entry in await self.call("se/log", type="browser")]
 
-    async def save_screenshot(self, file: Path) -> None:
+    async def save_screenshot(self, file: Path, *, height: float | None = None) -> None:
+        """Save the whole page, or its top down to `height`."""
         size = await self.evaluate("return [innerWidth, document.documentElement.scrollHeight]")
-        clip = {"x": 0, "y": 0, "width": size[0], "height": size[1], "scale": 1}
+        clip = {"x": 0, "y": 0, "width": size[0], "height": height or size[1], "scale": 1}
         image = await self.send_devtools("Page.captureScreenshot", clip=clip, captureBeyondViewport=True)
         file.write_bytes(base64.b64decode(image["data"]))
 

@@ -23,6 +23,7 @@ import urllib.request
 from base64 import b64encode
 from collections.abc import Coroutine, Iterator, Mapping
 from concurrent.futures import Future
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -331,19 +332,23 @@ class _Loop:
 @pytest.fixture(scope="session")
 def gitea(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Iterator[GiteaHandle]:
     """The server of this test process, with an instance key. The tier decides its release."""
-    yield from _running(tmp_path_factory.mktemp("gitea"), pytestconfig, signs_merges=True)
+    with run_gitea(tmp_path_factory.mktemp("gitea"), is_newest=prefers_newest(pytestconfig)) as handle:
+        yield handle
 
 
 @pytest.fixture
 def gitea_unsigned(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Iterator[GiteaHandle]:
     """A second one that signs nothing; few tests need it, and it would cost more while it waits for them than to start."""
-    yield from _running(tmp_path_factory.mktemp("gitea-unsigned"), pytestconfig, signs_merges=False)
+    directory = tmp_path_factory.mktemp("gitea-unsigned")
+    with run_gitea(directory, is_newest=prefers_newest(pytestconfig), signs_merges=False) as handle:
+        yield handle
 
 
-def _running(directory: Path, config: pytest.Config, *, signs_merges: bool) -> Iterator[GiteaHandle]:
+@contextmanager
+def run_gitea(directory: Path, *, is_newest: bool = False, signs_merges: bool = True) -> Iterator[GiteaHandle]:
     loop = _Loop()
     try:
-        find = build_gitea if prefers_newest(config) else find_gitea
+        find = build_gitea if is_newest else find_gitea
         program = loop.run(find(progress=LineProgress(sys.__stderr__ or sys.stderr)))
         server = GiteaServer(program, directory, clock=SystemClock(), signs_merges=signs_merges)
         loop.run(server.start())

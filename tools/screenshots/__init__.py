@@ -1,0 +1,1 @@
+"""Take the screenshots of the manual from the running product."""
