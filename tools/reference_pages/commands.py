@@ -22,7 +22,7 @@ def render_commands() -> dict[str, str]:
     for title, names in SECTIONS.items():
         index += [f"## {title}", "", "| Command | Purpose |", "|---|---|"]
         index += [*(f"| [`{name}`](cli/{name}.md) | {COMMANDS[name][1]} |" for name in names), ""]
-    index += ["## Older spellings", "", "These keep working, but the help does not list them.", ""]
+    index += ["## Other spellings", "", "These work too, but the help does not list them.", ""]
     index += ["| Spelling | The same as |", "|---|---|"]
     index += [*(f"| `{old}` | [`{new}`](cli/{new.split()[0]}.md) |" for old, new in OLD_SPELLINGS.items()), ""]
 
