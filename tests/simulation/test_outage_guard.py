@@ -221,6 +221,7 @@ def test_two_ends_that_rely_on_each_other_get_a_group_command_that_works(site):
     site.run("follow")
 
 
+@pytest.mark.quick
 def test_an_urgent_change_to_a_held_switch_gets_the_revert_and_not_the_consent(site):
     site.edit("dist-1", CUT)
     site.run("commit", "--yes", "-m", "Prune a VLAN")
@@ -247,6 +248,7 @@ def type_by_hand(site, name, xml):
     site.system.wait(600)
 
 
+@pytest.mark.quick
 def test_guarantee_10_drift_on_a_held_switch_is_repaired_except_in_what_the_held_commit_changes(site):
     network = site.system.network
     site.edit("dist-1", CUT)
@@ -282,6 +284,24 @@ def test_a_held_switch_is_not_repaired_while_it_is_paused(site):
     site.run("resume", "dist-1", "--yes")
     assert site.list_held() == {"dist-1"}
     assert site.system.network.read("dist-1").ports["1/0/2"].allowed == {10, 20, 99}
+
+
+@pytest.mark.quick
+def test_drift_whose_repair_needs_a_consent_stays_on_a_held_switch(site):
+    site.edit("dist-1", "line vty 0 4; login local")
+    site.run("commit", "--yes")
+    site.run("follow", code=1)
+    site.run("consent", "waiting", code=2)
+    site.run("commit", "--yes")
+    site.run("follow")
+    site.edit("dist-1", CUT)
+    site.run("commit", "--yes")
+    assert site.list_held() == {"dist-1"}
+
+    switch = site.system.network.switches["dist-1"]
+    switch.requests.clear()
+    type_by_hand(site, "dist-1", '<line><vty><first>0</first><login nc:operation="remove"/></vty></line>')
+    assert {"get-config", "edit-config"}.intersection(switch.requests) == {"get-config"}
 
 
 def count_samples(site):

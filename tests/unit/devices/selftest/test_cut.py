@@ -46,6 +46,21 @@ def test_a_timer_that_leaves_the_list_of_netconf_is_named():
     assert play(scenario).results["cut-undone"].verdict == "Fails"
 
 
+@pytest.mark.quick
+def test_nothing_is_cut_unasked():
+    assert {"cut-shows", "cut-undone"} <= list_untried(play(lambda harness: harness.write()))
+
+
+@pytest.mark.quick
+def test_nothing_is_cut_on_a_device_that_ignores_its_timer():
+    async def scenario(harness):
+        with harness.switch.access() as stores:
+            stores.run_timer = lambda: None
+        return await harness.write(cuts=True)
+
+    assert {"cut-shows", "cut-undone"} <= list_untried(play(scenario))
+
+
 def test_nothing_is_cut_on_a_device_without_a_timer():
     async def scenario(harness):
         return await harness.write(cuts=True, allows_unconfirmed=True)

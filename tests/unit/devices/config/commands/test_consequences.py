@@ -270,6 +270,7 @@ async def test_a_pull_request_leads_with_the_outage_and_shows_its_consent(tmp_pa
     assert not report.network.adds_hold
 
 
+@pytest.mark.quick
 async def test_a_hold_that_the_base_has_makes_no_pull_request_pending(tmp_path):
     forge = Forge(tmp_path, build_star())
     forge.hold(build_star().edit(CUT))

@@ -95,9 +95,10 @@ def test_the_hook_for_pre_commit_stops_until_its_files_are_added(resolved, argum
     assert resolved.run(*words, *arguments).code == 0
 
 
-@pytest.mark.ci
-@pytest.mark.parametrize("arguments", [(), ("nac", "--write", "site")])
-@pytest.mark.parametrize(("directory", "code"), [("nac/data/shared", 1), ("nac/vendor", 0)])
+@pytest.mark.parametrize("arguments", [(), pytest.param(("nac", "--write", "site"), marks=pytest.mark.ci)])
+@pytest.mark.parametrize(
+    ("directory", "code"), [("nac/data/shared", 1), pytest.param("nac/vendor", 0, marks=pytest.mark.ci)]
+)
 def test_data_in_a_submodule_stops_the_commit_and_does_not_leave_the_switches(resolved, arguments, directory, code):
     resolved.write({f"{directory}/all.yaml": "iosxe: {global: {configuration: {system: {ip_domain_name: shared}}}}"})
     for command in (("init",), ("add", "."), ("commit", "-m", "Share")):
