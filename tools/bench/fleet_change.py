@@ -94,7 +94,7 @@ class Outcome:
     heartbeats: Counter[str] = field(default_factory=Counter)
     applied_s: float = 0.0
     worker_mib: float = 0.0
-    server_mib: float = 0.0
+    memory_mib: dict[str, float] = field(default_factory=dict)
     cpu_until_saved_s: float = 0.0
 
     def sum_own_cpu_s(self) -> float:
@@ -235,8 +235,9 @@ class Product:
         ends = [entry["stageTimestamp"] for entry in applies if "impersonatedUser" in entry]
         outcome.applied_s = datetime.fromisoformat(max(ends)).timestamp() - began
         outcome.worker_mib = max(rss_mib(pid, peak=True) for name, pid in pids.items() if name.startswith("worker"))
-        own = [self.server.wait_for_state().supervisor, *(pid for name, pid in pids.items() if name != "switches")]
-        outcome.server_mib = sum(map(pss_mib, filter(is_running, own)))
+        pids["supervisor"] = self.server.wait_for_state().supervisor
+        del pids["switches"]
+        outcome.memory_mib = {name: pss_mib(pid) for name, pid in pids.items() if is_running(pid)}
         return outcome
 
     def _edit_data(self, change: Change) -> None:
@@ -392,7 +393,9 @@ def report_outcomes(
     compare("CPU of the simulated switches", lambda run: run.cpu_s["switches"])
     add("CPU until the last save, switches included", "s", lambda run: run.cpu_until_saved_s)
     add("peak memory of the worker", "MiB", lambda run: run.worker_mib)
-    add("memory of all processes afterwards", "MiB", lambda run: run.server_mib)
+    add("memory of all processes afterwards", "MiB", lambda run: sum(run.memory_mib.values()))
+    for process in last.memory_mib:
+        add(f"memory of {process} afterwards", "MiB", lambda run, process=process: run.memory_mib[process])
 
     report.counts[what] = {"requests": last.requests, "heartbeats": last.heartbeats, "rpcs": last.rpcs}
     print(f"{what}: requests in all, and per device", file=sys.stderr)
@@ -459,12 +462,12 @@ def measure_fleet_change(
 
 
 def measure_product_alone(
-    directory: Path, report: Report, *, devices: int, variants: Sequence[str], rounds: int
+    directory: Path, report: Report, *, devices: int, variants: Sequence[str], rounds: int, is_packed: bool = False
 ) -> None:
     """Measure each variant without a reference, for a comparison with another size."""
-    with serve_switches(devices) as fleet, start_product(directory, fleet) as product:
+    with serve_switches(devices) as fleet, start_product(directory, fleet, is_packed=is_packed) as product:
         for changes in build_changes(variants, rounds):
-            what = describe_change(changes[0], devices)
+            what = describe_change(changes[0], devices) + (", packed" if is_packed else "")
             ours = [product.apply(change) for change in changes]
             report.add(Figure(what, "s", list_totals(ours)))
             report_outcomes(report, what, ours, devices=devices)
@@ -510,9 +513,12 @@ def main() -> None:
     parser = build_parser("fleet_change", "Beside Nornir.")
     parser.add_argument("variants", nargs="+", choices=VARIANTS, help="one commit for each; may be repeated")
     parser.add_argument("--alone", action="store_true", help="leave Nornir out")
+    parser.add_argument("--packed", action="store_true", help="with --alone: use packed storage")
     options = parser.parse_args()
+    if options.packed and not options.alone:
+        parser.error("--packed needs --alone")
 
-    measure = measure_product_alone if options.alone else measure_fleet_change
+    measure = partial(measure_product_alone, is_packed=options.packed) if options.alone else measure_fleet_change
     run_one_size(partial(measure, variants=options.variants), options)
 
 
