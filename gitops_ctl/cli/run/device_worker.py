@@ -47,7 +47,12 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 _DIGEST: Final = re.compile(r"sha256:[0-9a-f]{64}")
 _DEFAULTS: Final = {field.name: field.default for field in fields(DeviceWorkerSettings)}
-_GC_THRESHOLD: Final = 10_000
+_GC_THRESHOLDS: Final = (50_000, 2)
+"""Allocations between two garbage collections, and after how many of those the middle generation is collected too.
+
+The first is high, so that most trees of a write are freed before they are scanned. The second is low, because closed
+sessions leave cycles.
+"""
 
 
 def _seconds_option(name: str, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
@@ -174,7 +179,7 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
 
     # Configuration trees have no cycles, yet at the default threshold a sixth of a change would go into scanning them.
     gc.freeze()
-    gc.set_threshold(_GC_THRESHOLD)
+    gc.set_threshold(*_GC_THRESHOLDS)
     shutdown = watch_shutdown_signals()
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
     concurrency = FLEET_CONCURRENCY if settings.plane == "network" else CONCURRENCY
