@@ -124,8 +124,6 @@ def explain_loss(change: NetworkChange, gateway: Gateway) -> Cause | None:
         return taken
     if cause := explain_interface_loss(device, switch, gateway.interface, gateway.addresses):
         return cause
-    if (new := switch.find_interface(gateway.interface.name)) and new.closed_list:  # an outbound one stops its hosts
-        return Cause(Fault.CLOSED_LIST, device, new.name, new.pointer, new.closed_list)
     if not switch.routes:
         return Cause(Fault.ROUTING_OFF, device)
     stopped = change.list_stopped(device) if gateway.interface.is_svi else ()
@@ -139,7 +137,7 @@ def explain_interface_loss(device: str, switch: Switch, old: Interface, addresse
         return Cause(Fault.INTERFACE_DELETED, device, old.name, old.pointer.rpartition("/")[0])
     if new.is_shut:
         return Cause(Fault.SHUT_DOWN, device, new.name, new.pointer)
-    if new.is_closed_inbound:
+    if new.closed_list:
         return Cause(Fault.CLOSED_LIST, device, new.name, new.pointer, new.closed_list)
     if old.is_leased and new.is_leased:
         return None

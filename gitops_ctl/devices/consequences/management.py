@@ -184,7 +184,7 @@ class _ManagementJudge:
 def _is_moved(old: Switch, new: Switch, address: str) -> bool:
     """Return True if a switch gets a new address, unless it loses the one that the worker is known to use."""
     before = {own.ip for item in old.interfaces if not item.is_shut for own in item.ipv4}
-    after = {own.ip for item in new.interfaces if not item.is_shut and not item.is_closed_inbound for own in item.ipv4}
+    after = {own.ip for item in new.interfaces if not item.is_shut and not item.closed_list for own in item.ipv4}
     if address in before:
         return address in after
     return bool(after - before) or _count_leases(new) > _count_leases(old)

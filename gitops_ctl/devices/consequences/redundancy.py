@@ -136,40 +136,19 @@ def _describe_narrowing(old: Interface, new: Interface) -> tuple[str, str] | Non
 def list_lost_routed_links(change: NetworkChange) -> Iterator[Consequence]:
     """Yield the ends of each routed link that stops working. That is a risk while they keep another link."""
     for old, new in change.changed_links:
-        causes = tuple(cause for cause in _explain_routed_link(old, new) if cause not in old.faults)
+        if old.faults:  # it did not work before either
+            continue
+        causes = _explain_routed_link(old, new)
         if not causes:
             continue
 
         for end, far in old.directions:
-            if end.switch is None or (old.faults and not _stops_only_transit(old, end, far)):
-                continue  # it did not work before either
-            is_cut_off = _is_isolated(change, end.device) and not _is_isolated(change, far.device)
-            if is_cut_off and not _keeps_own_link(change, end.device):
+            if end.switch is None:
+                continue
+            if _is_isolated(change, end.device) and not _is_isolated(change, far.device):
                 yield Consequence(Level.OUTAGE, Effect.MANAGEMENT_LOST, end.device, causes=causes)
-            elif not old.faults and (not _is_isolated(change, far.device) or _is_isolated(change, end.device)):
-                found = Consequence(Level.RISK, Effect.ROUTED_LINK_LOST, end.device, causes=causes, detail=far.device)
-                stranded = list(_list_stranded_hosts(change, found)) if is_cut_off else []
-                yield from stranded or [found]
-
-
-def _stops_only_transit(link: Link, end: End, far: End) -> bool:
-    """Return True if only the outbound list of `end` stops a routed link. It does not filter what that switch sends."""
-    is_own_list = all(cause.fault is Fault.CLOSED_LIST and cause.device == end.device for cause in link.faults)
-    has_addresses = bool(_find_address(end)) and (not far.pointer or bool(_find_address(far)))
-    return is_own_list and has_addresses and not end.settings.is_closed_inbound
-
-
-def _keeps_own_link(change: NetworkChange, device: str) -> bool:
-    """Return True if a switch keeps a routed link for its own traffic."""
-    return any(_stops_only_transit(link, end, far) for end, far, link in change.after.ends[device].values())
-
-
-def _list_stranded_hosts(change: NetworkChange, lost_link: Consequence) -> Iterator[Consequence]:
-    """Yield the desks of a switch that is their gateway, and has no link left for their traffic."""
-    switch = change.before.switches[lost_link.device]
-    routed = unite(1 << item.vlan for item in switch.interfaces if item.is_svi and not item.is_shut)
-    for vlan, ports in group_hosts(change, lost_link.device, routed, routed).items():
-        yield lost_link._replace(level=Level.OUTAGE, effect=Effect.WAY_OUT_LOST, vlans=1 << vlan, ports=ports)
+            elif not _is_isolated(change, far.device) or _is_isolated(change, end.device):
+                yield Consequence(Level.RISK, Effect.ROUTED_LINK_LOST, end.device, causes=causes, detail=far.device)
 
 
 def _explain_routed_link(old: Link, new: Link) -> tuple[Cause, ...]:

@@ -37,7 +37,6 @@ class Port(SummaryPart, frozen=True):
         is_closed: it forwards nothing until that login, unlike a port in monitor mode.
         limits_addresses: port security admits fewer addresses than a switch brings.
         closed_list: the name of an access list on it that admits nothing.
-        is_closed_inbound: that list is the inbound one.
     """
 
     mode: PortMode = "dynamic-auto"
@@ -68,7 +67,6 @@ class Port(SummaryPart, frozen=True):
     trusts_dhcp: bool = False
     trusts_arp: bool = False
     closed_list: str = ""
-    is_closed_inbound: bool = False
 
     @property
     def host_vlans(self) -> VlanSet:
@@ -119,7 +117,6 @@ class Interface(SummaryPart, frozen=True):
         virtual: its HSRP and VRRP addresses.
         is_leased: it gets its IPv4 address by DHCP, so `addresses` lacks that.
         helpers: the DHCP servers to which it relays.
-        closed_list, is_closed_inbound: as for a `Port`. An outbound list does not filter what the switch itself sends.
         settings: what the other end of a routed link must have too, by its name in messages.
     """
 
@@ -135,7 +132,6 @@ class Interface(SummaryPart, frozen=True):
     is_leased: bool = False
     helpers: tuple[str, ...] = ()
     closed_list: str = ""
-    is_closed_inbound: bool = False
     settings: dict[str, Setting] = field(default_factory=dict)
 
     @property

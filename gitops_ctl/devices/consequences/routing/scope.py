@@ -106,7 +106,7 @@ def edits_only_routes_and_lists(old: Switch, new: Switch) -> bool:
     """Return True if two versions of a switch differ in nothing else that the needs depend on."""
 
     def select(switch: Switch) -> tuple[object, ...]:
-        interfaces = [replace(item, closed_list="", is_closed_inbound=False) for item in switch.interfaces]
+        interfaces = [replace(item, closed_list="") for item in switch.interfaces]
         return interfaces, switch.routes, switch.dhcp, replace(switch.forwarding, static_routes=())
 
     return select(old) == select(new)

@@ -9,12 +9,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_obje
 from gitops_ctl.devices.consequences.switch import DEFAULT_MTU, Address, Interface, Setting
 from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
 from gitops_ctl.devices.drivers.iosxe.config.impact import is_in_network
-from gitops_ctl.devices.drivers.iosxe.config.summary.values import (
-    find_closed_list,
-    is_closed_inbound,
-    read_vlan,
-    select_ips,
-)
+from gitops_ctl.devices.drivers.iosxe.config.summary.values import find_closed_list, read_vlan, select_ips
 
 INTERFACE_TYPES: Final = {"ethernets": "", "port_channels": "Port-channel", "vlans": "Vlan", "loopbacks": "Loopback"}
 
@@ -42,7 +37,6 @@ def list_interfaces(configuration: JsonObject, closed_lists: Set[str]) -> Iterat
                 is_leased=is_leased,
                 helpers=tuple(get_str(entry, "address") for entry in get_objects(item, "ipv4", "helper_addresses")),
                 closed_list=find_closed_list(item, closed_lists),
-                is_closed_inbound=is_closed_inbound(item, closed_lists),
                 settings=settings | _read_ospf(configuration, item, pointer),
             )
 

@@ -12,12 +12,7 @@ from gitops_ctl.devices.consequences.vlans import DEFAULT_VLAN, VlanSet, build_v
 from gitops_ctl.devices.drivers.iosxe.config.ports import DeclaredPort, list_ports, read_allowed_vlans
 from gitops_ctl.devices.drivers.iosxe.config.span import count_span_ports, has_span_port
 from gitops_ctl.devices.drivers.iosxe.config.summary.templates import InterfaceTemplates
-from gitops_ctl.devices.drivers.iosxe.config.summary.values import (
-    find_closed_list,
-    is_closed_inbound,
-    read_number,
-    read_vlan,
-)
+from gitops_ctl.devices.drivers.iosxe.config.summary.values import find_closed_list, read_number, read_vlan
 from gitops_ctl.devices.model.interfaces import get_parent_interface
 
 _BLOCKS: Final = ("switchport", "spanning_tree", "ipv4", "network_access_control")
@@ -105,7 +100,6 @@ class PortReader:
             trusts_dhcp=ipv4.get("dhcp_snooping_trust") is True,
             trusts_arp=ipv4.get("arp_inspection_trust") is True,
             closed_list=find_closed_list(data, self._closed_lists),
-            is_closed_inbound=is_closed_inbound(data, self._closed_lists),
         )
 
     def _merge_layers(self, own: JsonObject, channel: JsonObject) -> JsonObject:

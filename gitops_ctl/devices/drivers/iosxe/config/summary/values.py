@@ -43,12 +43,6 @@ def find_closed_list(interface: JsonObject, closed: Set[str]) -> str:
     return next((name for name in names if name in closed), "") if closed else ""
 
 
-def is_closed_inbound(interface: JsonObject, closed: Set[str]) -> bool:
-    """Return True if the inbound list of an interface is among `closed`."""
-    ipv4 = get_object(interface, "ipv4")
-    return "access_group_in" in ipv4 and str(ipv4["access_group_in"]) in closed
-
-
 def select_ips(values: Iterable[JsonValue]) -> tuple[str, ...]:
     """Return the values that are IPv4 addresses, each once. Another may be the placeholder of a secret."""
     return tuple(dict.fromkeys(value for value in values if isinstance(value, str) and _is_ipv4(value)))
