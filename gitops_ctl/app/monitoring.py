@@ -133,7 +133,6 @@ async def run_monitoring(
 
 
 def _build_notifier(path: Path, metrics: Metrics, events: EventRecorder, clock: Clock) -> Notifier:
-
     def emit(obj: JsonObject, kind: EventKind, reason: str, note: str) -> None:
         events.emit(obj, type=kind, reason=reason, action="Notify", note=note)
 

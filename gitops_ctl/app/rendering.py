@@ -1,4 +1,4 @@
-"""Connects the manager to the renderer, which is imported only when a Sync renders or decrypts."""
+"""Connects the manager to the renderer."""
 
 import asyncio
 import socket
@@ -15,7 +15,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision
 
 
 class ManagerRendering:
-    """A callable that renders or decrypts a Sync's documents in the manager, importing the renderer on first use.
+    """A callable that renders or decrypts a Sync's documents in the manager.
 
     Set `loop` to the event loop of the controllers before they run.
     """

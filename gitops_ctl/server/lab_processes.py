@@ -1,6 +1,6 @@
 """Find and stop what `gitops-ctl demo` and `gitops-ctl lab` left running, which is part of `down`.
 
-They are found by their lock files, so `down` loads nothing of the lab and also stops those of an earlier release.
+They are found by their lock files, so `down` loads nothing of the lab and also stops those of 0.1.0.
 A demo holds `NAME.lock` beside its directory `NAME`. The switches of a lab hold `lock` in its directory.
 """
 

@@ -58,6 +58,6 @@ class CrdStates:
         if not is_own_crd(crd):
             return CrdState.FOREIGN
         if not stores_verdict(crd):
-            log.warning("verdicts are not stored", crd=name, error="the CRD is that of an earlier release")
+            log.warning("verdicts are not stored", crd=name, error="the CRD is that of 0.4.0 or older")
             return CrdState.WITHOUT_VERDICT
         return CrdState.CURRENT if stores_consents(crd) else CrdState.WITHOUT_CONSENTS

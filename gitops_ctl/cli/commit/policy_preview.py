@@ -30,7 +30,6 @@ def show_policy_effects(
             echo(str(warning), err=True)
         return
 
-    # Few commits change the policy.
     pinned = get_str(sources[0], "spec", "trust", "root", "commit") if len(sources) == 1 else ""
     root = pinned if pinned and checkout.store.contains(pinned) else None
     request = checkout.build_range_request(f"{draft.parent}..{draft.parent}", root=root, policy_path=policy_path)

@@ -84,7 +84,7 @@ def read_settings(masked: bytes, driver: str, profile: DeviceProfile, new_profil
     importer = load_importer(driver)
     codec = load_driver(driver)
 
-    # An earlier release may have stored a value that the tables now know as a secret.
+    # A release up to 0.2.0 may have stored a value that the tables now know as a secret.
     running = codec.decode(codec.format_masked(codec.decode(masked), SecretMask(os.urandom(32)), profile))
     observed = importer.parse(running, profile)
     keyed_secrets = frozenset(_list_secrets(observed))

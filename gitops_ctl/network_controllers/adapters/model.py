@@ -39,8 +39,8 @@ class EntryKind:
             controller shows the change although a device lacks it. An update with the same values sends it again.
         follows_needs: the entry is written again after an update of anything that it needs, also through other
             entries, because the controller does not show that it is outdated.
-        was_partly_compared: an earlier release overlooked settings that an update resets.
-        is_newly_applied: an earlier release did not write this kind, so an upgrade alone does not start to.
+        was_partly_compared: the first releases of 0.1.0 overlooked settings that an update resets.
+        is_newly_applied: a release up to 0.2.0 did not write this kind, so an upgrade alone does not start to.
         is_serial: it is sent only while no other operation of a serial kind is under way.
         deployed_by: the kind whose entry of the same name sends this one to devices. It is ours whenever this one is.
         placed_by: the other section that declares such entries. While it has unsupported keys, none is deleted.

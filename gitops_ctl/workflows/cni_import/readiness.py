@@ -23,7 +23,7 @@ async def wait_until_observed(client: KubeClient, cluster: ImportedCluster, *, t
                 code=ErrorCode.BLOCKED,
                 subject=f"TalosCluster/{cluster.namespace}/{cluster.name}",
                 hint="check that a cluster worker runs and reaches the machines, and run this command again; "
-                "a system that an earlier release started needs a restart",
+                "a system that 0.2.0 or older started needs a restart",
             )
         await client.clock.sleep(_POLL_S)
 

@@ -116,7 +116,7 @@ def _describe_taints(members: Mapping[str, str], inputs: QueueInputs, options: S
     if not options.tolerate_every_taint and any(tolerations[flavor] == EVERY_TAINT for flavor in members.values()):
         present = format_list(sorted({str(taint) for _, taint in tainted}))
         yield (
-            "flavors from an earlier release tolerate every taint, so a broken Node can get jobs; list the taints that "
+            "flavors from 0.2.0 or older tolerate every taint, so a broken Node can get jobs; list the taints that "
             f'jobs need on each queue of these Nodes, for example {TOLERATE_TAINTS}: "{present}"'
         )
     if blocking := [(node, taint) for node, taint in tainted if not is_tolerated(taint, tolerations[members[node]])]:

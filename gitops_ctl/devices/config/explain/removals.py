@@ -50,7 +50,6 @@ def judge_removals(
     if diff.error or not (keys or new.removals):
         return diff
 
-    # Most commits remove nothing, and start faster without this.
     try:
         return RemovalJudge(new, history, LiveConfig(live), keys, is_replaced=is_replaced).judge(diff)
     except Refused as error:

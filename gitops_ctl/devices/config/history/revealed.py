@@ -1,4 +1,4 @@
-"""Finds the values that an earlier release masked without need. No I/O.
+"""Finds the values that releases up to 0.2.0 masked without need. No I/O.
 
 An unknown value below a word such as `authentication` is masked. Once a table knows it, it is stored in clear, and that
 is no change of the device.

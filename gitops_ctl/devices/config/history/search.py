@@ -141,7 +141,7 @@ def _read_entry(files: GitFiles, device: NamespacedName, tip: str, may_build: Ca
     if lister is None:
         return SearchedEntry(device, stored)
 
-    # Damaged lines are derived again, and can then be others than those of an earlier release.
+    # Damaged lines are derived again, and can then be others than those that 0.2.0 derived.
     indexes = IndexFiles(files.path)
     version = f"{tip} {lister.digest_listing_rules()} {stored}"
     if index := indexes.read(device, version):

@@ -72,7 +72,7 @@ def build_index(listing: Sequence[ListedLine], stored: Sequence[str]) -> DeviceI
 def _locate_values(listing: Sequence[ListedLine], stored: Sequence[str]) -> Iterator[int]:
     """Yield the position in the listing of each stored line.
 
-    The listing names a value differently if it is in an older node, or if an earlier release knew fewer list keys. It is
+    The listing names a value differently if it is in an older node, or if 0.2.0 knew fewer list keys. It is
     then the most similar one with the same first word, the same numbers, and its last word.
     """
     positions = {value: position for position, line in enumerate(listing) for value in line.values}

@@ -147,7 +147,7 @@ def encode_ownership(ownership: Ownership) -> str:
 
 
 def decode_ownership(text: str) -> Ownership:
-    """Read what `encode_ownership` wrote. `Dialect.read_ownership` also converts the records of earlier versions.
+    """Read what `encode_ownership` wrote. `Dialect.read_ownership` also converts the records of 0.1.0.
 
     Raises:
         Refused: the text is damaged or from a newer version.

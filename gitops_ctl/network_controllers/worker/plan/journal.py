@@ -114,7 +114,7 @@ class Journal(msgspec.Struct):
 
     Attributes:
         held_revision: the revision whose updates wait after an upgrade; empty if none do, None if that is undecided.
-        held_kinds_revision: the same for every write of a kind that an earlier release did not apply.
+        held_kinds_revision: the same for every write of a kind that a release up to 0.2.0 did not apply.
         outdated: the entries to write again, because something that they follow was updated or a push has failed.
         request: the hash of the last request for a reconcile that has released holds and failed pushes.
         first_pushes: the ended attempts that took a change to its first device, while other devices still lack it.

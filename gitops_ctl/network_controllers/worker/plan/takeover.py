@@ -32,7 +32,7 @@ _NOT_OWNED: Final = (
     "or spec.prunePolicy to Retain to leave it"
 )
 NOT_RECORDED: Final = (
-    "an earlier release did not record which of its values are this config's; declare it again, then remove it"
+    "0.4.0 or older did not record which of its values are this config's; declare it again, then remove it"
 )
 _NOT_SEEN: Final = OwnedEntry("", is_created=False)
 """The record of an entry that the config has tried to create. If it appears, its write-only values are unknown."""
