@@ -18,7 +18,10 @@ from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable
 from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, format_configuration
 from gitops_ctl.devices.drivers.importing import load_importer
+from gitops_ctl.devices.onboarding.communities import read_communities
 from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.lab.devices.failures import send_request
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.server.lab_processes import LAB_KINDS
@@ -45,12 +48,19 @@ def print_configuration(name: str, *, form: str) -> None:
     if form == "xml":
         sys.stdout.write(etree.tostring(build_xml(tree), pretty_print=True, encoding="unicode"))
         return
-    imported = import_resolvable(tree, profile)
     if form == "data":
-        sys.stdout.write(format_raw_data(switch.name, imported, profile))
+        sys.stdout.write(format_raw_data(switch.name, import_resolvable(tree, profile), profile))
     else:
         echo(RENDERING_NOTE, err=True)
-        echo(*format_configuration(read_device_spec({"spec": {"source": {"inline": imported.configuration}}})))
+        echo(*format_as_commands(tree, profile))
+
+
+def format_as_commands(tree: ConfigNode, profile: DeviceProfile) -> list[str]:
+    """Return a running configuration as commands, without the values of its secrets. It modifies `tree`."""
+    # The import leaves out an entry that a secret names, such as an SNMP community.
+    communities = read_communities(tree, profile)
+    configuration = communities.add_to(import_resolvable(tree, profile).configuration)
+    return format_configuration(read_device_spec({"spec": {"source": {"inline": configuration}}}))
 
 
 def _read_running(directory: LabDirectory, plan: LabPlan, name: str) -> etree._Element | None:
