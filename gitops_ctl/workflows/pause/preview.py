@@ -178,13 +178,20 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
         preview.lines.append(f"{device}: not compared, so any change by hand would be reverted unseen: {cause}")
     lines = [f"  ! {note}" for note in get_list(summary, "notes")]
     lines += [f"  {get_str(change, 'line')}" for change in get_objects(summary, "changes")]
-    if lines:
-        has_had_it = live.last_outcome.generation == live.generation and live.last_outcome.result != "Blocked"
+    has_had_it = live.last_outcome.generation == live.generation and live.last_outcome.result != "Blocked"
+    if lines and has_had_it and _differs_only_in_secrets(live):  # `nac adopt` takes no secret
+        preview.lines += [f"{device} gets the secrets that the controller has stored:", *lines]
+    elif lines:
         what = (
             "goes back to Git" if has_had_it else "gets what was committed, and loses any other change to these values"
         )
         preview.lines += [f"{device} {what} (device -> Git):", *lines]
         preview.reverted.append(device)
+
+
+def _differs_only_in_secrets(live: LiveConfig) -> bool:
+    entries = live.drift.entries
+    return 0 < len(entries) == live.drift.total and all(entry.secret or entry.resent for entry in entries)
 
 
 async def _list_or_note(

@@ -27,6 +27,7 @@ class ScriptedManager:
         hosted_apps: the applications that the checks of an upgrade find on each switch.
         removals: what they would remove from its flash.
         drift: the differences from Git that a comparison finds on each switch.
+        outcome: the result of the last write to each switch, if any.
         rollout_status: replaces fields in the status of each rollout.
     """
 
@@ -37,6 +38,7 @@ class ScriptedManager:
         self.hosted_apps: list[str] = []
         self.removals: list[str] = []
         self.drift: list[dict[str, Any]] = []
+        self.outcome = ""
         self.rollout_status: dict[str, Any] = {}
 
     def reconcile(self) -> None:
@@ -76,7 +78,10 @@ class ScriptedManager:
     def _report_comparison(self, config: Any) -> None:
         plan = a_plan(config["metadata"]["generation"], counts={"update": len(self.drift)})
         drift = {"total": len(self.drift), "entries": self.drift}
-        self._report(IOSXE_CONFIG, config, phase="Drifted" if self.drift else "InSync", plan=plan, drift=drift)
+        status = {"phase": "Drifted" if self.drift else "InSync", "plan": plan, "drift": drift}
+        if self.outcome:
+            status["outcome"] = {"generation": config["metadata"]["generation"], "result": self.outcome, "at": MOMENT}
+        self._report(IOSXE_CONFIG, config, **status)
 
     def _report_plan(self, rollout: Any) -> None:
         """Freeze the plan, and give each of its switches the result of the checks."""

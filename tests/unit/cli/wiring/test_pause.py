@@ -43,3 +43,20 @@ def test_only_retry_login_asks_to_send_a_rejected_password_again(site):
     configs = site.list_live(IOSXE_CONFIG)[:2]
     requests = [config["metadata"]["annotations"][ANNOTATION_REQUESTED_AT] for config in configs]
     assert [request.endswith(REQUEST_WITH_LOGIN) for request in requests] == [False, True]
+
+
+@pytest.mark.parametrize("has_change_by_hand", [False, True])
+def test_resume_suggests_to_adopt_only_what_is_no_secret(site, has_change_by_hand):
+    site.run("commit", "--enforce", "--push", "--yes")
+    site.run("pause", "sw1")
+    community = "/snmp-server/community-config[name=[redacted]]"
+    site.manager.outcome = "Applied"
+    site.manager.drift = [
+        {"operation": "create", "path": community, "desired": "present", "secret": True},
+        {"operation": "update", "path": f"{community}/permission", "desired": "ro", "resent": "WholeEntry"},
+    ]
+    if has_change_by_hand:
+        site.manager.drift.append({"operation": "update", "pointer": "/system/hostname", "desired": "sw1"})
+
+    done = site.refuse("resume", "sw1")
+    assert ("sw1" in done.out, "nac adopt" in done.out) == (True, has_change_by_hand)
