@@ -96,7 +96,8 @@ def follow(  # noqa: PLR0913 - one parameter per option
     """Follow COMMIT (default: HEAD) through the cluster to each device, network controller or cluster that it changes.
 
     `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
-    once. Devices that still lack a new value of `gitops-ctl secret` are followed too. Stopping this command stops nothing
+    once. Devices that it releases, as a consent does, and those that get a new value of `gitops-ctl secret` are
+    followed too. Stopping this command stops nothing
     on the devices; `gitops-ctl pause` does. A software upgrade or a kube-proxy migration that the commit changes is
     followed too. A migration shows the pull request that it waits for.
 
@@ -125,7 +126,7 @@ def follow(  # noqa: PLR0913 - one parameter per option
     result = decide_result(steps, is_stale=bool(stale), has_proposal=bool(own))
     result = combine_results(result, outcome.upgrades, *(item.result for item in outcome.migrations))
     if output is None:
-        _print_result(commit, decide_result(steps, is_stale=bool(stale)), outcome)
+        _print_result(commit, outcome, is_stale=bool(stale))
         echo(*_describe_proposals(own, by_pull_request=by_pull_request))
     else:
         data: JsonObject = {
@@ -201,10 +202,18 @@ def _select_rollouts(live: Sequence[JsonObject], request: FollowRequest, *, any_
     return list(map(NamespacedName.from_object, followed))
 
 
-def _print_result(commit: str, result: FollowResult, outcome: _Outcome) -> None:
+def _print_result(commit: str, outcome: _Outcome, *, is_stale: bool) -> None:
+    own = [step for step in outcome.steps if not step.is_for_secret]
+    secrets = [step for step in outcome.steps if step.is_for_secret]
+    result = decide_result(own, is_stale=is_stale)
     has_operations = outcome.upgrades or outcome.migrations
-    if not has_operations or result is not FollowResult.LANDED or any(step.is_device for step in outcome.steps):
-        echo("", _summarize(commit, result, outcome.steps))
+    if secrets and result is FollowResult.LANDED:  # that may be long ago, so its devices are not counted
+        echo("", f"Commit {commit[:12]} {_VERDICTS[result]}.", _summarize_secret(secrets))
+    elif secrets:
+        echo("", _summarize(commit, result, own), _summarize_secret(secrets))
+    elif not has_operations or result is not FollowResult.LANDED or any(step.is_device for step in own):
+        echo("", _summarize(commit, result, own))
+
     for summary in outcome.upgrades:
         write_upgrade(summary, with_devices=False)
         if get_str(summary, "standing") == RolloutStanding.RUNNING and (cause := get_str(summary, "cause")):
@@ -245,9 +254,18 @@ def _describe_proposals(proposals: Sequence[ProposedChange], *, by_pull_request:
             yield "  or:   if they have done so in their own clone, run `git pull`"
 
 
-def _summarize(commit: str, result: FollowResult, steps: Sequence[FollowStep]) -> str:
+def _count_devices(steps: Sequence[FollowStep]) -> list[str]:
     counts = Counter(step.stage for step in steps if step.is_device)
-    parts = [f"{counts[stage]} {_COUNTED_AS.get(stage, stage.lower())}" for stage in CommitStage if counts[stage]]
+    return [f"{counts[stage]} {_COUNTED_AS.get(stage, stage.lower())}" for stage in CommitStage if counts[stage]]
+
+
+def _summarize_secret(steps: Sequence[FollowStep]) -> str:
+    verdict = _VERDICTS[decide_result(steps, is_stale=False)]
+    return f"The new secret {verdict}. Devices: {'; '.join(_count_devices(steps))}."
+
+
+def _summarize(commit: str, result: FollowResult, steps: Sequence[FollowStep]) -> str:
+    parts = _count_devices(steps)
     devices = f" Devices: {'; '.join(parts)}." if parts else ""
     objects = [step for step in steps if step.is_object]
     if result is FollowResult.LANDED and not parts and not objects:

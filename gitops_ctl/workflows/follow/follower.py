@@ -12,11 +12,11 @@ import asyncio
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import cache, partial
 from itertools import product
 from statistics import median
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
@@ -31,6 +31,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId, split_numbers
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
 from gitops_ctl.devices.config.explain.progress import assess_secret_progress
@@ -46,6 +47,7 @@ from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 from gitops_ctl.workflows.follow.assessment import CommitPassage, assess_scope
 from gitops_ctl.workflows.follow.objects import ChangedObjects
 from gitops_ctl.workflows.follow.polling import poll_until
+from gitops_ctl.workflows.follow.released import ReleasedWrites, list_consented_commits, may_release
 from gitops_ctl.workflows.follow.scope import (
     CommitScope,
     add_device_configs,
@@ -129,6 +131,8 @@ class CommitFollower:
         self._steered: set[NamespacedName] = set()
         self._fetched: set[str] = set()
         self._tokens: dict[str, str] = {}
+        self._released: dict[NamespacedName, ReleasedWrites] = {}
+        self._rotated: list[ObjectId] = []
 
     async def follow(self) -> list[FollowStep]:
         """Ask the GitSources and Syncs to reconcile, poll them and the devices, and return each object's last step.
@@ -155,7 +159,8 @@ class CommitFollower:
         if not self._request.follows_devices:
             scopes = [replace(scope, configs={}, unread=(), objects=ChangedObjects()) for scope in scopes]
         keeps_spec = any(any(scope.configs.values()) for scope in scopes)
-        rotated = await self._find_unsent_secrets(scopes) if self._request.follows_devices else []
+        if self._request.follows_devices:
+            self._rotated = await self._find_new_secrets(scopes)
 
         def is_doubtful(step: FollowStep) -> bool:
             return step.is_doubtful(keeps_spec=keeps_spec)
@@ -167,9 +172,7 @@ class CommitFollower:
 
         async def read() -> list[FollowStep]:
             steps = [step for scope in scopes for step in await self._read_scope(scope)]
-            configs = await self._read_configs(rotated)
-            found = (configs[key] for key in rotated if key in configs)
-            steps += (describe_device(assess_secret_progress(config), config) for config in found)
+            steps = await self._add_secret_steps(steps)
             await self._show_progress(steps)
             return steps
 
@@ -309,7 +312,28 @@ class CommitFollower:
         live = await fetch_live_objects(self._client, *sorted(map(validate_namespace, namespaces)), kinds=kinds)
         configs = [config for kind in kinds for config in live.get_objects(kind.resource).values()]
         scope = add_device_configs(scope, configs)
+        if self._request.follows_devices:
+            self._released[key] = await self._find_released(scope, changed, syncs)
         return add_unread_devices(scope, configs) if live.forbidden else scope
+
+    async def _find_released(self, scope: CommitScope, changed: ChangedSpecs, syncs: Sequence[Sync]) -> ReleasedWrites:
+        """Return the writes of earlier commits that the commit may release on devices outside its scope."""
+        own = await self._read_configs(list(scope.configs))
+        if not may_release(self._store, scope, changed, syncs, own):
+            return ReleasedWrites()
+
+        others: dict[ObjectId, JsonObject] = {}
+        for namespace, resource in product(sorted({key.namespace for key in own}), DEVICE_CONFIGS.values()):
+            with suppress(Forbidden, NotFound):  # these are not part of the commit
+                listed = await self._client.collect(resource.path(namespace), keep=_trim, page_size=100)
+                others |= {ObjectId.from_object(config): config for config in listed.items}
+
+        writes = ReleasedWrites(frozenset(list_consented_commits(changed, syncs, own)))
+        for key in sorted(others.keys() - scope.configs.keys(), key=_order_by_name):
+            live = LiveConfig(others[key])
+            if live.is_enforced and self._is_ancestor(live.last_grant.commit or "", changed.parent):
+                writes.watch(others[key])
+        return writes
 
     async def _find_restored(
         self, scope: CommitScope, syncs: Sequence[Sync], net: ChangedSpecs
@@ -335,7 +359,8 @@ class CommitFollower:
     async def _read_scope(self, scope: CommitScope) -> list[FollowStep]:
         # Syncs come first: what one has applied is then in the objects that are read after it.
         syncs = [view_as(Sync, await self._client.get(SYNC.path(*key))) for key in scope.syncs]
-        configs = await self._read_configs(list(scope.configs))
+        released = self._released.get(scope.source, ReleasedWrites())
+        configs = await self._read_configs([*scope.configs, *released.watched])
         accepted = (await self._read_source(scope.source)).status.accepted
         tip = accepted.revision if accepted else ""
         later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
@@ -344,8 +369,10 @@ class CommitFollower:
         live = await self._read_objects(scope.objects, syncs)
 
         passage = CommitPassage(self._commit, later, syncs, partial(self._is_fresh, SYNC), self._owners)
-        steps = assess_scope(scope, passage, configs, live).list_steps()
-        steps = [step for step in steps if not _is_migrating(step, live, self._steered)]
+        assessment = assess_scope(scope, passage, configs, live)
+        steps = [step for step in assessment.list_steps() if not _is_migrating(step, live, self._steered)]
+        if assessment.is_applied:
+            steps += released.list_steps(configs)
         return mark_window_waits(steps) if self._opens_too_late(syncs) else steps
 
     async def _read_objects(self, changed: ChangedObjects, syncs: Sequence[Sync]) -> LiveObjects:
@@ -361,8 +388,11 @@ class CommitFollower:
         closed = [state for state in states if state.closed]
         return bool(closed) and all(state.opens_at is None or state.opens_at > end for state in closed)
 
-    async def _find_unsent_secrets(self, scopes: Sequence[CommitScope]) -> list[ObjectId]:
-        """Return the configurations that the commit does not change, but whose changed secret is not yet written."""
+    async def _find_new_secrets(self, scopes: Sequence[CommitScope]) -> list[ObjectId]:
+        """Return the configurations whose changed secret is not yet written, or was written after the commit.
+
+        Of those that the commit changes, only the ones that have had the commit are returned.
+        """
         keys: set[ObjectId] = set()
         for namespace in {self._request.namespace or scope.source.namespace for scope in scopes}:
             for resource in DEVICE_CONFIGS.values():
@@ -370,10 +400,32 @@ class CommitFollower:
                     listed = await self._client.collect(resource.path(namespace), keep=_trim, metadata_only=True)
                     asked = filter(has_secret_request, listed.items)
                     keys |= {ObjectId(*resource.gvk.group_kind, *NamespacedName.from_object(obj)) for obj in asked}
-        keys -= {key for scope in scopes for key in scope.configs}
         configs = await self._read_configs(sorted(keys))
-        unsent = (key for key in keys if key in configs and LiveConfig(configs[key]).lacks_secret)
-        return sorted(unsent, key=lambda key: (key.namespace, split_numbers(key.name)))
+        changed = {key for scope in scopes for key in scope.configs}
+        commits = {commit for scope in scopes for commit in scope.commits}
+        committed_at = self._store.commit(self._commit.id).committer.time
+
+        found = []
+        for key in sorted(keys & configs.keys(), key=_order_by_name):
+            live = LiveConfig(configs[key])
+            if key in changed:
+                is_new = live.lacks_secret and live.status.last_applied_commit in commits
+            else:
+                is_new = live.lacks_secret or _has_got_secret(live, after=committed_at)
+            if is_new:
+                found.append(key)
+        return found
+
+    async def _add_secret_steps(self, steps: Sequence[FollowStep]) -> list[FollowStep]:
+        """Return the steps with one for each device that gets a new secret. A device never has two."""
+        configs = await self._read_configs(self._rotated)
+        by_name = {(step.kind, step.namespace, step.name): step for step in steps if step.is_device}
+        for key in filter(configs.__contains__, self._rotated):
+            step = by_name.get(key[1:]) or describe_device(assess_secret_progress(configs[key]), configs[key])
+            by_name[key[1:]] = replace(step, is_for_secret=True)
+
+        shown = [by_name.pop((step.kind, step.namespace, step.name), step) for step in steps]
+        return [*shown, *by_name.values()]
 
     async def _read_configs(self, keys: Sequence[ObjectId]) -> dict[ObjectId, JsonObject]:
         found: list[JsonObject | None] = []
@@ -453,6 +505,18 @@ def _is_migrating(step: FollowStep, live: LiveObjects, steered: Collection[Names
     operation = find_migration(cluster, live.get_objects(TALOS_OPERATION).values())
     is_set = get_str(cluster, "status", "cni", "kubeProxy") == get_mode(cluster)
     return is_unfinished(operation) or (is_requested(cluster, operation) and not is_set)
+
+
+def _has_got_secret(live: LiveConfig, *, after: datetime) -> bool:
+    """Return True if the last write to a device brought it a new secret, later than `after`."""
+    last = next(iter(live.status.history), None)
+    if last is None or (last.trigger, last.result) != ("SecretRotation", "Applied"):
+        return False
+    return from_rfc3339(last.at) > after
+
+
+def _order_by_name(key: ObjectId) -> tuple[Any, ...]:
+    return key.namespace, split_numbers(key.name)
 
 
 def _trim(config: JsonObject) -> JsonObject:

@@ -70,6 +70,7 @@ class FollowStep:
         has_changed_input: the commit changes a document that the object reads.
         has_rendered_input: a Sync renders what the object reads. Git does not show that version, so nothing proves
             that a good status is about it.
+        is_for_secret: the stage is that of a value from `gitops-ctl secret`, and not of the commit.
     """
 
     kind: str
@@ -85,6 +86,7 @@ class FollowStep:
     is_object: bool = False
     has_changed_input: bool = False
     has_rendered_input: bool = False
+    is_for_secret: bool = False
 
     @property
     def is_target(self) -> bool:

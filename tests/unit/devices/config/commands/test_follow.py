@@ -8,12 +8,13 @@ from datetime import UTC, datetime
 from types import SimpleNamespace
 
 import pytest
+import yaml
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_FOR_SECRET
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_REQUESTED_AT, REQUEST_FOR_SECRET
 from gitops_ctl.cli.commands import follow as command
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC
 from gitops_ctl.core.errors import Forbidden
-from tests.support.devices.config.nac_checkout import GROUP
+from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 
 pytestmark = pytest.mark.ci
 
@@ -297,3 +298,93 @@ def test_a_range_follows_a_device_whose_change_it_takes_back(resolved, cluster):
     cluster.set_device("sw1", commit=back, generation=3)
 
     assert follow(resolved, "HEAD~2..") == (3, "TimedOut", ["Accepted", "Applied", "Waiting", "Applied"])
+
+
+def list_devices(checkout):
+    """Return the exit code, and the stage of each device."""
+    done = checkout.run("follow", "--timeout", "60", "-o", "json")
+    return done.code, {step["name"]: step["stage"] for step in done.json["devices"]}
+
+
+def consent_to_outage(checkout, cluster):
+    """Commit a consent in the file of sw1 alone."""
+    config = yaml.safe_load(checkout.read_files("site")["site/sw1.yaml"])
+    config["metadata"].setdefault("annotations", {})[ANNOTATION_ALLOW_OUTAGE] = "sw1:vlan-10"
+    checkout.write({"site/sw1.yaml": yaml.safe_dump(config)})
+    checkout.commit()
+    cluster.accept(git("rev-parse", "HEAD"))
+
+
+@pytest.mark.parametrize(("result", "code"), [("Applied", 0), ("RolledBack", 1)])
+def test_a_consent_is_followed_to_each_device_of_the_held_commit(resolved, cluster, result, code):
+    consent_to_outage(resolved, cluster)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", reason="BudgetExhausted")
+    cluster.set_device("sw3", "Applied", commit=cluster.old)
+    cluster.set_device("sw4", commit=cluster.old, reason="WritesPaused")
+    cluster.script = [*[lambda: None] * 24, lambda: cluster.set_device("sw2", result)]
+
+    expected = (code, {"sw1": "Applied", "sw2": result})
+    assert list_devices(resolved) == expected
+    assert list_devices(resolved) == expected, "the same once all is over"
+
+
+@pytest.mark.parametrize("was_behind", [True, False])
+def test_only_a_commit_on_a_device_that_was_behind_waits_for_earlier_writes(resolved, cluster, was_behind):
+    resolved.edit(DEVICES, "name: operator", "name: admin")
+    resolved.resolve()
+    resolved.commit()
+    fix = git("rev-parse", "HEAD")
+    cluster.accept(fix)
+    cluster.set_device("sw1", commit=fix)
+    had = cluster.old if was_behind else cluster.new
+    cluster.set_status(IOSXE_CONFIG.path("net", "sw1"), lastAppliedCommit=had)
+    cluster.set_device("sw2", reason="OtherWriteBlocked")
+    cluster.set_device("sw3", reason="WindowClosed")
+    cluster.script = [
+        lambda: cluster.set_device("sw2", reason="OtherWriteFirst"),
+        lambda: cluster.set_device("sw1", "Applied", commit=fix),
+        *[lambda: None] * 24,
+        lambda: cluster.set_device("sw2", "Applied"),
+    ]
+
+    written = ("sw1", "sw2") if was_behind else ("sw1",)
+    assert list_devices(resolved) == (0, dict.fromkeys(written, "Applied"))
+
+
+def request_secret(cluster, name, **status):
+    path = IOSXE_CONFIG.path("net", name)
+    cluster.objects[path]["metadata"]["annotations"] = {ANNOTATION_REQUESTED_AT: f"{REQUEST_FOR_SECRET}1"}
+    cluster.set_status(path, lastHandledReconcileAt=f"{REQUEST_FOR_SECRET}1", **status)
+
+
+@pytest.mark.parametrize("name", ["sw2", "sw3"], ids=["changed by the commit", "not changed"])
+def test_a_secret_that_is_held_does_not_stop_a_commit_that_has_landed(resolved, cluster, name):
+    cluster.accept(cluster.new)
+    for other in ("sw1", "sw2"):
+        cluster.set_device(other, "Applied")
+    cluster.set_device(name, "Applied", reason="WritesPaused")
+    status = {
+        "phase": "Pending",
+        "conditions": [build_ready("False", "WritesPaused", generation=2)],
+        "drift": {"total": 1, "entries": [{"operation": "update", "secret": True}]},
+    }
+    request_secret(cluster, name, lastAppliedCommit=cluster.new, **status)
+
+    done = resolved.run("follow")
+    of_commit, of_secret = done.out.splitlines()[-2:]
+    assert done.code == 1
+    assert (cluster.new[:12] in of_commit, "landed" in of_commit) == (True, True)
+    assert ("secret" in of_secret, "1 blocked" in of_secret) == (True, True)
+
+
+@pytest.mark.parametrize(("year", "is_named"), [(2000, False), (2200, True)])
+def test_a_secret_that_was_written_after_the_commit_is_reported(resolved, cluster, year, is_named):
+    cluster.accept(cluster.new)
+    for name in ("sw1", "sw2", "sw3"):
+        cluster.set_device(name, "Applied")
+    write = {"trigger": "SecretRotation", "result": "Applied", "at": f"{year}-01-01T00:00:00Z"}
+    request_secret(cluster, "sw3", history=[write])
+
+    code, devices = list_devices(resolved)
+    assert (code, "sw3" in devices) == (0, is_named)
