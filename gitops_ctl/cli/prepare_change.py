@@ -101,16 +101,14 @@ def print_change(file: Path, *, before: bytes, after: bytes) -> None:
     print_file_lines(format_unified_diff(str(file), before=before, after=after))
 
 
-def print_signing_steps(file: Path | None, *, meaning: str, root: Path | None = None) -> None:
+def print_signing_steps(file: Path, *, meaning: str, root: Path | None = None) -> None:
     """Print what the change means and the commands to sign it.
 
     `file` is relative to `root`, or to the current directory. Users paste these commands and file names are untrusted,
-    so the names are quoted. None stands for all edited files.
+    so the names are quoted.
     """
     git = "git" if root is None else f"git -C {shlex.quote(str(root))}"
-    name = "--update"
-    if file is not None:
-        name = shlex.quote(f"./{file}" if str(file).startswith("-") else str(file))
+    name = shlex.quote(f"./{file}" if str(file).startswith("-") else str(file))
     commit = f"{git} commit -S"
     if _is_review_on(root or Path()):
         commit = "gitops-ctl commit" + git.removeprefix("git")

@@ -1,5 +1,6 @@
 """`gitops-ctl consent waiting`: show all that waits for a consent, and write those consents into the checkout."""
 
+import shlex
 from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from pathlib import Path
@@ -13,7 +14,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.prepare_change import EXIT_CHANGED, EXIT_UNCHANGED, print_signing_steps
+from gitops_ctl.cli.prepare_change import EXIT_CHANGED, EXIT_UNCHANGED, print_file_lines
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.documents.edit.location import read_regular_file, replace_file
@@ -74,7 +75,8 @@ def consent_waiting(*, only: tuple[str, ...], no_check: bool, directory: Path, t
     for path, content in contents.items():
         replace_file(root / path, content, before=before[path])
     meaning = f"This consents to all that is shown above, in {pluralize(len(contents), 'file')}."
-    print_signing_steps(None, meaning=meaning, root=None if Path.cwd().is_relative_to(root) else root)
+    option = "" if Path.cwd().is_relative_to(root) else f" -C {shlex.quote(str(root))}"
+    print_file_lines(("", meaning, "To see all that it releases, and to sign it:", f"  gitops-ctl commit{option}"))
     return EXIT_CHANGED
 
 

@@ -462,6 +462,11 @@ def _build_previewed(
     require_no_rewrite(checkout, draft.parent, view.sources)
 
     preview = build_preview(change, view)
+    if preview.released:  # only now is it known that their waiting writes are needed too
+        wanted |= preview.released
+        view = read_cluster(target, checkout, wanted.items(), secrets, list_cabled=change.list_namespaces)
+        preview = build_preview(change, view)
+
     plans = list_job_plans(checkout, draft, changed, target, view)
     return _PreviewedDraft(draft, updates, changed, view, preview, plans)
 

@@ -13,6 +13,10 @@ from gitops_ctl.documents.pointer import parse_pointer
 
 SECRET_PLACEHOLDER: Final = "(from secret)"  # noqa: S105
 """Placeholder in a resolved configuration for a value that the worker reads from a Secret."""
+VARIABLE_ADVICE: Final = (
+    'write "${NAME}" there, and set NAME in the `variables` of that group and, to its own value, of this device'
+)
+"""How one device gets its own value of a key that it shares with others."""
 KEPT_SECRET: Final = "(on device)"  # noqa: S105
 """In place of a secret: whatever value the device has stays, and none is sent."""
 

@@ -4,7 +4,7 @@ The forecast combines the unsigned commit (the draft) with a `ClusterView`. If t
 only what Git shows.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, fields, replace
 from typing import Final, NamedTuple
 
@@ -59,6 +59,7 @@ _OPT_IN_NOTE: Final = (
     "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "
     "has to be undone at its console"
 )
+RELEASED_NOTE: Final = "this commit releases the write of an earlier commit to this device"
 _WRITE_S: Final = 5
 """The seconds that one write takes, with its second login and its save."""
 
@@ -245,22 +246,29 @@ def _is_opted_in(device: JsonObject | None) -> bool:
 
 
 def add_released_writes(
-    diffs: Sequence[DeviceDiff], changed: ChangedSpecs, opt_ins: Sequence[NamespacedName], view: ClusterView
+    diffs: Sequence[DeviceDiff],
+    changed: ChangedSpecs,
+    opt_ins: Sequence[NamespacedName],
+    view: ClusterView,
+    released: Collection[NamespacedName] = (),
 ) -> list[DeviceDiff]:
     """Return the diffs together with the earlier writes that are still waiting, and that this commit may trigger.
 
     Such a write is sent along with a new change of its device, or was waiting for a consent of this commit or for
     `allowUnconfirmedWrites`. `opt_ins` are the devices in which the commit turns that on; each gets a warning note.
+    `released` are those that the commit does not change, and whose hold it ends.
     """
     by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
     consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
     enforced = list_enforced(changed, "")
     drifts = {key: view_as(IOSXEConfig, view.configs.get(key)).status.drift for key in enforced}
     behind = [key for key, drift in drifts.items() if drift and drift.total]
-    for key in dict.fromkeys((*opt_ins, *(key for key in (*consents, *behind) if key in by_key))):
+    for key in dict.fromkeys((*opt_ins, *released, *(key for key in (*consents, *behind) if key in by_key))):
         diff = by_key.get(key, DeviceDiff(*key, key.name))
         live = view.configs.get(key, EMPTY)
         notes = [_OPT_IN_NOTE] if key in opt_ins else []
+        if key in released:
+            notes.append(RELEASED_NOTE)
         is_enforced = view_as(IOSXEConfig, live).spec.drift_policy == "revert"
         waiting = read_observation(parse_config(live)) if is_enforced else None
         if waiting and waiting.changes:

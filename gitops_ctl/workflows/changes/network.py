@@ -4,7 +4,7 @@ import posixpath
 import stat
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
 from gitops_ctl.core.repository.history import is_ancestor
@@ -61,6 +61,7 @@ class DraftJudgement:
         devices: those that the commit changes.
         unenforced: what the commit would do if it were also written to those that are only compared.
         history: the commit on which a consent would be given.
+        released: the other configurations, whose earlier write is held or waits for a person until this commit.
     """
 
     namespace: str
@@ -71,6 +72,7 @@ class DraftJudgement:
     unenforced: Sequence[Consequence]
     list_edits: Sequence[ListEdit]
     history: str
+    released: Sequence[ConfigVersion] = ()
 
     @property
     def held_devices(self) -> frozenset[str]:
@@ -78,7 +80,8 @@ class DraftJudgement:
 
     @property
     def waits(self) -> dict[str, WriteWait]:
-        return {device: wait for device, wait in self.draft.order.waits.items() if device in self.devices}
+        devices = self.devices | {version.device for version in self.released}
+        return {device: wait for device, wait in self.draft.order.waits.items() if device in devices}
 
     def build_answer(self, waves: Sequence[Collection[str]]) -> NetworkAnswer:
         """Return what the commit is to blame for or waits for. `waves` is the order of its devices, if that is known."""
@@ -124,6 +127,12 @@ class DraftJudgement:
 
     def _list_inherited_commits(self, names: Collection[str]) -> list[str]:
         return self.accepted.list_commits([item for item in self.accepted.held if item.name in names])
+
+
+def _list_stopped(judgement: NetworkJudgement) -> set[str]:
+    """Return the devices that are held, or that rely on a write which needs a person."""
+    relying = {device for device, wait in judgement.order.waits.items() if wait.is_blocked}
+    return relying.union(*(hold.devices for hold in judgement.holds))
 
 
 def _identify(item: Consequence) -> Consequence:
@@ -193,18 +202,29 @@ class NetworkJudge:
 
         tree = self._files.store.links(self._commit).tree
         behind = {write.new for write in (*draft.writes, *draft.kept, *edits)}
-        earlier = {new: self._files.find_version(accepted, new, tree=tree) for new in behind}
-        versions = [earlier.get(version) or version for version in self._versions]
-        known = {version.name: statuses[version.name] for version in behind if earlier[version]}
+
+        @cache
+        def judge_earlier(commit: str) -> NetworkJudgement:
+            earlier = {new: self._files.find_version(commit, new, tree=tree) for new in behind}
+            versions = [earlier.get(version) or version for version in self._versions]
+            known = {version.name: statuses[version.name] for version in behind if earlier[version]}
+            return self._ask(commit, versions, known, history=commit, fallback=commit)
+
+        # The parent counts here, because a held commit and its consent can be pushed together.
+        edited = {edit.new.name for edit in edits}
+        stopped = _list_stopped(draft)
+        free = [new for _, new in draft.writes if new.name not in edited and new.device not in stopped]
+        was_stopped = _list_stopped(judge_earlier(history)) if free else set()
         return DraftJudgement(
             namespace=self._namespace,
             versions=self._versions,
             devices=frozenset(edit.new.device for edit in edits),
             draft=draft,
-            accepted=self._ask(accepted, versions, known, history=accepted, fallback=accepted),
+            accepted=judge_earlier(accepted),
             unenforced=self._list_unenforced(edits),
             list_edits=self._find_list_edits(edits),
             history=history,
+            released=[version for version in free if version.device in was_stopped],
         )
 
     def _ask(
@@ -253,9 +273,9 @@ def summarize_commit(files: NetworkFiles, commit: str, *, checkout: Path | None)
     entries = walk_tree(files.store, files.store.links(commit).tree)
     listed = [(entry.path, entry.id) for entry in entries if stat.S_ISREG(entry.mode) and is_document_name(entry.path)]
 
-    cache = CheckCache(checkout.resolve(), scope="\0network") if checkout else None
-    program = compute_program_key() if cache else ""
-    stored = cache.load_as(_StoredSummaries) if cache else None
+    check_cache = CheckCache(checkout.resolve(), scope="\0network") if checkout else None
+    program = compute_program_key() if check_cache else ""
+    stored = check_cache.load_as(_StoredSummaries) if check_cache else None
     if stored is not None and stored.program == program:
         files.summaries.update(stored.summaries)
     else:
@@ -265,8 +285,8 @@ def summarize_commit(files: NetworkFiles, commit: str, *, checkout: Path | None)
     unknown = [(path, blob) for path, blob in listed if blob not in stored.summaries]
     files.preload(unknown)
     summaries = {(path, blob): files.summarize(path, blob) for path, blob in listed}
-    if cache and len(unknown) * 100 > len(listed):
-        cache.save(_StoredSummaries(program, {blob: summary for (_, blob), summary in summaries.items()}))
+    if check_cache and len(unknown) * 100 > len(listed):
+        check_cache.save(_StoredSummaries(program, {blob: summary for (_, blob), summary in summaries.items()}))
     return summaries
 
 

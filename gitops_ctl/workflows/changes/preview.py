@@ -1,12 +1,15 @@
 """Build the preview of a change. `commit` prints it for the author, and the pull request shows it to the reviewer."""
 
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
+from gitops_ctl.api.view import view_as
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -38,12 +41,14 @@ class ChangePreview:
         caveats: lines that say what is not written, or not known.
         schedule: lines with the devices that wait, the waves of the others, and the commands for consents.
         network: who loses the network; None if nothing gets worse.
+        released: the configurations that it does not change, and whose hold it ends, each with the name of its device.
     """
 
     diffs: list[DeviceDiff]
     caveats: list[str]
     schedule: list[str]
     network: NetworkReport | None = None
+    released: Mapping[NamespacedName, str] = field(default_factory=dict)
 
 
 def list_wanted(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, str]:
@@ -61,17 +66,39 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     replaced = list_replaced(changed, namespace)  # their live configuration is that of the old chassis
     view = replace(view, configs={key: config for key, config in view.configs.items() if key not in replaced})
 
-    diffs = build_diffs(store, changed, view, namespace, change.updates)
-    diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view)
-
     judged = change.judge(view)
+    released = {NamespacedName(draft.namespace, item.name): item.device for draft in judged for item in draft.released}
+
+    diffs = build_diffs(store, changed, view, namespace, change.updates)
+    diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view, released)
+
     waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view, _list_network_waits(judged))
     network = change.build_report(judged, diffs, waves.waves if waves else ())
 
     schedule = list(describe_waves(waves)) if waves else []
     schedule += network.describe_order() if network else ()
+    schedule += _describe_ended_halts(changed, namespace, view)
     schedule += _describe_consents(diffs)
-    return ChangePreview(diffs, list(_list_caveats(changed, diffs, view)), schedule, network)
+    return ChangePreview(diffs, list(_list_caveats(changed, diffs, view)), schedule, network, released)
+
+
+def _describe_ended_halts(changed: ChangedSpecs, namespace: str, view: ClusterView) -> Iterator[str]:
+    """Name the other halted devices. A halt ends for all once its change succeeds on a device that has the consent."""
+    enforced = list_enforced(changed, namespace)
+    halted = set()
+    for key, spec in enforced.items():
+        grant = view_as(IOSXEConfig, view.configs.get(key)).status.grant
+        halt = grant.halt if grant else None
+        if halt is None or spec.id not in changed.kept:
+            continue
+        if spec.settings.get(ANNOTATION_ALLOW_HALTED_CHANGE) != halt.digest:
+            continue
+        for name, status in view.statuses.get(key.namespace, {}).items():
+            other = NamespacedName(key.namespace, name)
+            if status.failed_commit == halt.commit and other not in enforced and str(other) != halt.config:
+                halted.add(name)
+    if halted:
+        yield f"If this write succeeds, the halt ends, and {format_list(sort_names(halted))} will be written too."
 
 
 def _list_network_waits(judged: Sequence[DraftJudgement]) -> dict[NamespacedName, NetworkWait]:

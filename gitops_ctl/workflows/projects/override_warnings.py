@@ -19,8 +19,8 @@ def report_overrides(overrides: Iterable[Override], edited: EditedLines) -> list
     """Return a warning for each edited value that does not reach some ports or devices. No value is quoted."""
     by_value: dict[tuple[Origin, str], list[Override]] = {}
     for override in overrides:
-        # A new device that sets a variable uses it as it is meant to be used.
-        if override.key.startswith("variables.") and override.winner.file in edited.new_files:
+        # An edit that gives a device its own value of a variable uses that as it is meant to be used.
+        if override.key.startswith("variables.") and edited.includes(override.winner.file, override.winner.line):
             continue
         if any(edited.includes(origin.file, origin.line) for origin in override.causes):
             by_value.setdefault((override.origin, override.key), []).append(override)

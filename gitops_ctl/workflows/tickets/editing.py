@@ -34,7 +34,7 @@ from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import SpliceRefused
-from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
+from gitops_ctl.documents.nac.model import VARIABLE_ADVICE, ResolvedDevice, ResolvedProject
 from gitops_ctl.documents.nac.secrets import build_env_marker
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.workflows.tickets.layers import DataPart, carry_change
@@ -176,6 +176,7 @@ class TicketPlanner:
         hint = "nothing was changed; edit that place by hand"
         if group := re.fullmatch(r"group ([^,]+)|(global)", node.layer):
             hint = f"nothing was changed; give the ticket to {group[1] or group[2]}, or move the setting to its devices"
+            hint += f"; for another value on this device, {VARIABLE_ADVICE}"
         return build_refusal([(line, problem)], subject=device.name, hint=hint)
 
     def _describe(self, project: ResolvedProject, secrets: SecretNames) -> TicketEdit:

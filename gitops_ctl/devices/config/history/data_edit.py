@@ -31,7 +31,7 @@ from gitops_ctl.devices.yang.tables.engine import list_needed_nodes, render_conf
 from gitops_ctl.devices.yang.tables.table import TableSet
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, format_path
 from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, read_documents, splice
-from gitops_ctl.documents.nac.model import ResolvedDevice
+from gitops_ctl.documents.nac.model import VARIABLE_ADVICE, ResolvedDevice
 from gitops_ctl.documents.pointer import parse_pointer
 
 Files = Mapping[str, bytes]
@@ -312,7 +312,7 @@ class DataEditor:
         )
         return (
             f"it cannot be changed for this device alone; it is set by {node.layer} at {node.origin}. Edit it there for "
-            "all devices that share it, or move it into the data of each device and run this command again"
+            f"all devices that share it. Or, for another value on this one, {VARIABLE_ADVICE}"
         )
 
     def _write_key(self, key: DataKey, files: dict[str, bytes], source: ResolvedDevice | None = None) -> None:

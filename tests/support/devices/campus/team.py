@@ -405,8 +405,8 @@ class CampusTeam:
         done = self._system.run(*shlex.split(hint[1]))
         require(Rule.STEP_WORKS, done.code == _HAS_CHANGES, done.text)
 
-        for step in re.findall(r"^  git (.*)", done.text, re.MULTILINE):
-            self._git(*shlex.split(step), *(("--message", "Accept the outage") if step.startswith("commit") else ()))
+        (step,) = re.findall(r"^  gitops-ctl (commit.*)", done.text, re.MULTILINE)
+        self._run_successfully(*shlex.split(step), "--yes")
         self.counts["consents afterwards"] += 1
         self.counts["commits"] += 1
         self._note_consents()

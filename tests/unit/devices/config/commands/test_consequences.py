@@ -292,3 +292,35 @@ async def test_names_stay_text_in_the_picture(tmp_path):
     for label in re.findall(r'"([^"]*)"', picture):
         assert re.fullmatch(r"(?:[A-Za-z0-9 ./-]|#\d+;)*", label)
     assert all(line.count('"') in (0, 2) for line in picture.splitlines())
+
+
+@pytest.mark.parametrize("answer", ["consent", "revert", "nothing"])
+async def test_a_preview_names_the_other_switches_that_it_releases(tmp_path, answer):
+    server = "access-3: ntp server 192.0.2.123"
+    held = build_star().edit(CUT).edit(server)
+    forge = Forge(tmp_path, build_star())
+    forge.hold(held)
+
+    configs = build_configs(held.edit("dist-1: ntp server 192.0.2.123") if answer == "nothing" else held)
+    if answer == "revert":
+        configs = build_configs(build_star().edit(server))
+    elif answer == "consent":
+        consent = format_consent(build_star().judge(CUT), configs["dist-1"], parent="a" * 40)
+        configs["dist-1"]["metadata"]["annotations"] = {ANNOTATION_ALLOW_OUTAGE: consent}
+
+    _, comment = await forge.open(configs)
+    assert ("access-3" in comment) == (answer != "nothing")
+
+
+@pytest.mark.parametrize("is_edited_too", [True, False])
+def test_a_variable_that_a_device_sets_in_the_same_edit_gets_no_warning(resolved, is_edited_too):
+    resolved.edit(DEVICES, "    - name: sw2\n", "    - name: sw2\n      variables: {desks: guests}\n")
+    if not is_edited_too:
+        resolved.commit()
+    resolved.edit(GROUP, "name: users", 'name: "${desks}"')
+    resolved.edit(GROUP, "{ids: [20]}", "{ids: [20], desks: users}")
+    resolved.edit(GROUP, "      templates: [vlans]\n", "")
+
+    done = resolved.run("plan")
+    assert (done.code, "guests" in done.out) == (2, True)
+    assert ("GC1040" in done.err) != is_edited_too

@@ -182,3 +182,9 @@ def test_the_hint_for_a_member_of_a_port_channel_works(site):
 def test_a_warning_for_all_ports_of_a_range_is_shown_once(site):
     result = site.run("ticket", "sw2", "int range gi1/0/1-4", "ip access-group MISSING in")
     assert (result.code, result.err.count("GC1018")) == (0, 1)
+
+
+@pytest.mark.ci
+def test_the_refusal_of_a_shared_value_names_the_variable(site):
+    done = site.run("ticket", "sw1", "vlan 10", "name guests")
+    assert (done.code, "${NAME}" in done.err, "`variables`" in done.err) == (1, True, True)
