@@ -49,8 +49,18 @@ def format_effect(expected: Forecast, live: LiveCluster, files: TopologyFiles) -
 def format_usage(plan: ImportPlan, files: TopologyFiles) -> Iterator[str]:
     """Yield the label and the annotation with which a Job uses the result."""
     level = plan.layout.find_shared_level()
-    yield "The queues are ready. Give a Job one of these labels:"
-    for queue in files.list_documents("LocalQueue"):
+    names = files.list_open_queues()
+    usable = [
+        item for item in files.list_documents("LocalQueue") if get_str(item.tree, "spec", "clusterQueue") in names
+    ]
+    if held := sorted({item.id.name for item in files.list_documents("ClusterQueue")} - names):
+        yield f"These queues admit no job, because of their stopPolicy: {format_list(held)}"
+    if not usable:
+        yield "The racks are imported, but no LocalQueue of these files leads to a queue that admits jobs."
+        return
+
+    yield f"The {'other ' if held else ''}queues are ready. Give a Job one of these labels:"
+    for queue in usable:
         yield f"  kueue.x-k8s.io/queue-name: {queue.id.name}  # in the namespace {queue.id.namespace}"
     yield f"To keep it in one {level.rpartition('/')[2]}, annotate its Pod template:"
     yield f"  kueue.x-k8s.io/podset-required-topology: {level}"

@@ -138,6 +138,13 @@ class QueueDescription(KindDescription):
     def is_managed(self, obj: JsonObject) -> bool:
         return is_managed(obj)
 
+    def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
+        progress = super().assess_delivery(obj, live)
+        if progress.stage is CommitStage.WAITING and progress.reason == NO_NODES:
+            # A queue may be committed long before its first Nodes exist, and must not stall each later commit.
+            return Progress(CommitStage.APPLIED, message=progress.message)
+        return progress
+
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         return queue_summary(obj, now=live.now)
 
@@ -214,12 +221,14 @@ def _selects_no_node(source: JsonObject) -> bool:
     return is_applied and not get_int(status, "selectedNodes")
 
 
-def _has_lost_its_nodes(queue: ManagedQueue) -> bool:
-    """Return True if a queue that Git wants to admit jobs had flavors once, and has none now.
+def _lacks_flavors(queue: ManagedQueue) -> bool:
+    """Return True if a queue that Git wants to admit jobs has no flavor."""
+    return queue.desired_policy == NONE and not queue.managed.groups
 
-    A new queue may still wait for its first Nodes.
-    """
-    return queue.desired_policy == NONE and TAS_QUEUE in queue.managed.annotations and not queue.managed.groups
+
+def _has_lost_its_nodes(queue: ManagedQueue) -> bool:
+    """Return True if a queue lacks flavors, and had some once. A new queue may still wait for its first Nodes."""
+    return _lacks_flavors(queue) and TAS_QUEUE in queue.managed.annotations
 
 
 def source_summary(obj: JsonObject) -> JsonObject:
@@ -250,6 +259,8 @@ def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
         ready = {"reason": NOT_OBSERVED, "message": "its status is still that of an earlier spec"}
     elif get_str(ready, "status") == "True" and _has_lost_its_nodes(queue):
         ready = {**ready, "status": "False", "reason": NO_NODES, "message": "it has no Node left, and admits no job"}
+    elif get_str(ready, "status") == "True" and _lacks_flavors(queue):
+        ready = {**ready, "status": "Unknown", "reason": NO_NODES}
     age = drain_age_s(queue, now=now) if is_draining(queue) else None
     message = get_str(ready, "message")
     if age is not None:

@@ -20,7 +20,7 @@ from tests.support.api.proposals import a_proposal
 from tests.support.api.rollouts import a_device, a_policy_snapshot, an_activation
 from tests.support.api.telemetry import build_telemetry
 from tests.support.api.topology import in_config_map
-from tests.support.clusters.scheduling.objects import queue_document
+from tests.support.clusters.scheduling.objects import nodes, queue, queue_document
 from tests.support.devices.config.configs import MOMENT, a_config
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 
@@ -165,6 +165,7 @@ def of_queue():
 
     def build(cause, status, reason, generation=2):
         obj = live(document, condition(status, reason, "TopologyReady", generation))
+        obj["spec"] = queue(nodes("a"))["spec"]  # the manager writes the flavors, without which it admits nothing
         del obj["status"]["observedGeneration"]
         return Situation(cause, [document], [obj])
 

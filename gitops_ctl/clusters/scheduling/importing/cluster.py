@@ -10,7 +10,7 @@ from gitops_ctl.clusters.scheduling.importing.documents import SOURCE_NAME, Topo
 from gitops_ctl.clusters.scheduling.importing.hostlist import format_hostlist
 from gitops_ctl.clusters.scheduling.importing.planner import ImportPlan
 from gitops_ctl.clusters.scheduling.names import MANAGED, PROFILE
-from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, MOVING_IDLE
+from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, MOVING_IDLE, NO_NODES_HINT
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas
 from gitops_ctl.clusters.scheduling.queues.overlap import find_overlaps
 from gitops_ctl.clusters.scheduling.queues.planned_sources import get_unplanned_state
@@ -106,23 +106,42 @@ def require_no_overlap(live: LiveCluster, plan: ImportPlan) -> None:
 
 
 async def wait_for_queues(client: KubeClient, expected: Forecast, files: TopologyFiles, *, timeout_s: float) -> None:
-    """Wait until the source has applied its snapshot, and the queues of `files` admit jobs."""
-    names = {
-        item.id.name
-        for item in files.list_documents("ClusterQueue")
-        if get_str(item.tree, "spec", "stopPolicy") in ("", "None")
-    }
+    """Wait until the source has applied its snapshot, and the queues of `files` admit jobs.
+
+    Raises:
+        BlockedError: a queue gets no flavor, or the time is up.
+    """
+    names = files.list_open_queues()
     deadline_s = client.clock.boot_s() + timeout_s
     while True:
         source = await client.find(f"{SOURCES}/{SOURCE_NAME}") or EMPTY
         queues = by_name(await list_objects(client, kueue_path("clusterqueues")))
         pending = next(_list_pending(source, {name: queues.get(name, EMPTY) for name in names}, expected), "")
         if not pending:
+            _require_flavors(expected, files)
             return
         if client.clock.boot_s() >= deadline_s:
             hint = "the commit is applied and stays; correct this, and watch with `gitops-ctl status --watch`"
             raise BlockedError(pending, code=ErrorCode.BLOCKED, hint=hint)
         await client.clock.sleep(_POLL_S)
+
+
+def _require_flavors(expected: Forecast, files: TopologyFiles) -> None:
+    """Raise BlockedError if a queue that is meant to admit jobs gets no flavor. No wait would change that."""
+    paths = {item.id.name: item.file for item in files.list_documents("ClusterQueue")}
+    names = files.list_open_queues()
+    for change in expected.preview.queues:
+        if change.queue not in names or change.after:
+            continue
+        message = f"the commit is applied, but the queue {change.queue} admits no job"
+        if change.refusal is not None:
+            hint = f"see `gitops-ctl explain queue {change.queue}`"
+            raise BlockedError(f"{message}: {change.refusal.message}", code=ErrorCode.BLOCKED, hint=hint)
+        hint = (
+            f"{NO_NODES_HINT}. Correct {paths[change.queue]}, or set spec.stopPolicy: Hold there if the queue "
+            "is meant to have no Nodes; then run `gitops-ctl commit`"
+        )
+        raise BlockedError(f"{message}: no Node with a flavor matches its labels", code=ErrorCode.BLOCKED, hint=hint)
 
 
 async def wait_until_planned(client: KubeClient, expected: Forecast, *, timeout_s: float) -> None:
@@ -145,13 +164,15 @@ def _list_pending(source: JsonObject, queues: Mapping[str, JsonObject], expected
     if "configMap" in get_object(source, "spec") and get_str(source, "status", "lastSuccessfulRevision") != revision:
         yield f"TopologySource {SOURCE_NAME} has not applied the new snapshot"
 
-    for change in (change for change in expected.preview.queues if change.queue in queues and change.after):
-        queue = queues[change.queue]
+    planned = {change.queue: change.after for change in expected.preview.queues}
+    for name, queue in sorted(queues.items()):
+        if name in planned and not planned[name]:
+            continue  # it will never be active, which `_require_flavors` reports
         quotas = flavor_quotas(ManagedQueue.from_json(queue).managed.groups)
         active = get_condition(get_object(queue, "status"), "Active") or EMPTY
-        if reason := queue_pending_reason(queue):
-            yield f"ClusterQueue {change.queue}: {reason}"
-        if missing := [flavor for flavor, quota in change.after.items() if quotas.get(flavor, -1) < quota]:
-            yield f"ClusterQueue {change.queue} lacks the full quota of the flavor {min(missing)}"
+        if name in planned and (reason := queue_pending_reason(queue)):
+            yield f"ClusterQueue {name}: {reason}"
+        if missing := [flavor for flavor, quota in planned.get(name, {}).items() if quotas.get(flavor, -1) < quota]:
+            yield f"ClusterQueue {name} lacks the full quota of the flavor {min(missing)}"
         if get_str(active, "status") != "True":
-            yield f"ClusterQueue {change.queue}: {get_str(active, 'message') or 'Kueue has not answered'}"
+            yield f"ClusterQueue {name}: {get_str(active, 'message') or 'Kueue has not answered'}"

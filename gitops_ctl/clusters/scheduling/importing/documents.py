@@ -55,6 +55,11 @@ class TopologyFiles:
         loaded = (load(data, file=name) for name, data in self.contents.items() if kind.encode() in data)
         return [document for item in loaded for document in item.documents if document.id.kind == kind]
 
+    def list_open_queues(self) -> set[str]:
+        """Return the names of the ClusterQueues that are meant to admit jobs."""
+        queues = self.list_documents("ClusterQueue")
+        return {item.id.name for item in queues if get_str(item.tree, "spec", "stopPolicy") in ("", "None")}
+
     def _find_own(self, kind: str) -> Document | None:
         return next((item for item in self.list_documents(kind) if item.id.name == SOURCE_NAME), None)
 

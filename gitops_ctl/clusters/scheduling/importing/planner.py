@@ -170,10 +170,6 @@ def _list_pools(queue: Document) -> set[str]:
 
 def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: ImportChoices, *, is_first: bool) -> None:
     """Add the queues `gpu` and `cpu` for Nodes that have none. `gpu` gets the CPU Nodes too, for the heads of jobs."""
-    members = {
-        "cpu": [node for node in nodes if node.pool == "cpu" and not node.has_accelerators],
-        "gpu": [node for node in nodes if node.has_accelerators],
-    }
     # Only flavors of detected hardware can share a queue. Those of other makers than NVIDIA count as CPU flavors.
     in_cpu_flavors = [node for node in nodes if node.pool == "cpu"]
     is_mixed = bool(in_cpu_flavors) and all(node.is_detected for node in nodes if node.pool)
@@ -181,6 +177,11 @@ def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: Im
         for queue in reversed(_list_queues(files)):  # from the end, because an edit moves the lines below it
             if get_labels(queue.tree) == POOL_LABELS["gpu"]:
                 files.set_pool(queue, "all")
+
+    # The label of a queue that is not mixed selects flavors, so a Node in a CPU flavor needs the queue `cpu`.
+    members: dict[str, list[ImportedNode]] = {"cpu": [], "gpu": []}
+    for node in (node for node in nodes if node.pool):
+        members["gpu" if is_mixed and node.has_accelerators else node.pool].append(node)
 
     served = {max(_list_pools(queue)) for queue in _list_queues(files)}
     for pool in (pool for pool in members if members[pool] and pool not in served):
@@ -205,9 +206,8 @@ def _describe_cpu_flavors(
     """Yield where jobs find the accelerators of other makers, and what keeps a GPU job's head off the CPU Nodes."""
     with_cpus = [queue.id.name for queue in queues if "cpu" in _list_pools(queue)]
     for resource in sorted({name for node in selected.values() for name in node.other_accelerators}):
-        names = format_hostlist({name for name, node in selected.items() if resource in node.other_accelerators})
-        where = f"is in the quota of {format_list(with_cpus)}" if with_cpus else "is in no queue"
-        yield f"{resource} {where}. Flavors tell its Nodes apart by cores, not by model: {names}"
+        offering = {name: node for name, node in selected.items() if resource in node.other_accelerators}
+        yield _describe_other_accelerator(resource, offering, with_cpus)
 
     with_gpus = [queue for queue in queues if "gpu" in _list_pools(queue)]
     cpu_nodes = {name for name, node in nodes.items() if node.pool == "cpu" and _CONTROL_PLANE not in node.labels}
@@ -220,6 +220,18 @@ def _describe_cpu_flavors(
         if all(node.is_detected for node in selected.values() if node.pool):
             text += f', unless you replace the label {ACCELERATABLE} in {with_gpus[0].file} with {DETECTED}: "true"'
         yield f"{text}: {format_hostlist(cpu_nodes & selected.keys())}"
+
+
+def _describe_other_accelerator(resource: str, nodes: Mapping[str, ImportedNode], queues: Sequence[str]) -> str:
+    """Say why `nodes` count as CPU Nodes although they offer `resource`. `queues` are those that have CPU Nodes."""
+    cause = "hardware detection skips Nodes with GPUStack's labels, and those labels name no accelerator"
+    if all(node.is_detected for node in nodes.values()):
+        cause = "hardware detection knows only NVIDIA's GPUs"
+
+    result = f'No job can get {resource} until you add a managed queue with the label {ACCELERATABLE}: "false"'
+    if queues:
+        result = f"Jobs get {resource} from the queue {format_list(queues)}, and cannot choose its model"
+    return f"{result}. These count as CPU Nodes, because {cause}: {format_hostlist(nodes.keys())}"
 
 
 def _list_blocking_taints(nodes: Mapping[str, ImportedNode], queue: Document) -> dict[str, list[Taint]]:

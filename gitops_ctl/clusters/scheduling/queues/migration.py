@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.drain import (
     ALLOW_DRAIN,
@@ -54,6 +55,11 @@ from gitops_ctl.core.json_fields import (
 )
 from gitops_ctl.core.timestamps import to_rfc3339
 
+NO_NODES_HINT: Final = (
+    f'its label {ACCELERATABLE} must be "true" for Nodes that have that label, and "false" for the others, '
+    "even if they have GPUs. A Node without GPUStack's labels needs detectHardware in the source; "
+    "detection skips a Node that has them"
+)
 CONDITION: Final = "TopologyReady"
 AWAITING_APPROVAL: Final = "AwaitingDrainApproval"
 _CONSENT_PREFIX: Final = f"evicting needs the consent {ALLOW_DRAIN}: "
@@ -214,7 +220,7 @@ def _warn_no_nodes(context: _QueueContext, decision: QueueDecision) -> QueueDeci
     """Add a warning if the pool has no managed Node. The condition keeps its status and reason."""
     if context.desired.has_nodes:
         return decision
-    message = "no managed Node matches the labels of the queue; without GPUStack, set detectHardware in the source"
+    message = f"no managed Node matches the labels of the queue; {NO_NODES_HINT}"
     event = QueueEvent("NoManagedNodes", message)
     if decision.condition is None:
         return replace(decision, events=(*decision.events, event))

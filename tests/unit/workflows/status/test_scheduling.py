@@ -6,7 +6,10 @@ import pytest
 
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.cli.main import run
-from gitops_ctl.clusters.scheduling.job import queue_summary, source_summary
+from gitops_ctl.clusters.scheduling.job import QueueDescription, queue_summary, source_summary
+from gitops_ctl.clusters.scheduling.queues.model import DESIRED_POLICY
+from gitops_ctl.jobs.state import CommitStage, LiveObjects
+from gitops_ctl.kube.resources import CLUSTER_QUEUE
 from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.clusters.scheduling.objects import REGION, ZONE, nodes, queue, source
@@ -60,6 +63,18 @@ def test_a_queue_that_waits_drained_for_flavors_shows_no_age():
     ready = {"type": "TopologyReady", "status": "True", "reason": "Ready", "message": "the pool has no flavor"}
     obj["status"]["conditions"] = [stopped, ready]
     assert queue_summary(obj, now=NOW)["message"] == "it has no Node left, and admits no job"
+
+
+@pytest.mark.parametrize(("policy", "expected"), [("None", ("Unknown", "NoManagedNodes")), ("Hold", ("True", "Ready"))])
+def test_a_queue_that_never_had_a_flavor_is_ready_only_if_git_holds_it(policy, expected):
+    obj = queue({}, policy="Hold")
+    obj["metadata"]["annotations"] = {DESIRED_POLICY: policy}
+    obj["status"]["conditions"] = [{"type": "TopologyReady", "status": "True", "reason": "Ready", "message": "held"}]
+    row = queue_summary(obj, now=NOW)
+    assert (row["ready"], row["reason"]) == expected
+    assert is_acceptable(row) is (policy == "Hold")
+    # Its first Nodes may come much later, so no commit waits for them.
+    assert QueueDescription(CLUSTER_QUEUE).assess_delivery(obj, LiveObjects(NOW)).stage is CommitStage.APPLIED
 
 
 def test_a_queue_that_waits_for_approval_is_one():

@@ -154,6 +154,7 @@ def test_a_pool_without_managed_nodes_warns_and_changes_no_reason():
     result = step(queue("Hold", MARKED), DesiredQueue(plan(), has_nodes=False))
     assert row(result) == ("True/Ready", None)
     assert "no managed Node" in result.condition.message
+    assert all(part in result.condition.message for part in ("skips", "feature.gpustack.ai/acceleratable"))
     assert [event.reason for event in result.events] == ["NoManagedNodes"]
     early = step(queue("Hold", MARKED), DesiredQueue(plan(), unsettled=UnsettledNodes("n", "x", 0.0), has_nodes=False))
     assert (early.condition, [event.reason for event in early.events]) == (None, ["NoManagedNodes"])
