@@ -469,6 +469,11 @@ def _source_change(obj: JsonObject, change: DocumentChange, evaluated: _SourceRe
     source = TopologySource.from_json(obj)
     if evaluated is None:
         return SourceChange(source.name, change)
+    # The snapshot counts as a part of its source.
+    is_new_revision = evaluated.revision not in ("", get_str(obj, "status", "lastSuccessfulRevision"))
+    if change is DocumentChange.SAME and is_new_revision and get_object(obj, "spec", "configMap"):
+        change = DocumentChange.CHANGED
+
     status, reason = evaluated.ready
     fails = status == "False" and evaluated.ready != source.ready
     return SourceChange(

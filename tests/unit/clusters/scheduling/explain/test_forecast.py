@@ -112,6 +112,12 @@ def test_the_same_documents_change_nothing():
     assert not result.has_changes
 
 
+def test_a_source_changes_with_its_snapshot():
+    moved = snapshot("hall-7/2", {"a": HALL, "b": {**HALL, "zone": "hall8"}})
+    (hall,) = reported(live(), declared(source(REGION, ZONE, live=False), moved)).sources
+    assert (hall.change, hall.revision) == (DocumentChange.CHANGED, "hall-7/2")
+
+
 def test_an_idle_queue_changes_in_place():
     result = reported(live(reserved=0), with_racks("a", "b"))
     assert [change.outcome for change in result.preview.queues] == [QueueOutcome.IN_PLACE]
