@@ -7,7 +7,7 @@ from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD
 from gitops_ctl.clusters.operations.decode import parse_observation
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import IN_PROGRESS
 from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster, parse_config_patch
-from gitops_ctl.clusters.operations.maintenance.preview import plan_patches
+from gitops_ctl.clusters.operations.maintenance.preview import plan_machines, plan_patches
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.operations.messages import describe_duplicate_files, describe_left_out
 from gitops_ctl.clusters.operations.model import MachinePhase, Mode
@@ -58,6 +58,7 @@ class ClusterDescription(KindDescription):
                     f"A rollout takes the patch {name.name} back from its machines, which may be drained and rebooted."
                 )
                 yield ObjectPlan(f"Cluster {_get_cluster_name(old)}", risks=(risk,))
+        yield from plan_machines(change)
         yield from plan_patches(change)
         for resource in (self.resource, resources.TALOS_MACHINE, resources.TALOS_CONFIG_PATCH):
             yield from plan_documents(change, resource.gvk.group_kind)

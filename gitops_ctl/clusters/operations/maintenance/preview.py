@@ -90,8 +90,56 @@ def plan_patches(change: DeclaredChange) -> Iterator[ObjectPlan]:
             yield plan
 
 
+def plan_machines(change: DeclaredChange) -> Iterator[ObjectPlan]:
+    """Yield a plan for each cluster in which a commit starts a rollout: whose patches change, and who may reboot."""
+    base = change.read_before(TALOS_CLUSTER, TALOS_MACHINE, TALOS_CONFIG_PATCH)
+    head = change.read_after(TALOS_CLUSTER, TALOS_MACHINE, TALOS_CONFIG_PATCH)
+    for name in sorted(item for item in head if item.group_kind == TALOS_CLUSTER.gvk.group_kind):
+        old = _read_cluster(base, name)
+        new = _read_cluster(head, name)
+        if _starts_rollout(old, new) and (lines := tuple(_describe_machines(old, new))):
+            yield ObjectPlan(f"Cluster {name.name}", risks=lines)
+
+
+def _describe_machines(old: _DeclaredCluster, new: _DeclaredCluster) -> Iterator[str]:
+    """Yield a line for each group of machines that the rollout treats alike."""
+    groups: dict[str, list[str]] = {}
+    for machine in new.machines.values():
+        is_joining = machine.name not in old.machines or (old.machines[machine.name].held and not machine.held)
+        before = [] if is_joining else old.select(machine)
+        after = new.select(machine)
+        if before == after:
+            if not after or machine.held:
+                continue
+            text = "The patches of {} stay the same, and are written again only where a machine differs from them."
+        elif machine.held:
+            text = "The patches of {} change only when the hold ends."
+        else:
+            # If only their order changes, any of the patches may set another value.
+            changed = list(set(before) ^ set(after)) or after
+            text = f"The patches of {{}} change. {_describe_reboot(changed, new)}"
+        groups.setdefault(text, []).append(machine.name)
+
+    for text, names in groups.items():
+        yield text.format(format_list(names, limit=len(names)))
+
+
+def _describe_reboot(changed: Sequence[ConfigPatch], cluster: _DeclaredCluster) -> str:
+    if not cluster.may_reboot:
+        return "No machine is rebooted."
+    if cluster.rollout is not None and cluster.rollout.reboot == "always":
+        return "Each machine whose configuration changes is rebooted."
+    if any(needs_reboot(setting.label) for setting in _list_settings(changed) if not setting.is_container):
+        return "A changed patch has a setting that needs a reboot."
+    return "No setting of the changed patches needs a reboot."
+
+
+def _starts_rollout(old: _DeclaredCluster, new: _DeclaredCluster) -> bool:
+    return new.own != old.own or set(new.patches) != set(old.patches)
+
+
 def _plan_cluster(name: str, old: _DeclaredCluster, new: _DeclaredCluster, live: JsonObject) -> ObjectPlan:
-    starts = new.own != old.own or set(new.patches) != set(old.patches)
+    starts = _starts_rollout(old, new)
     joining = [
         machine
         for machine in new.machines.values()
