@@ -52,7 +52,8 @@ def map_read_error(
         if failure is not None and failure.kind == "tls":
             return TlsRefused(failure.message, subject=subject)
         detail = "the request timed out" if code is grpc.StatusCode.DEADLINE_EXCEEDED else sanitize_message(details)
-        return MachineUnreachable(f"{method}: {failure.message if failure is not None else detail}", subject=subject)
+        cause = failure.message if failure is not None else detail
+        return MachineUnreachable(f"the Talos API does not answer: {cause}", subject=subject)
     if code in _DENIED:
         return NotAuthorised(f"{method}: permission denied: {sanitize_message(details)}", subject=subject)
     return AnswerUnusable(f"{method}: the machine returned {code.name}: {sanitize_message(details)}", subject=subject)

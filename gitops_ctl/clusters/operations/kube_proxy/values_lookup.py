@@ -193,7 +193,7 @@ class ValuesLookup:
                 ValuesStatus(_UNKNOWN_LOCATION, f"{name} cannot be read: {error.message}"), source=name, is_final=False
             )
         location = plan.location
-        inside = f"{location.file} {location.pointer or '/'}" if location is not None else plan.manual_steps
+        inside = f"{location.file} {location.pointer}".rstrip() if location is not None else plan.manual_steps
         place = f"{parse_url(url, allow_file=True).display}, {inside}"
         return _SearchResult(ValuesStatus(place, has_other_mode=plan.changes_mode), plan, name)
 

@@ -51,6 +51,11 @@ def test_a_call_that_changes_nothing_may_be_repeated_or_waits(code, failure, kin
     assert error.subject == "192.0.2.11"
 
 
+def test_a_machine_that_is_off_is_reported_without_the_name_of_the_call():
+    error = map_read_error(status(CODE.UNAVAILABLE), method="Version", subject="192.0.2.11", failure=DOWN)
+    assert ("Version" in error.message, DOWN.message in error.message) == (False, True)
+
+
 @pytest.mark.parametrize(
     ("code", "details", "failure", "kind"),
     [

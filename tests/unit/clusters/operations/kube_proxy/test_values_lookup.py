@@ -124,7 +124,7 @@ async def test_values_that_are_found_become_a_proposal_with_exactly_their_edits(
     repository.push({"net/cni.yaml": VALUES})
     harness, cluster, operation = waiting()
     place = await repository.desk.locate_values(cluster, operation, observed(operation))
-    assert "git.example.net/network, net/cni.yaml" in place.location
+    assert place.location.endswith("git.example.net/network, net/cni.yaml")
     assert place.problem == ""
     obj: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
     changes = {
