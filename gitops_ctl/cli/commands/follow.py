@@ -97,9 +97,8 @@ def follow(  # noqa: PLR0913 - one parameter per option
 
     `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
     once. Devices that it releases, as a consent does, and those that get a new value of `gitops-ctl secret` are
-    followed too. Stopping this command stops nothing
-    on the devices; `gitops-ctl pause` does. A software upgrade or a kube-proxy migration that the commit changes is
-    followed too. A migration shows the pull request that it waits for.
+    followed too. Stopping this command stops nothing on the devices; `gitops-ctl pause` does. A software upgrade or a
+    kube-proxy migration that the commit changes is followed too. A migration shows the pull request that it waits for.
 
     Exit code: 0 if it has landed; 1 if it failed, halted, waits for a person, was rejected, is not pushed or has stale
     resolved files; 2 if something was not written, such as in report mode or after the canaries of an upgrade, or cannot
