@@ -77,6 +77,7 @@ if TYPE_CHECKING:
 
 _POLL_S: Final = 0.5
 _QUIET_WAIT_S: Final = 15.0
+_QUIET_MESSAGE_S: Final = 5.0
 _PROGRESS_INTERVAL_S: Final = 10.0
 _MAX_SINGLE_READS: Final = 20
 _LONGEST_WAIT_S: Final = 1e9
@@ -127,6 +128,8 @@ class CommitFollower:
         self._deadline_s = client.clock.boot_s() + request.timeout_s
         self._shown: dict[tuple[str, str, str], tuple[CommitStage, str]] = {}
         self._seen: dict[tuple[str, str, str], tuple[tuple[CommitStage, str], float]] = {}
+        self._shown_messages: dict[tuple[str, str, str], str] = {}
+        self._seen_messages: dict[tuple[str, str, str], tuple[str, float]] = {}
         self._owners: set[NamespacedName] = set()
         self._steered: set[NamespacedName] = set()
         self._fetched: set[str] = set()
@@ -218,7 +221,7 @@ class CommitFollower:
         """Report each step whose stage or reason is new. Return True if any step changed since the previous call.
 
         A waiting step, or one that `is_doubtful` finds possibly outdated, is reported only once it lasts, or if
-        `is_last`.
+        `is_last`. So is another message of an object that waits.
         """
         now_s = self._client.clock.boot_s()
         has_moved = False
@@ -234,10 +237,26 @@ class CommitFollower:
                 _QUIET_WAIT_S if step.stage is CommitStage.WAITING else get_settle_s(step) if is_doubtful(step) else 0.0
             )
             is_due = is_last or now_s - self._seen[key][1] >= quiet_s
-            if is_due and self._shown.get(key) != state:
+            has_new_message = self._track_message(step, is_last=is_last)
+            if is_due and (self._shown.get(key) != state or has_new_message):
                 self._shown[key] = state
+                self._shown_messages[key] = step.message
                 self._report(step)
         return has_moved
+
+    def _track_message(self, step: FollowStep, *, is_last: bool) -> bool:
+        """Note the message of an object that waits, and return True if it has lasted and is not shown yet.
+
+        A Talos rollout has one reason from its first machine to its last, so only the message says what it waits for.
+        """
+        if not step.is_object or step.stage is not CommitStage.WAITING:
+            return False
+        key = (step.kind, step.namespace, step.name)
+        now_s = self._client.clock.boot_s()
+        if key not in self._seen_messages or self._seen_messages[key][0] != step.message:
+            self._seen_messages[key] = (step.message, now_s)
+        has_lasted = is_last or now_s - self._seen_messages[key][1] >= _QUIET_MESSAGE_S
+        return has_lasted and self._shown_messages.get(key) != step.message
 
     async def _show_progress(self, steps: Sequence[FollowStep]) -> None:
         if self._estimator.observe(steps, self._client.clock.boot_s()):
