@@ -35,7 +35,7 @@ from gitops_ctl.workflows.follow.rollouts import (
     list_rollouts,
     select_changed,
 )
-from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result, is_finished
+from gitops_ctl.workflows.follow.steps import FollowReason, FollowResult, FollowStep, decide_result, is_finished
 from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from gitops_ctl.workflows.status.manager import fetch_manager_hint
 
@@ -110,7 +110,6 @@ def follow(  # noqa: PLR0913 - one parameter per option
         if not revision and (recorded := read_checkout_cluster(checkout.path)) and recorded.is_pinned:
             require_committed_steering(checkout.path)
         stale = find_stale_in_commit(directory, commit)
-        echo(*(f"error: in {commit[:12]}, {item.message}" for item in stale), err=True)
         proposals = [] if revision else list_waiting_proposals(checkout)
         own = [proposal for proposal in proposals if is_own_proposal(checkout, proposal)]
         by_pull_request = bool(own) and ReviewBranches.find(checkout).uses_pull_requests(POLICY_PATH)
@@ -122,6 +121,8 @@ def follow(  # noqa: PLR0913 - one parameter per option
         )
 
     steps = outcome.steps
+    if not any(map(_is_stopped_at_source, steps)):  # resolving would adopt the data of a rejected commit
+        echo(*(f"error: in {commit[:12]}, {item.message}" for item in stale), err=True)
     result = decide_result(steps, is_stale=bool(stale), has_proposal=bool(own))
     result = combine_results(result, outcome.upgrades, *(item.result for item in outcome.migrations))
     if output is None:
@@ -140,6 +141,12 @@ def follow(  # noqa: PLR0913 - one parameter per option
         }
         write_result(CommandResult("Follow", data, Table((), ())), form=OutputFormat(output))
     return result.exit_code
+
+
+def _is_stopped_at_source(step: FollowStep) -> bool:
+    """Return True if the commit is pushed, and its GitSource does not accept it."""
+    is_source = step.kind == "GitSource" and not step.is_object
+    return is_source and step.stage.is_failure and step.reason != FollowReason.NOT_PUSHED
 
 
 def _parse_range(checkout: Checkout, text: str) -> tuple[str, str]:

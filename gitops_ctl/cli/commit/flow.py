@@ -45,7 +45,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.repository.git_cli import SIGNING_HINT, has_git_identity, read_git_config
+from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, require_git_identity
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.outages.files import NetworkFiles
@@ -524,9 +524,7 @@ def require_signing_key(checkout: Checkout) -> None:
     """Refuse if Git's settings name no signing key or no user. A draft then cannot be tried against the trust policy."""
     if not _has_signing_key(checkout):
         raise Refused("Git names no key to sign the commit with", code=ErrorCode.USAGE, hint=SIGNING_HINT)
-    if not has_git_identity(directory=checkout.path):
-        hint = "run `git config user.name NAME` and `git config user.email ADDRESS`, as the trust policy lists you"
-        raise Refused("Git has no name and address for the commit", code=ErrorCode.USAGE, hint=hint)
+    require_git_identity(directory=checkout.path)
 
 
 def _has_signing_key(checkout: Checkout) -> bool:
