@@ -4,23 +4,31 @@ The verifier gives the answer. It is shown an unsigned merge of the proposal, as
 """
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 import pygit2
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind, TrustedKey
-from gitops_ctl.trust.policy.lockout import list_people_with_keys
+from gitops_ctl.trust.policy.lockout import apply_revocations, find_lockout, list_people_with_keys
 from gitops_ctl.trust.policy.model import TrustedPerson, TrustPolicy
+from gitops_ctl.trust.policy.new_root import format_repair_steps
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 from gitops_ctl.trust.verify.approval import format_approval_message
 from gitops_ctl.trust.verify.reviews import PullInspection, Review, ReviewEvidence
+from gitops_ctl.trust.verify.signers import VerificationTimes, verify_signer
+
+
+class NoApproverLeft(Refused):
+    """The trust policy leaves no second person with a valid key, so the change needs a new root."""
 
 
 def verify_approval(
@@ -31,15 +39,47 @@ def verify_approval(
     `drafts` maps unsigned commits to the signers that they are assumed to have.
 
     Raises:
-        CommitRefused: the first of these commits that is rejected.
+        CommitRefused: the first of these commits that is rejected, be it by a revocation that the merge adds.
     """
     request = replace(request, tip=approval, now=SystemClock().wall())
     reports = list(report_history(checkout.store, request=request, cache=checkout.build_verdict_cache(), drafts=drafts))
     for report in reports:
         if report.refused is not None:
             raise report.refused
+    _require_unrevoked(checkout, request, [report.commit for report in reports if report.accepted], drafts=drafts)
     assert reports[-1].accepted is not None
     return reports[-1].accepted
+
+
+def _require_unrevoked(
+    checkout: Checkout, request: RangeRequest, commits: Sequence[str], *, drafts: Mapping[str, Signer]
+) -> None:
+    """Raise CommitRefused if the policy at `request.tip` newly revokes the key of one of `commits`.
+
+    The controller would accept the merge, verify it again with its revocations, and stop all writes.
+    """
+    before = checkout.load_policy(request.accepted or request.root.commit, request.policy_path)
+    after = _load_proposed_policy(checkout, request.tip, default=before)
+    if after.revoked == before.revoked:
+        return
+
+    store = checkout.store
+    times = VerificationTimes(request.now, request.now)
+    for commit in commits:
+        raw = store.commit(commit)
+        try:
+            verify_signer(store, raw, policy=before, revoked=after.revoked, times=times, planned=drafts.get(commit))
+        except CommitRefused as error:
+            if error.code is ErrorCode.REVOKED_SIGNER:
+                message = f"with this change, {error.message}; a signature of that key on it would stop all writes"
+                hint = "propose the revocation again, signed with another key"
+                raise CommitRefused(message, code=error.code, commit=commit, hint=hint) from error
+
+
+def _load_proposed_policy(checkout: Checkout, commit: str, *, default: TrustPolicy) -> TrustPolicy:
+    with suppress(GitopsError):  # a missing or invalid policy is for the verifier to report
+        return checkout.load_policy(commit, default.path)
+    return default
 
 
 def list_approvers(
@@ -61,8 +101,42 @@ def list_approvers(
         except CommitRefused as error:
             refusals.append(error)
             continue
-        return _select_approvers(people, verified, policy)
+        approvers = _select_approvers(people, verified, policy)
+        return _exclude_revoked(checkout, request, approvers, head=head, tree=tree, drafts=drafts)
+
+    if find_lockout(policy, now=request.now) and {error.code for error in refusals} == {ErrorCode.REVIEW_REQUIRED}:
+        message = "nobody could approve this change: no second person with a valid key may do so"
+        hint = format_repair_steps(_load_proposed_policy(checkout, head, default=policy), now=request.now)
+        raise NoApproverLeft(message, code=ErrorCode.REVIEW_REQUIRED, hint=hint)
     raise _explain_refusals(refusals)
+
+
+def _exclude_revoked(
+    checkout: Checkout,
+    request: RangeRequest,
+    approvers: list[str],
+    *,
+    head: str,
+    tree: str,
+    drafts: Mapping[str, Signer],
+) -> list[str]:
+    """Return the approvers without those whose last key the proposal revokes. Raise NoApproverLeft if that is all."""
+    before = checkout.load_policy(request.accepted or request.tip, request.policy_path)
+    after = _load_proposed_policy(checkout, head, default=before)
+    with_key = list_people_with_keys(apply_revocations(before, after), now=request.now)
+    left = [name for name in approvers if name in with_key]
+    if left or not approvers:
+        return left
+
+    if before.has_forge:  # a review there needs no key
+        with suppress(CommitRefused):
+            return list_pull_approvers(checkout, request, head, tree=tree, drafts=drafts)
+    raise NoApproverLeft(
+        f"only {format_list(approvers)} could approve this change, with a key that it revokes, "
+        "and that would stop all writes",
+        code=ErrorCode.REVOKED_SIGNER,
+        hint=f"with this edit in {after.path}, {format_repair_steps(after, now=request.now)}",
+    )
 
 
 def list_pull_approvers(

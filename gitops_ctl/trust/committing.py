@@ -19,7 +19,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.commit_builder import write_tree
-from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, run_git
+from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, require_git_identity, run_git
 from gitops_ctl.core.repository.store import EMPTY_TREE
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.trust.chain import RangeRequest
@@ -90,7 +90,7 @@ def find_draft_refusal(
     try:
         draft = run_git("commit-tree", "--no-gpg-sign", "-p", request.tip, "-m", message, tree, directory=checkout.path)
     except Refused:
-        return None  # Git has no name or address yet, and says so itself before it signs
+        return None  # Git has no name or address yet, which `sign_tree` reports
     *_, report = report_history(
         checkout.store,
         request=replace(request, tip=draft),
@@ -131,7 +131,11 @@ def find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
 def sign_tree(checkout: Checkout, tree: str, *, parents: Sequence[str], message: str) -> str:
     """Have Git create a commit of `tree`, signed with the user's key, and return its ID. No branch refers to it yet."""
     options = [word for parent in parents for word in ("-p", parent)]
-    return run_git("commit-tree", "-S", *options, "-m", message, tree, directory=checkout.path, hint=SIGNING_HINT)
+    try:
+        return run_git("commit-tree", "-S", *options, "-m", message, tree, directory=checkout.path, hint=SIGNING_HINT)
+    except Refused:
+        require_git_identity(directory=checkout.path)  # a clearer message than Git's, if that is the cause
+        raise
 
 
 def find_signed_refusal(checkout: Checkout, request: RangeRequest, commit: str) -> CommitRefused | None:

@@ -18,7 +18,7 @@ from gitops_ctl.cli.commit.publishing import fetch_or_warn
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_file_lines
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
@@ -26,7 +26,8 @@ from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.committing import find_draft_refusal, sign_tree
-from gitops_ctl.trust.history_report import get_subject, report_history
+from gitops_ctl.trust.history_report import get_subject, report_history, report_newly_revoked
+from gitops_ctl.trust.policy.new_root import PINNED_ROOT_HINT, format_restart_steps
 from gitops_ctl.trust.recovery.declaration import format_trailer
 from gitops_ctl.trust.recovery.revert import RevertPlan, plan_revert
 from gitops_ctl.trust.recovery.stall import RecoverableRange, find_stall
@@ -106,13 +107,35 @@ def ratify(*, yes: bool, directory: Path, accepted: str, root: str | None, polic
 def _require_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> RecoverableRange:
     stall = find_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
     if stall is None:
+        _require_unrevoked_history(checkout, root=root, policy_path=policy_path)
         raise Refused(
             "there is nothing to recover: no commit up to HEAD is rejected, unless for its reviews at a forge",
             code=ErrorCode.USAGE,
             subject=str(checkout.path),
             hint="run `git pull`, and pass the accepted commit that `gitops-ctl status` shows",
         )
+    if not (accepted or root):
+        echo(f"note: verified from {stall.request.root.commit[:12]}; {PINNED_ROOT_HINT}", err=True)
     return stall
+
+
+def _require_unrevoked_history(checkout: Checkout, *, root: str | None, policy_path: str) -> None:
+    """Refuse if a revocation rejects a commit that was accepted. A recovery cannot take the place of that."""
+    try:
+        request = checkout.build_range_request("HEAD", root=root, policy_path=policy_path)
+        revoked = next(report_newly_revoked(checkout.store, request=request, cache=VerdictCache()), None)
+    except NotFound:
+        return  # a shallow clone cannot tell
+    if revoked is None:
+        return
+
+    steps = format_restart_steps(checkout.load_policy(request.tip, policy_path), now=request.now)
+    raise Refused(
+        f"no recovery helps: a revoked key signed the accepted commit {revoked.commit[:12]}, which stops all writes",
+        code=ErrorCode.REVOKED_SIGNER,
+        subject=str(checkout.path),
+        hint=steps if root else f"{PINNED_ROOT_HINT}; otherwise {steps}",
+    )
 
 
 def _parse_choices(

@@ -3,6 +3,7 @@
 import os
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import datetime
 from pathlib import Path
 
 import click
@@ -100,7 +101,7 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Output
         )
     now = SystemClock().wall()
     lockout_reason = find_lockout(policy, now=now)
-    write_result(_build_result(policy, commit=commit, lockout=lockout_reason), form=output)
+    write_result(_build_result(policy, commit=commit, lockout=lockout_reason, now=now), form=output)
     if lockout_reason:
         echo(f"warning: the policy could never be changed again: {lockout_reason}; {HINT}", err=True)
     for warning in (*warnings.find_review_gaps(policy), *warnings.find_expiring_keys(policy, now=now)):
@@ -113,7 +114,7 @@ for _command in (add, add_key, add_person, add_rule, remove_person, revoke_key, 
     trust.add_command(_command)
 
 
-def _build_result(policy: TrustPolicy, *, commit: str, lockout: str) -> CommandResult:
+def _build_result(policy: TrustPolicy, *, commit: str, lockout: str, now: datetime) -> CommandResult:
     people: list[JsonObject] = [
         {
             "name": person.name,
@@ -129,7 +130,11 @@ def _build_result(policy: TrustPolicy, *, commit: str, lockout: str) -> CommandR
         if owner not in policy.people
     ]
     rows = tuple(
-        (owner, ", ".join(policy.list_roles(owner)), ", ".join(fingerprints))
+        (
+            owner,
+            ", ".join(policy.list_roles(owner)),
+            ", ".join(_mark_revoked(policy, item, now=now) for item in fingerprints),
+        )
         for owner, fingerprints in policy.fingerprints.items()
     )
     data: JsonObject = {
@@ -143,6 +148,14 @@ def _build_result(policy: TrustPolicy, *, commit: str, lockout: str) -> CommandR
         "requireReview": policy.requires_review,
     }
     return CommandResult("TrustPolicyView", data, Table(("WHO", "ROLES", "FINGERPRINTS"), rows), tuple(policy.people))
+
+
+def _mark_revoked(policy: TrustPolicy, shown: str, *, now: datetime) -> str:
+    """Return an entry of `policy.fingerprints`, with a mark if that key can sign no more."""
+    fingerprint = shown.split(maxsplit=1)[0].lower()  # an OpenPGP fingerprint is shown in upper case
+    in_force = (entry for entry in policy.revoked if entry.time is None or entry.time <= now)
+    is_revoked = any(entry.fingerprint.lower() == fingerprint for entry in in_force)
+    return f"{shown} (revoked)" if is_revoked else shown
 
 
 def _parse_pair(text: str, option: str) -> tuple[str, str]:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
+from itertools import takewhile
 from pathlib import Path
 
 import click
@@ -25,6 +26,7 @@ from gitops_ctl.trust.authority.held import list_held_documents
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, find_range_start, report_history, report_newly_revoked
+from gitops_ctl.trust.policy.new_root import PINNED_ROOT_HINT, format_restart_steps
 from gitops_ctl.trust.report import COLUMNS, to_json, to_row
 from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale_in_commit
 
@@ -78,7 +80,8 @@ def commits(
         times = checkout.get_commit_time if commit_time else None
         if request.accepted is not None:
             request = replace(request, accepted=find_range_start(checkout.store, request=request, cache=VerdictCache()))
-        reports = _verify_range(checkout.store, request=request, first_seen=times)
+        reports, is_halted = _verify_range(checkout.store, request=request, first_seen=times)
+        advice = _advise_on_rejection(checkout, request, is_halted=is_halted)
         pushed = _find_rejected_upstream(checkout, request) if range_text is None else None
         held = () if any(report.refused for report in reports) else list_held_documents(checkout.store, request)
     stale = find_stale_in_commit(directory, request.tip)
@@ -90,13 +93,26 @@ def commits(
         echo(f"verified from {request.root.commit}, the first commit with a trust policy", err=True)
     result = _build_result(reports, stale, held, base=request.accepted or request.root.commit, tip=request.tip)
     write_result(result, form=output)
-    echo(*(f"error: in {request.tip[:12]}, {item.message}" for item in stale), err=True)
+    is_rejected = any(map(_is_rejected, reports))
+    if not is_rejected:  # resolving would adopt the data of a rejected commit
+        echo(*(f"error: in {request.tip[:12]}, {item.message}" for item in stale), err=True)
     echo(*(item.render() for item in held), err=True)
-    refusals = [report.refused for report in reports if report.refused]
-    if any(not refusal.is_pending for refusal in refusals) and output is OutputFormat.TABLE:
-        advice = "run `gitops-ctl recover revert` or `gitops-ctl recover ratify`"
-        echo(f"if the rejected commits are pushed, {advice}", err=True)
-    return EXIT_REFUSED if stale or refusals or any(item.is_error for item in held) else 0
+    if is_rejected and output is OutputFormat.TABLE:
+        echo(advice if root else f"{PINNED_ROOT_HINT}; otherwise:\n{advice}", err=True)
+    is_refused = any(report.refused for report in reports)
+    return EXIT_REFUSED if stale or is_refused or any(item.is_error for item in held) else 0
+
+
+def _is_rejected(report: CommitReport) -> bool:
+    return report.refused is not None and not report.refused.is_pending
+
+
+def _advise_on_rejection(checkout: Checkout, request: RangeRequest, *, is_halted: bool) -> str:
+    """Return the remedy for the rejected commits of a range. `is_halted` means that a revocation stops all writes."""
+    if not is_halted:
+        return "if the rejected commits are pushed, run `gitops-ctl recover revert` or `gitops-ctl recover ratify`"
+    steps = format_restart_steps(checkout.load_policy(request.tip, request.policy_path), now=request.now)
+    return f"if the revocation is pushed, all writes have stopped, and no recovery helps: {steps}"
 
 
 def _warn_of_rejection(pushed: CommitReport) -> None:
@@ -111,16 +127,26 @@ def _warn_of_rejection(pushed: CommitReport) -> None:
 
 def _verify_range(
     store: ObjectStore, *, request: RangeRequest, first_seen: Callable[[str], datetime] | None
-) -> list[CommitReport]:
+) -> tuple[list[CommitReport], bool]:
     """Verify a range of commits and return a report for each, preceded by older ones that a key revocation invalidates.
 
+    Also return whether such a revocation stops all writes.
     `first_seen`, if given, returns for a commit the time at which its key must have been valid.
     """
     cache = VerdictCache()
     reports = list(report_history(store, request=request, cache=cache, first_seen=first_seen))
     revoked = {report.commit: report for report in report_newly_revoked(store, request=request, cache=cache)}
+
+    # A revocation counts only if the commit that adds it is accepted.
+    passed = takewhile(lambda report: not _is_rejected(report), reports)
+    mainline = [report.commit for report in passed if report.on_mainline and not report.skipped_by]
+    is_halted = False
+    if revoked and mainline:
+        accepted = replace(request, tip=mainline[-1])
+        is_halted = any(report_newly_revoked(store, request=accepted, cache=cache))
+
     reports = [revoked.pop(report.commit, report) for report in reports]
-    return [*revoked.values(), *reports]
+    return [*revoked.values(), *reports], is_halted
 
 
 def _find_rejected_upstream(checkout: Checkout, request: RangeRequest) -> CommitReport | None:
@@ -137,7 +163,7 @@ def _find_rejected_upstream(checkout: Checkout, request: RangeRequest) -> Commit
     reports = report_history(store, request=below, cache=VerdictCache(), first_seen=checkout.get_commit_time)
     # A verdict that needs missing history or the forge is not a rejection.
     with suppress(GitopsError):
-        return next((report for report in reports if report.refused and not report.refused.is_pending), None)
+        return next((report for report in reports if _is_rejected(report)), None)
     return None
 
 

@@ -29,7 +29,7 @@ unconfirmed_option = click.option(
 
 def commit_options(function: Callable[..., Any]) -> Callable[..., Any]:
     """Add `-C`, and the options that make up a `CommitRequest`, which the command receives as `request`."""
-    message = click.option("-m", "--message", default="", help="Commit message. Default: one that names the devices.")
+    message = click.option("-m", "--message", default="", help="Commit message. Default: one that names the change.")
     yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
     push = click.option("--push", is_flag=True, help="Push the branch afterwards, if the controller reads a remote.")
     function = group_options("request", CommitRequest)(function)

@@ -43,7 +43,7 @@ from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.approval import format_approval_message
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
-from gitops_ctl.workflows.changes.draft import CommitDraft, DraftIndex
+from gitops_ctl.workflows.changes.draft import STAND_IN_IDENTITY, CommitDraft, DraftIndex
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
 
@@ -92,8 +92,11 @@ def plan_approval(
     tree = str(index.write_tree(checkout.repository))
     subject = checkout.store.commit(list_commits_between(checkout.store, tip, proposal.head)[0]).subject
     message = format_approval_message(subject, head=proposal.head)
-    arguments = ("--no-gpg-sign", "-p", tip, "-p", proposal.head, "-m", message, tree)
-    merge = run_git("commit-tree", *arguments, directory=checkout.path)
+    arguments = ("commit-tree", "--no-gpg-sign", "-p", tip, "-p", proposal.head, "-m", message, tree)
+    try:
+        merge = run_git(*arguments, directory=checkout.path)
+    except Refused:  # showing needs no identity, and `require_approver` asks for one; another cause fails again
+        merge = run_git(*STAND_IN_IDENTITY, *arguments, directory=checkout.path)
 
     request = checkout.build_range_request(f"{tip}..{tip}", policy_path=policy_path)
     if recovery := find_recovery(checkout.store, merge, root=request.root.commit):
@@ -237,4 +240,8 @@ def _verify(checkout: Checkout, planned: PlannedApproval, merge: str, *, drafts:
         verify_approval(checkout, planned.request, merge, drafts=drafts)
     except CommitRefused as error:
         hint = f"it can be approved by {format_list(planned.approvers)}; in a shared checkout, they add `--key FILE`"
+        if error.code is ErrorCode.REVOKED_SIGNER:
+            has_forge = checkout.load_policy(planned.draft.parent, planned.request.policy_path).has_forge
+            means = "at the forge, or with another key" if has_forge else "with another key"
+            hint = f"it can be approved by {format_list(planned.approvers)}, {means}; `--key FILE` names one"
         raise Refused(f"nothing is approved: {error.message}", code=error.code, hint=hint) from error

@@ -24,8 +24,9 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.edit.location import read_regular_file, replace_file
 from gitops_ctl.trust.checkout import find_checkout_root, open_checkout
 from gitops_ctl.trust.policy import editing
-from gitops_ctl.trust.policy.lockout import HINT, find_lockout
+from gitops_ctl.trust.policy.lockout import HINT, apply_revocations, find_lockout
 from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, TrustPolicy
+from gitops_ctl.trust.policy.new_root import format_repair_steps
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.policy.shadowed_rules import list_wider_rules
@@ -88,10 +89,15 @@ def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
             raise Refused(f"the policy could never be changed again: {lockout}", code=ErrorCode.USAGE, hint=HINT)
         replace_file(file, changed, before=text)
         print_change(Path(policy_path), before=text, after=changed)
+        committed = _load_committed_policy(directory, policy_path=policy_path)
+        if committed and committed.requires_review and find_lockout(apply_revocations(committed, after), now=now):
+            echo("", f"Nobody is left to approve this change, so {format_repair_steps(after, now=now)}")
+            return EXIT_CHANGED
+
         meaning = (
             *_describe_overridden_rules(before, after),
             *describe_own_approvals(before, after),
-            *_describe_signers(directory, policy_path=policy_path),
+            *_describe_signers(committed, policy_path=policy_path),
         )
         print_signing_steps(Path(policy_path), meaning="\n".join(meaning), root=None if root == Path() else root)
         return EXIT_CHANGED
@@ -264,11 +270,14 @@ def _describe_overridden_rules(before: TrustPolicy, after: TrustPolicy) -> Itera
             yield f"Where the new rule applies, it takes {verbs} from {', '.join(losers)}."
 
 
-def _describe_signers(directory: Path, *, policy_path: str) -> Iterator[str]:
-    """Yield lines that say who must sign a change of the trust policy. The policy at HEAD decides that."""
-    policy = None
+def _load_committed_policy(directory: Path, *, policy_path: str) -> TrustPolicy | None:
     with suppress(GitopsError), open_checkout(directory) as checkout:
-        policy = checkout.load_policy(checkout.commit("HEAD"), policy_path)
+        return checkout.load_policy(checkout.commit("HEAD"), policy_path)
+    return None
+
+
+def _describe_signers(policy: TrustPolicy | None, *, policy_path: str) -> Iterator[str]:
+    """Yield lines that say who must sign a change of the trust policy. `policy`, the one at HEAD, decides that."""
     if policy is None:
         yield "No policy is committed yet: pin the commit with this one as the root."
         return

@@ -14,6 +14,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.documents.edit.location import replace_file
+from gitops_ctl.trust.approvers import NoApproverLeft
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.policy import editing
@@ -52,6 +54,9 @@ def revoke_key(key: str, first: str | None, directory: Path, request: CommitRequ
     """Revoke a lost or stolen key. Its commits on the main branch stay accepted.
 
     KEY is a fingerprint from `gitops-ctl trust show`, or the name of a person who has one key.
+
+    If review is on and nobody would be left to approve the revocation, it is only written to the policy file. The
+    command then exits with 1, and prints the steps to a new root.
     """
     with open_checkout(directory) as checkout:
         text = editing.read_working_policy(checkout, request.policy_path)
@@ -77,7 +82,12 @@ def revoke_key(key: str, first: str | None, directory: Path, request: CommitRequ
             hint = "leave out --from; the key is then distrusted on all other branches"
             raise Refused(f"{first} is not on {branches.main}", code=ErrorCode.USAGE, hint=hint)
         changed = editing.add_revocation(text, {"fingerprint": fingerprint, "from" if first else "after": commit})
-        _commit_policy(checkout, request, before=text, after=changed, subject=f"Revoke the key {fingerprint}")
+        try:
+            _commit_policy(checkout, request, before=text, after=changed, subject=f"Revoke the key {fingerprint}")
+        except NoApproverLeft:
+            replace_file(checkout.path / request.policy_path, changed, before=text)
+            echo("", f"The revocation is written to {request.policy_path}. It is not committed, and not in force yet.")
+            raise
 
 
 def _fetch_branches(checkout: Checkout, request: CommitRequest) -> ReviewBranches:

@@ -47,6 +47,13 @@ def has_git_identity(*, directory: Path) -> bool:
     return all(_query_git("var", name, directory=directory) for name in ("GIT_AUTHOR_IDENT", "GIT_COMMITTER_IDENT"))
 
 
+def require_git_identity(*, directory: Path) -> None:
+    """Raise Refused unless Git knows whom to name as the author and the committer in `directory`."""
+    if not has_git_identity(directory=directory):
+        hint = "run `git config user.name NAME` and `git config user.email ADDRESS`, as the trust policy lists you"
+        raise Refused("Git has no name and address for the commit", code=ErrorCode.USAGE, hint=hint)
+
+
 def read_local_git_section(section: str, *, directory: Path) -> dict[str, str]:
     """Return one section of the repository's own settings, by lower-case name; nothing outside of a repository."""
     found = _query_git("config", "--local", "--null", "--get-regexp", rf"^{section}\.", directory=directory)

@@ -5,6 +5,7 @@ are warned before they sign it, because only pinning a new root can undo it.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
@@ -38,6 +39,14 @@ def find_lockout(policy: TrustPolicy, *, now: datetime) -> str:
     if not _has_enough_consenters(policy, rule, eligible):
         return f"{rule} requires more than one person, but too few of them may add a Consent in {CONSENT_DIRECTORY}"
     return ""
+
+
+def apply_revocations(policy: TrustPolicy, changed: TrustPolicy) -> TrustPolicy:
+    """Return `policy` with the revocations of `changed` too. That is what the commit of `changed` must pass.
+
+    A new key counts only for later commits, but a revocation also for the commit that adds it.
+    """
+    return replace(policy, revoked=(*policy.revoked, *changed.revoked))
 
 
 def list_people_with_keys(policy: TrustPolicy, *, now: datetime) -> frozenset[str]:

@@ -35,7 +35,7 @@ from gitops_ctl.workflows.projects.resolve_cache import open_resolve_cache
 from gitops_ctl.workflows.projects.stale import find_stale_in_checkout, is_in_repository
 from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolvedFiles, open_commit_tree
 
-_STAND_IN_IDENTITY: Final = ("-c", "user.name=draft", "-c", "user.email=draft@localhost")
+STAND_IN_IDENTITY: Final = ("-c", "user.name=draft", "-c", "user.email=draft@localhost")
 
 
 @dataclass(frozen=True, slots=True)
@@ -199,7 +199,7 @@ def _write_commit(index: DraftIndex, parent: str) -> tuple[str, str]:
     try:
         (commit,) = index.run(*arguments)
     except Refused:  # a cause other than a missing identity fails again
-        (commit,) = index.run(*_STAND_IN_IDENTITY, *arguments)
+        (commit,) = index.run(*STAND_IN_IDENTITY, *arguments)
     return tree, commit
 
 
