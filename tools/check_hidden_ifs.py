@@ -20,6 +20,8 @@ class HiddenIf(Enum):
 
     CONDITIONAL_ITEMS = "loop over `xs if condition else ()`: test the condition with an `if` before the loop"
     ONE_ITEM_SLICE = "loop over a slice of one item: write `if xs:`, and take the item by its index"
+    ONE_ITEM_LITERAL = "loop over a literal of one item: assign the item to a name"
+    FILTERING_GENERATOR = "loop over `(x for x in xs if condition)`: loop over `xs`, and write the `if` in the loop"
     SINGLE_PASS = "loop that always ends in its first pass: find the item, and test it with an `if`"
 
 
@@ -40,6 +42,10 @@ def _classify_loop(loop: ast.For | ast.AsyncFor | ast.comprehension) -> HiddenIf
         return HiddenIf.CONDITIONAL_ITEMS
     if isinstance(items, ast.Subscript) and ast.unparse(items.slice) in ONE_ITEM_SLICES:
         return HiddenIf.ONE_ITEM_SLICE
+    if _is_one_item_literal(items):
+        return HiddenIf.ONE_ITEM_LITERAL
+    if not isinstance(loop, ast.comprehension) and _only_filters(loop.iter):
+        return HiddenIf.FILTERING_GENERATOR
     # An `async for` that ends at once waits for an event, which an `if` cannot do.
     if isinstance(loop, ast.For) and _always_leaves(loop.body) and not any(map(_can_continue, loop.body)):
         return HiddenIf.SINGLE_PASS
@@ -57,9 +63,40 @@ def _unwrap_items(items: ast.expr) -> ast.expr:
 
 
 def _has_empty_alternative(items: ast.expr) -> bool:
-    if not isinstance(items, ast.IfExp):
-        return False
-    return any(ast.unparse(side) in EMPTY_VALUES or _has_empty_alternative(side) for side in (items.body, items.orelse))
+    """Return whether the items, or a part of them, come from a conditional with an empty side."""
+    if isinstance(items, ast.IfExp) and {ast.unparse(items.body), ast.unparse(items.orelse)} & EMPTY_VALUES:
+        return True
+    return any(_has_empty_alternative(_unwrap_items(part)) for part in _list_parts(items))
+
+
+def _list_parts(items: ast.expr) -> Sequence[ast.expr]:
+    """Return the collections that an expression takes its items from, such as the `xs` of `(first, *xs)`."""
+    match items:
+        case ast.IfExp(body=left, orelse=right) | ast.BinOp(left=left, right=right):
+            return left, right
+        case ast.BoolOp(values=parts) | ast.Call(func=ast.Name(id="chain" | "product" | "zip"), args=parts):
+            return parts
+        case ast.Tuple(elts=elements) | ast.List(elts=elements) | ast.Set(elts=elements):
+            return [element.value for element in elements if isinstance(element, ast.Starred)]
+    return ()
+
+
+def _is_one_item_literal(items: ast.expr) -> bool:
+    match items:
+        case ast.Tuple(elts=[item]) | ast.List(elts=[item]) | ast.Set(elts=[item]):
+            return not isinstance(item, ast.Starred)
+    return False
+
+
+def _only_filters(items: ast.expr) -> bool:
+    """Return whether a generator passes on some of its items unchanged.
+
+    A list comprehension does not count: it is a copy, which a loop needs if it changes the collection.
+    """
+    match items:
+        case ast.GeneratorExp(elt=item, generators=[ast.comprehension(target=variable, ifs=[_, *_])]):
+            return ast.unparse(item) == ast.unparse(variable)
+    return False
 
 
 def _always_leaves(body: Sequence[ast.stmt]) -> bool:

@@ -56,7 +56,9 @@ class Example:
 def list_examples(checkout: Path) -> Iterator[Example]:
     for file in sorted(checkout.glob("plugins/modules/ios_*.py")):
         found = re.search(r'(?s)\nEXAMPLES = r?"""(.*?)"""', file.read_text(encoding="utf-8"))
-        for number, text in enumerate(re.split(r"(?im)^(?=#\s*before state)", found[1] if found else "")[1:], start=1):
+        if not found:
+            continue
+        for number, text in enumerate(re.split(r"(?im)^(?=#\s*before state)", found[1])[1:], start=1):
             sections = _split_sections(text)
             commands = [_read_command(line) for line in sections.get("commands", ())]
             if any(commands) and "after" in sections:

@@ -41,9 +41,11 @@ async def install_product(client: KubeClient, *, image: str, namespace: str) -> 
     mapper = RestMapper(client)
     crds = await plan_device_crds(client)
     objects = crds.select_objects(build_manager_objects(image))
-    for obj in (obj for obj in objects if obj["kind"] != "Deployment"):
-        await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+    for obj in objects:
+        if obj["kind"] != "Deployment":
+            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
     await wait_until_established(client, mapper)
     await install_cluster_topology(client, namespace)
-    for obj in (obj for obj in objects if obj["kind"] == "Deployment"):
-        await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+    for obj in objects:
+        if obj["kind"] == "Deployment":
+            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)

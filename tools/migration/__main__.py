@@ -104,7 +104,9 @@ def _compare_cluster(
     # The last message of an object counts, so a missing local copy hides no other cause.
     findings = sorted(cluster.findings, key=lambda item: UNREACHABLE not in item.message)
     blocked = {item.object: item.message for item in findings if item.severity is FindingSeverity.BLOCKED}
-    for draft in (draft for draft in cluster.drafts if not draft.is_blocked):
+    for draft in cluster.drafts:
+        if draft.is_blocked:
+            continue
         sync = parse_sync(yaml.safe_load((root / cluster.directory / f"{draft.name}.yaml").read_text()))
         try:
             output = tools.render(root, sync) if sync.spec.render else load_directory(root, path=sync.spec.path)

@@ -52,9 +52,8 @@ async def build_all(progress: ProgressDisplay) -> int:
     for published in (KUEUE_CRDS, OLDEST_KUEUE.webhooks, NFD_CRDS, STAGES):
         progress.update(f"manifests of {published.module}")
         files += len(await fetch_module_files(published))
-    for description in (GITHUB,):
-        progress.update(f"description {description.package}")
-        files += len(list((await load_description(description)).iterdir()))
+    progress.update(f"description {GITHUB.package}")
+    files += len(list((await load_description(GITHUB)).iterdir()))
     progress.update(f"{programs} programs and {files} published files are in {get_programs_cache()}")
     return programs + files
 

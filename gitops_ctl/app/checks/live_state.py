@@ -105,8 +105,9 @@ class LiveStateReader:
         valid = [key for key in keys if all(re.fullmatch(patterns.NAME, text) for text in key)]
         for namespace in sorted({namespace for namespace, _ in valid})[:_MAX_NAMESPACES]:
             names = {name for own, name in valid if own == namespace}
-            for kind in (kind for kind in KINDS if kind.plans_live):
-                self._state.objects += await self._list(kind.resource, namespace, names)
+            for kind in KINDS:
+                if kind.plans_live:
+                    self._state.objects += await self._list(kind.resource, namespace, names)
 
     async def _read_samples(self, namespaces: Collection[str]) -> None:
         def keep(device: JsonObject) -> tuple[str, DeviceSample] | None:

@@ -241,8 +241,10 @@ def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> 
     # Up to 0.2.0, the worker sends no listing.
     lines = change.listing or change.lines
     more = (change.listing_count or change.line_count) - len(lines)
-    for line in (*lines, *([f"and {more} more lines"] if more else [])):
+    for line in lines:
         yield "", "", "", "", f"  {line}"
+    if more:
+        yield "", "", "", "", f"  and {more} more lines"
 
 
 def _format_change_json(change: DeviceChange, subjects: Mapping[str, str]) -> JsonObject:
@@ -282,7 +284,9 @@ def _report_coverage(answer: HistoryAnswer, *, cut: str) -> int:
     lines = [gap.describe() for gap in answer.gaps[:_SHOWN_GAPS]]
     if len(answer.gaps) > _SHOWN_GAPS:
         lines.append(f"{len(answer.gaps) - _SHOWN_GAPS} more devices could not be read; `-o json` lists all")
-    echo(*(f"incomplete: {line}" for line in (*lines, *([cut] if answer.is_cut else []))), err=True)
+    if answer.is_cut:
+        lines.append(cut)
+    echo(*(f"incomplete: {line}" for line in lines), err=True)
     if answer.complete_until and SystemClock().wall() - answer.complete_until > _CURRENT:
         until = to_rfc3339(answer.complete_until)
         note = f"note: some devices are read only once an hour, so a change after {until} may be missing"

@@ -50,7 +50,9 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
     is merely behind its remote passes. Only the GitSources in `sources` that follow the current branch are considered.
     """
     branch = get_branch(checkout)
-    for source in (source for source in sources if branch and get_followed_branch(source) == branch):
+    for source in sources:
+        if not branch or get_followed_branch(source) != branch:
+            continue
         accepted = get_accepted_commit(source)
         if not accepted or not checkout.store.contains(accepted) or is_ancestor(checkout.store, accepted, parent):
             continue

@@ -145,7 +145,9 @@ def _is_on_its_way(change: DeviceEdit) -> bool:
 def _wait_for_release(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
     """Wait briefly for each switch that an upgrade holds. Until its release, `follow` would report a failed prune."""
     is_coming = _is_on_its_way(change)
-    for device in (device for device in leaving if device.upgrade_name):
+    for device in leaving:
+        if not device.upgrade_name:
+            continue
         is_coming = is_coming and change.cluster.run(partial(wait_for_removal, device=device))
         if not is_coming:
             echo(f"Until the upgrade has released {device.key.name}, its deletion shows as failed, and is retried.")
@@ -165,7 +167,9 @@ def _leave_pauses(change: DeviceEdit, leaving: Sequence[LiveDevice]) -> None:
         return await edit_pauses(client, NamespacedName.from_object(device.sync), edit)
 
     is_coming = _is_on_its_way(change)
-    for device in (device for device in leaving if device.is_named_by_pause()):
+    for device in leaving:
+        if not device.is_named_by_pause():
+            continue
         is_coming = is_coming and change.cluster.run(partial(leave, device=device))
         if not is_coming:
             name = device.key.name

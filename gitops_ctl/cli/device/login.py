@@ -209,7 +209,9 @@ def list_next_steps(
     by_result: dict[LoginResult, list[str]] = {}
     for name, state in states.items():
         by_result.setdefault(state.result, []).append(name)
-    for result, names in ((result, names) for result, names in by_result.items() if result not in _DONE):
+    for result, names in by_result.items():
+        if result in _DONE:
+            continue
         plain = f"`{shlex.join(again)}`"
         stored_only = f"`{shlex.join((*command, '--stored-only', *names))}`"
         opt_ins = [word for name in names for word in ("--allow-unconfirmed", name)]

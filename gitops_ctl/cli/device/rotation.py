@@ -309,8 +309,9 @@ class LoginRotation:
         unfinished = {
             item.secret for name, item in self._store.logins.items() if name in left or name not in self._selected
         }
-        for item in (item for item in logins if item.secret not in unfinished):
-            await self._replace_login(client, item, self._new.apply_to(item).username, self._new.password)
+        for item in logins:
+            if item.secret not in unfinished:
+                await self._replace_login(client, item, self._new.apply_to(item).username, self._new.password)
 
     def _get_last_write(self, name: str) -> object:
         """Return a value that changes with each write to a device, or None while a write is under way."""

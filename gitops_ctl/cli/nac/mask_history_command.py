@@ -149,7 +149,9 @@ def _plan_rewrites(
     rewrites = []
     for namespace in sorted({device.namespace for device in devices}):
         key, origins = run_async(_fetch_secrets(target, namespace, wanted.name))
-        for device in (device for device in devices if device.namespace == namespace):
+        for device in devices:
+            if device.namespace != namespace:
+                continue
             known = origins.get(device.name, SecretOrigins()).extend(values, places[device])
             tip = repository.find_tip(device)
             try:

@@ -250,8 +250,9 @@ class Onboarding:
         yield from self._setup.describe_system()
         if logins := [secret for secret in secrets if secret["type"] == "Opaque"]:
             yield f"store the login for {len(logins)} host{'s' * (len(logins) > 1)} in {where}, not in Git"
-        for secret in (secret for secret in secrets if secret["type"] != "Opaque"):
-            yield f"store the values of {format_list(sorted(get_object(secret, 'data')))} in {where}"
+        for secret in secrets:
+            if secret["type"] != "Opaque":
+                yield f"store the values of {format_list(sorted(get_object(secret, 'data')))} in {where}"
 
     def commit(self, files: Mapping[str, bytes], devices: Sequence[OnboardedDevice]) -> str:
         """Commit `files` with a signature, after any change that the trust policy needs. Return the ID of HEAD."""

@@ -29,7 +29,10 @@ def pick_ports(count: int, *, preferred: Sequence[int] = ()) -> tuple[int, ...]:
 
 
 def _bind(stack: ExitStack, port: int) -> int:
-    for candidate in (*([port] if port else []), *(secrets.choice(PORT_RANGE) for _ in range(_TRIES)), 0):
+    candidates = [secrets.choice(PORT_RANGE) for _ in range(_TRIES)]
+    if port:
+        candidates.insert(0, port)
+    for candidate in (*candidates, 0):
         holder = stack.enter_context(socket.socket())
         holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:

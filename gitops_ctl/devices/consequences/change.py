@@ -114,7 +114,9 @@ class NetworkChange:
 
         owners: dict[tuple[int, str], list[str]] = defaultdict(list)
         for name, switch in self.after.switches.items():
-            for interface in (item for item in switch.interfaces if item.is_svi and not item.is_shut):
+            for interface in switch.interfaces:
+                if not interface.is_svi or interface.is_shut:
+                    continue
                 for ip in (*(address.ip for address in interface.ipv4), *interface.virtual):
                     owners[interface.vlan, ip].append(name)
 
@@ -123,7 +125,9 @@ class NetworkChange:
             if others := [name for name in owners[interface.vlan, ip] if name != device]:
                 # Two sites may use the same VLAN and subnet.
                 reach = Reach(self.after.get_graph(Traffic.FRAMES), {device: 1 << interface.vlan})
-                for other in (name for name in others if has_vlan(reach.get(name), interface.vlan)):
+                for other in others:
+                    if not has_vlan(reach.get(other), interface.vlan):
+                        continue
                     cause = Cause(Fault.ADDRESS_TAKEN, device, interface.name, interface.pointer, f"{ip} of {other}")
                     taken[device, ip] = cause
                     taken[other, ip] = cause

@@ -52,7 +52,9 @@ def list_routed_disagreements(switches: Mapping[str, Switch]) -> Iterator[Disagr
     """Yield duplicate addresses and router IDs, wrong BGP remote AS numbers, and small subnets whose ends differ."""
     owners: dict[str, list[_Owner]] = defaultdict(list)
     for name, switch in switches.items():
-        for interface in (item for item in switch.interfaces if not item.is_shut):
+        for interface in switch.interfaces:
+            if interface.is_shut:
+                continue
             for address in interface.addresses:
                 owners[address.ip].append(_Owner(name, interface, address))
 
@@ -77,7 +79,9 @@ def list_link_disagreements(links: Iterable[Link]) -> Iterator[Disagreement]:
 
 
 def _check_addresses(owners: Iterable[Sequence[_Owner]]) -> Iterator[Disagreement]:
-    for group in (group for group in owners if len(group) > 1):
+    for group in owners:
+        if len(group) <= 1:
+            continue
         by_vrf: dict[str, list[_Owner]] = defaultdict(list)
         for owner in group:
             by_vrf[owner.interface.vrf].append(owner)
@@ -124,7 +128,9 @@ def _find_point_to_point(owners: _Owners) -> Iterator[tuple[_Owner, _Owner]]:
     """
     addresses = (owner.address for group in owners.values() for owner in group)
     subnets = dict.fromkeys(item.value.network for item in addresses if item.text.endswith(_POINT_TO_POINT_PREFIXES))
-    for subnet in (subnet for subnet in subnets if subnet.num_addresses <= 4):
+    for subnet in subnets:
+        if subnet.num_addresses > 4:
+            continue
         inside = (owner for address in subnet for owner in owners.get(str(address), ()))
         ends = [owner for owner in inside if owner.address.value.network.num_addresses > 1]
         if len(ends) == 2 and ends[0].device != ends[1].device:
@@ -134,7 +140,9 @@ def _find_point_to_point(owners: _Owners) -> Iterator[tuple[_Owner, _Owner]]:
 def _compare_ends(
     near: Place, ours: Mapping[str, Setting], far: Place, theirs: Mapping[str, Setting]
 ) -> Iterator[Disagreement]:
-    for name in (name for name in ours if name in theirs and ours[name].value != theirs[name].value):
+    for name in ours:
+        if name not in theirs or ours[name].value == theirs[name].value:
+            continue
         message = (
             f"the ends of a link differ in their {name}: {near} has {ours[name].value}, {far} has {theirs[name].value}"
         )

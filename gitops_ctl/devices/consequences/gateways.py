@@ -41,10 +41,10 @@ def list_routed_interfaces(network: Network) -> Iterator[Gateway]:
     for link in network.links:
         for end, far in link.directions:
             if end.switch is not None and end.settings.mode == "routed" and far.settings.mode != "routed":
-                for item in (
-                    item for item in end.switch.interfaces if item.port == end.interface and _is_working(item)
-                ):
-                    yield _build_gateway(network, end.node, end.device, item, item.vlan or far.get_untagged_vlan(end))
+                for item in end.switch.interfaces:
+                    if item.port == end.interface and _is_working(item):
+                        vlan = item.vlan or far.get_untagged_vlan(end)
+                        yield _build_gateway(network, end.node, end.device, item, vlan)
 
 
 def _is_working(interface: Interface) -> bool:
@@ -90,7 +90,9 @@ def _find_named_addresses(network: Network) -> Mapping[int, Set[str]]:
     named: dict[int, set[str]] = defaultdict(set)
     for switch in network.switches.values():
         used = (*switch.routing.next_hops, *switch.dhcp.routers, *filter(None, [switch.routing.default_gateway]))
-        for interface in (item for item in switch.interfaces if item.vlan):
+        for interface in switch.interfaces:
+            if not interface.vlan:
+                continue
             known = named[interface.vlan]
             known.update(interface.virtual)
             known.update([ip for ip in used if ip not in known and interface.has_subnet_of(ip)])

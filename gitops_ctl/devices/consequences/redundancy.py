@@ -87,7 +87,9 @@ def list_lost_gateways(paths: VlanPaths) -> Iterator[Consequence]:
 def list_narrowed_gateways(paths: VlanPaths) -> Iterator[Consequence]:
     """Yield the desks whose gateway keeps its address, but gets a longer mask or another VRF."""
     change = paths.change
-    for gateway in (item for item in paths.gateways if item.device in change.edited):
+    for gateway in paths.gateways:
+        if gateway.device not in change.edited:
+            continue
         new = change.after.switches[gateway.device].find_interface(gateway.interface.name)
         if new is None or (narrowing := _describe_narrowing(gateway.interface, new)) is None:
             continue
@@ -102,7 +104,9 @@ def list_unannounced_gateways(paths: VlanPaths) -> Iterator[Consequence]:
     for server, switch in change.edited.items():
         dropped = set(change.before.switches[server].dhcp.routers).difference(switch.dhcp.routers)
         managed = [ip for ip in switch.dhcp.routers if change.after.find_owners(ip)] if dropped else []
-        for gateway in (item for item in paths.gateways if dropped.intersection(item.addresses)):
+        for gateway in paths.gateways:
+            if not dropped.intersection(gateway.addresses):
+                continue
             in_subnet = gateway.interface.has_subnet_of
             if any(map(in_subnet, switch.dhcp.pools)) and not any(map(in_subnet, managed)):
                 detail = f"no longer hands out {gateway.addresses[0]} as the default router"
@@ -115,7 +119,9 @@ def _doubt_gateway(paths: VlanPaths, gateway: Gateway, causes: tuple[Cause, ...]
     change = paths.change
     lost = f"{gateway.addresses[0]} on {gateway.device}"
     reach = Reach(change.after.get_graph(), {gateway.node: 1 << gateway.vlan})
-    for device in (node for node in reach.vlans if node in change.after.switches):
+    for device in reach.vlans:
+        if device not in change.after.switches:
+            continue
         kept = 1 << gateway.vlan & ~paths.select_harmed(device)
         for ports in group_hosts(change, device, kept, paths.select_served(device)).values():
             yield Consequence(Level.RISK, Effect.GATEWAY_LOST, device, kept, ports, causes, lost, doubt)

@@ -63,8 +63,9 @@ def list_lost_next_hops(change: NetworkChange) -> Iterator[Consequence]:
 
 def _list_next_hops(switch: Switch) -> Iterator[tuple[int, str]]:
     """Yield the VLAN and the address of each next hop that is behind an SVI."""
-    for interface in (item for item in switch.interfaces if item.is_svi):
-        yield from ((interface.vlan, ip) for ip in switch.routing.next_hops if interface.has_subnet_of(ip))
+    for interface in switch.interfaces:
+        if interface.is_svi:
+            yield from ((interface.vlan, ip) for ip in switch.routing.next_hops if interface.has_subnet_of(ip))
 
 
 def _explain_departure(device: str, switch: Switch, name: str) -> Cause:

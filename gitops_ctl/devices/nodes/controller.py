@@ -250,7 +250,9 @@ class ManagedTopologyController(ManagedController):
             return
         self.enqueue_workers(change.key.namespace)
         # A device that lost a claim to this one may win it now.
-        for device in (item for item in (old, new) if item is not None):
+        for device in (old, new):
+            if device is None:
+                continue
             for key in self.caches.find_competing_keys(device.claim):
                 self.queues["ciscodevice"].add(key)
 
@@ -293,7 +295,9 @@ class ManagedTopologyController(ManagedController):
         if new is not None and device is not None and not device.app_node:
             self.queues["ciscodevice"].add_after(new.device, SHORT_WRITE_S)
             return
-        for lease in (item for item in (old, new) if item is not None):
+        for lease in (old, new):
+            if lease is None:
+                continue
             self.queues["ciscodevice"].add(lease.device)
             if lease.is_fenced:
                 self.enqueue_workers(lease.device.namespace)
@@ -302,8 +306,9 @@ class ManagedTopologyController(ManagedController):
         old, new = change.values
         if old == new:
             return
-        for upgrade in (item for item in (old, new) if item is not None):
-            self.queues["ciscodevice"].add(upgrade.device)
+        for upgrade in (old, new):
+            if upgrade is not None:
+                self.queues["ciscodevice"].add(upgrade.device)
         if old is not None and old.is_claimed and not (new is not None and new.is_claimed):
             self.enqueue_workers(change.key.namespace)
 

@@ -45,7 +45,9 @@ class CommunityKeys:
         """Find the values for the keys that an earlier run gave a device, which may have ended before it stored them."""
         values = communities.list_values()
         imported = get_object(communities.add_to({}), SECTION)
-        for config in (config for config in self._configs if config.spec.device_ref.name == device):
+        for config in self._configs:
+            if config.spec.device_ref.name != device:
+                continue
             declared = get_object(get_inline(config), SECTION)
             # In a list that has been edited since, a pointer may stand for another community.
             unchanged = tuple(f"/{SECTION}/{key}/" for key in imported if declared.get(key) == imported[key])

@@ -38,8 +38,9 @@ def find_half_removed(files: ProjectFiles, documents: Sequence[Document]) -> Ite
         return
     without_data = sorted(onboarded - by_device.keys())
     projects = [ProjectEditor(files, root, {}) for root in roots] if without_data else []
-    for name in (name for name in without_data if not any(project.has_device(name) for project in projects)):
-        yield _build_warning(name, "its data is gone, but its address and its login are left", devices[name])
+    for name in without_data:
+        if not any(project.has_device(name) for project in projects):
+            yield _build_warning(name, "its data is gone, but its address and its login are left", devices[name])
     for name in sorted(by_device.keys() - devices.keys()):
         if find_source(by_device[name].file, by_device[name].tree) is not None:
             yield _build_warning(name, "it has data, but no address, so it is not contacted", by_device[name])

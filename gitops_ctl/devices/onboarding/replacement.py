@@ -20,7 +20,9 @@ def list_address_changes(declared: DataNode, chassis: DataNode, address: str) ->
         held = parent.members.get(DataStep("address"))
         if held is None or held.items != (address,) or parent.key[0].text != "interfaces":
             continue
-        for node in (node for node in parent.members.values() if node.is_value and node.name.startswith("address")):
+        for node in parent.members.values():
+            if not node.is_value or not node.name.startswith("address"):
+                continue
             if (own := declared.find(node.key)) is not None and own.items != node.items:
                 yield own, node.items[0]
 

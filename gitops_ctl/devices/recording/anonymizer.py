@@ -229,7 +229,9 @@ def _classify_known(node: YangNode, place: str, value: str) -> TextKind:
     if node.secret:
         return TextKind.SECRET
     is_identifying = _IDENTIFYING.search(place) is not None
-    for member in (member for member in node.type if accepts_text(member, value)):
+    for member in node.type:
+        if not accepts_text(member, value):
+            continue
         if member.base in ("boolean", "enumeration") or member.patterns == (value,):
             return TextKind.HARMLESS
         if member.base in ("integer", "decimal") and not is_identifying:

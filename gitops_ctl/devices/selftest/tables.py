@@ -80,7 +80,9 @@ class RowSelector:
         profile = self._device.profile
         cases = generate_cases(table, partial(find_prerequisites, prerequisites=self._prerequisites), profile)
         batches: list[tuple[RowCase, list[RowCase]]] = []
-        for case in (case for case in cases if self._is_allowed(case) and self.plan(case) is not None):
+        for case in cases:
+            if not self._is_allowed(case) or self.plan(case) is None:
+                continue
             for index in range(max(len(batches) - _OPEN_BATCHES, 0), len(batches)):
                 combined, members = batches[index]
                 merged = combined.merge(case) if len(members) < _MAX_BATCH else None

@@ -272,7 +272,9 @@ class RolloutController(ManagedController):
             self.queue.add(rollout)
 
     def _on_proposal(self, change: CacheChange[JsonObject]) -> None:
-        for obj in (value for value in change.values if value is not None):
+        for obj in change.values:
+            if obj is None:
+                continue
             rollout = get_rollout_key(obj)
             if rollout is not None:
                 self.queue.add(rollout)

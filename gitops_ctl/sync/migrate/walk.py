@@ -333,7 +333,9 @@ def link_drafts(drafts: Sequence[SyncDraft], sources: Mapping[ObjectId, SourceOb
 def report_blocked_dependencies(drafts: Sequence[SyncDraft], sources: Mapping[ObjectId, SourceObject]) -> None:
     """Add a TODO finding for each unblocked draft Sync whose `dependsOn` names a blocked one, which is not applied."""
     blocked = {draft.name for draft in drafts if draft.is_blocked}
-    for draft in (draft for draft in drafts if not draft.is_blocked and not draft.is_empty):
+    for draft in drafts:
+        if draft.is_blocked or draft.is_empty:
+            continue
         if names := sorted(blocked.intersection(map(str, get_list(draft.spec, "dependsOn")))):
             text = f"its Sync applies nothing until these are complete or removed from dependsOn: {', '.join(names)}"
             sources[draft.origin].report(FindingSeverity.TODO, "dependsOn", text)

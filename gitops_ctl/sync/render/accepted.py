@@ -357,7 +357,9 @@ class SecretAudit:
         audit = AuthorityAudit(authority.writes, lambda: self._reader)
         problems = list(documents.problems)
         confirmed = set(authority.confirmed)
-        for document in (item for item in (*documents.documents, *documents.duplicates) if item.encrypted):
+        for document in (*documents.documents, *documents.duplicates):
+            if not document.encrypted:
+                continue
             history = self._histories.get(document.file) or InputHistory(document.file, False, ())
             denial = self._find_denial(history, "edit")
             if denial := denial or audit.find_rendered_denial(document, [history], namespace=self._namespace):

@@ -175,9 +175,10 @@ def list_upgrade_aware_templates(root: Path) -> list[bytes]:
 
 
 def _read_templates(root: Path) -> Iterator[bytes]:
-    for file in (path for path in root.rglob("*") if path.is_file()):
-        texts = (data for _, data in _read_archive(file)) if file.suffix == ".tgz" else (file.read_bytes(),)
-        yield from (text for text in texts if b"{{" in text)
+    for file in root.rglob("*"):
+        if file.is_file():
+            texts = (data for _, data in _read_archive(file)) if file.suffix == ".tgz" else (file.read_bytes(),)
+            yield from (text for text in texts if b"{{" in text)
 
 
 def _read_archive(archive: Path) -> Iterator[tuple[str, bytes]]:

@@ -131,7 +131,9 @@ class KustomizationCollector:
         if len(content) != len(edited):
             raise build_render_error(f"{source} has a field twice, in different case")
         namespace = get_str(content, "namespace") or scope.namespace
-        for field in (name for name in _LIST_FIELDS if isinstance(content.get(name), list)):
+        for field in _LIST_FIELDS:
+            if not isinstance(content.get(field), list):
+                continue
             inner = _Scope(namespace, scope.is_plugin or field in _PLUGIN_FIELDS)
             content[field] = [
                 self._add_entry(mount, directory, item, source, inner) for item in get_list(content, field)

@@ -67,7 +67,9 @@ def build_document_set(
         item for item in output.documents if not _is_excluded(item.id, settings) and not _is_left_out(item, settings)
     ]
     copies = find_copies(kept) if settings.hooks == "Run" else []
-    for rendered in (item for item in kept if item not in copies):
+    for rendered in kept:
+        if rendered in copies:
+            continue
         forms = (rendered, *filter(None, [result.install_forms.get(rendered.id)]))
         marked = [_add_metadata(form, settings, is_unstable=form.id in unstable, copies=copies) for form in forms]
         document = attach_install_form(*marked)
@@ -151,7 +153,9 @@ def _warn_of_install_forms(
 
     Hooks with random content are skipped, because they differ between renders anyway.
     """
-    for item in (item for item in kept if item.id in result.unchanged and item.id not in unstable):
+    for item in kept:
+        if item.id not in result.unchanged or item.id in unstable:
+            continue
         message = f"the hook runs at an upgrade as it is rendered for an install: {result.unchanged[item.id]}"
         hint = "make sure that it does the same in both; spec.render.exclude leaves the hook out"
         yield Diagnostic(

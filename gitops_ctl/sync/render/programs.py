@@ -181,14 +181,7 @@ def _parse(data: bytes) -> Iterator[JsonValue]:
 
 def _list_values(value: JsonValue, directory: Path, root: Path, *, is_secret: bool) -> Iterator[str]:
     if isinstance(value, Mapping):
-        for generator in get_objects(value, "secretGenerator"):
-            yield from _list_generated(generator, directory, root)
-        if get_str(value, "target", "kind") == "Secret":
-            yield from _list_values(list(_list_patched(value, directory, root)), directory, root, is_secret=True)
-        for key, child in value.items():
-            is_data = key == "stringData" or (key == "data" and value.get("kind") == "Secret")
-            is_named = is_secret_name(key) and not isinstance(child, Mapping | list)
-            yield from _list_values(child, directory, root, is_secret=is_secret or is_data or is_named)
+        yield from _list_mapping_values(value, directory, root, is_secret=is_secret)
     elif isinstance(value, list | tuple):
         for child in value:
             yield from _list_values(child, directory, root, is_secret=is_secret)
@@ -197,8 +190,20 @@ def _list_values(value: JsonValue, directory: Path, root: Path, *, is_secret: bo
         with suppress(ValueError):
             yield base64.b64decode(str(value), validate=True).decode()
     elif isinstance(value, str) and ("Secret" in value or "stringData" in value):
-        for inline in (item for item in _parse(value.encode()) if isinstance(item, Mapping | list)):
-            yield from _list_values(inline, directory, root, is_secret=False)
+        for inline in _parse(value.encode()):
+            if isinstance(inline, Mapping | list):
+                yield from _list_values(inline, directory, root, is_secret=False)
+
+
+def _list_mapping_values(value: JsonObject, directory: Path, root: Path, *, is_secret: bool) -> Iterator[str]:
+    for generator in get_objects(value, "secretGenerator"):
+        yield from _list_generated(generator, directory, root)
+    if get_str(value, "target", "kind") == "Secret":
+        yield from _list_values(list(_list_patched(value, directory, root)), directory, root, is_secret=True)
+    for key, child in value.items():
+        is_data = key == "stringData" or (key == "data" and value.get("kind") == "Secret")
+        is_named = is_secret_name(key) and not isinstance(child, Mapping | list)
+        yield from _list_values(child, directory, root, is_secret=is_secret or is_data or is_named)
 
 
 def _list_patched(entry: JsonObject, directory: Path, root: Path) -> Iterator[JsonValue]:

@@ -39,7 +39,9 @@ class RemovalFinder:
     ) -> Iterator[tuple[DocumentKey, PatchRemoval]]:
         """Yield each cluster whose last change of patches is a removal. A later edit starts a rollout anyway."""
         patches = [document for document in documents if document.id.group_kind == TALOS_CONFIG_PATCH]
-        for cluster in (document for document in documents if document.id.group_kind == TALOS_CLUSTER):
+        for cluster in documents:
+            if cluster.id.group_kind != TALOS_CLUSTER:
+                continue
             fields = [(patch.place, "/spec") for patch in patches if _has_patches_for(patch, cluster.id)]
             fields.append((cluster.place, "/spec/machineConfig"))
             edits = {self.graph.find_step(origins[field].commit).tip for field in fields if field in origins}

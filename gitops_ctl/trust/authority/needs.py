@@ -234,7 +234,9 @@ class WriteIndex:
                     yield kind, name, self._build_need(verbs[user.id.group_kind], user, "it is used by", is_used)
 
     def _list_controller_needs(self) -> Iterator[tuple[GroupKind, str, AuthorityNeed]]:
-        for config in (item for item in self._list_documents(NETWORK_CONTROLLER_CONFIG) if is_enforced(item.tree)):
+        for config in self._list_documents(NETWORK_CONTROLLER_CONFIG):
+            if not is_enforced(config.tree):
+                continue
             need = self._build_need("enforce", config, "it decides about the writes of", is_enforced)
             name = get_str(config.tree, "spec", "controllerRef", "name")
             yield NETWORK_CONTROLLER, name, need

@@ -49,7 +49,9 @@ def _find_laxer_rule(policy: TrustPolicy, rule: PolicyRule, kind: GroupKind) -> 
     """
     wanted = replace(rule, kinds=frozenset({kind}))
     for verb in sorted(rule.verbs):
-        for other in (other for other in policy.rules if verb in other.verbs):
+        for other in policy.rules:
+            if verb not in other.verbs:
+                continue
             is_fallback = other.kinds is None and other.number > rule.number and _overlaps(other, rule)
             if is_fallback and _is_laxer(policy, other, rule, verb):
                 return other

@@ -92,7 +92,9 @@ async def fetch_cluster_view(
     view.holds.update(await fetch_holds(client, owners))
     await _read_syncs(client, view, warn)
     await _read_rendering(client, view, warn)
-    for secret in (secret for secret in secrets if secret.namespace):
+    for secret in secrets:
+        if not secret.namespace:
+            continue
         with suppress(Forbidden):  # an author need not have this right
             stored = await client.find(SECRET.path(validate_namespace(secret.namespace), validate_name(secret.name)))
             view.secret_keys[secret] = frozenset(get_object(stored or EMPTY, "data"))

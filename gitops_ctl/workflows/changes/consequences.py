@@ -121,7 +121,9 @@ class NetworkPreviewer:
         """Yield an unknown for each switch on which the commit removes or replaces what the model leaves out."""
         before = {spec.id: spec for spec in self.changed.before}
         versions = {(namespace, edit.new.name): edit.new for namespace, own in self._edits.items() for edit in own}
-        for spec in (spec for spec in self.changed.after if spec.id in before):
+        for spec in self.changed.after:
+            if spec.id not in before:
+                continue
             namespace = spec.namespace or self.namespace
             version = versions.get((namespace, spec.name))
             edits = spec.profile.dialect.list_unjudged(before[spec.id].configuration, spec.configuration)
@@ -132,7 +134,9 @@ class NetworkPreviewer:
         """Yield an unknown for each change that can disturb traffic, and that the model cannot follow."""
         before = {spec.id: spec for spec in self.changed.before}
         changes = {(diff.namespace, diff.name): diff.changes for diff in diffs}
-        for spec in (spec for spec in self.changed.after if spec.id in before):
+        for spec in self.changed.after:
+            if spec.id not in before:
+                continue
             found = Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, spec.device)
             namespace = spec.namespace or self.namespace
             if not spec.cli.items() <= before[spec.id].cli.items():

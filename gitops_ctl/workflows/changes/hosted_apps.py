@@ -110,9 +110,10 @@ def list_moved_hosts(store: ObjectStore, base: str, commit: str, namespace: str)
 async def describe_restarts(client: "KubeClient", switches: Sequence[NamespacedName]) -> list[str]:
     """Return lines that name each Pod whose application is not on the network that its switch now declares."""
     lines: list[str] = []
-    for key in (key for key in switches if key.namespace):
-        device = await client.find(DEVICE.path(*key)) or EMPTY
-        lines += _describe_outdated(await fetch_hosted_pods(client, device))
+    for key in switches:
+        if key.namespace:
+            device = await client.find(DEVICE.path(*key)) or EMPTY
+            lines += _describe_outdated(await fetch_hosted_pods(client, device))
     return lines
 
 

@@ -142,7 +142,9 @@ def list_unused_logins(leaving: Sequence[LiveDevice]) -> dict[str, list[LiveDevi
     """Return the login Secrets that `onboard` stored and that only the `leaving` devices use, each with its devices."""
     names = {device.key.name for device in leaving}
     unused: dict[str, list[LiveDevice]] = {}
-    for device in (device for device in leaving if device.uid):
+    for device in leaving:
+        if not device.uid:
+            continue
         for name, secret in device.secrets.items():
             if is_own_secret(secret) and device.secret_users.get(name, frozenset()) <= names:
                 unused.setdefault(name, []).append(device)

@@ -49,7 +49,9 @@ def _list_earlier(checkout: Checkout, update: DirectoryUpdate) -> Iterator[tuple
     store = checkout.store
     tree = store.links(checkout.commit("HEAD")).tree
     named = {name for finding in update.findings for name in finding.by_device} & update.plan.documents.keys()
-    for device in (device for device in update.project.devices if device.name in named):
+    for device in update.project.devices:
+        if device.name not in named:
+            continue
         path, _ = update.plan.documents[device.name]
         entry = find_entry(store, tree, path)
         for document in load_documents(store, path, entry, DEVICE_CONFIGS.values(), checkout.documents):

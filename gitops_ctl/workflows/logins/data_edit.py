@@ -67,9 +67,10 @@ def plan_password_edits(
         Refused: the data cannot be edited in place, for example because a template has the user.
     """
     by_file: dict[str, dict[int, PasswordEdit]] = {}
-    for edit in (edit for edit in wanted if find_password_key(edit.device, edit.name) != edit.key):
-        origin = _find_origin(edit)
-        by_file.setdefault(origin.file, {}).setdefault(origin.line, edit)
+    for edit in wanted:
+        if find_password_key(edit.device, edit.name) != edit.key:
+            origin = _find_origin(edit)
+            by_file.setdefault(origin.file, {}).setdefault(origin.line, edit)
     files = {path: _edit_file(path, tree.files.read_file(path), edits) for path, edits in by_file.items()}
     devices = resolve_devices(apply_edits(tree, files))
     for edit in wanted:
@@ -92,8 +93,9 @@ def _find_origin(edit: PasswordEdit) -> Origin:
 def _edit_file(path: str, text: bytes, by_line: Mapping[int, PasswordEdit]) -> bytes:
     edit = next(iter(by_line.values()))
     lines = text.split(b"\n")
-    for line in (line for line in by_line if 0 < line <= len(lines)):
-        lines[line - 1] = hide_env_tags(lines[line - 1])
+    for line in by_line:
+        if 0 < line <= len(lines):
+            lines[line - 1] = hide_env_tags(lines[line - 1])
     text = b"\n".join(lines)
     try:
         reader = YamlReader(text)

@@ -43,7 +43,9 @@ def list_missing_rules(
         first = IOSXE_CONFIG if named == ANY_DEVICE_CONFIG else named
         if admins and (missing := [verb for verb in verbs if not find_rule(verb, first)]):
             yield {**needed, "verbs": missing, "roles": sorted(admins.roles)}
-        for kind, verb in product(more_kinds if first == IOSXE_CONFIG else (), verbs):
+        if first != IOSXE_CONFIG:
+            continue
+        for kind, verb in product(more_kinds, verbs):
             if (model := find_rule(verb, first)) and not find_rule(verb, kind):
                 yield _copy_rule(model, kind, str(verb))
 

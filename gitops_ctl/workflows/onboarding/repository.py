@@ -212,21 +212,30 @@ def read_contents(root: Path) -> RepositoryContents:
     )
 
 
+def _guess_roots(files: DirectoryFiles, data_files: list[str], *, has_resolved: bool) -> dict[str, set[str]]:
+    """Return the project directories that the data files suggest, by product."""
+    own = {
+        name: list_file_products(files, name) & KIND_BY_PRODUCT.keys()
+        for name in select_device_files(files, data_files)
+    }
+    if not has_resolved and not any(own.values()):  # nothing names a product
+        own = {name: {"iosxe"} for name in own}
+
+    directories = {posixpath.dirname(name) for name in own}
+    guessed: dict[str, set[str]] = {}
+    for name, products in own.items():
+        for product in products:
+            guessed.setdefault(product, set()).add(guess_root(files, name, directories))
+    return guessed
+
+
 def _find_projects(files: DirectoryFiles, data_files: list[str], configs: Iterable[Document]) -> dict[str, str]:
     products = {kind: product for product, kind in KIND_BY_PRODUCT.items()}
     resolved: dict[str, set[str]] = {}
     for item in configs:
         if (root := find_source(item.file, item.tree)) is not None:
             resolved.setdefault(products[item.id.kind], set()).add(root)
-    guessed: dict[str, set[str]] = {}
-    own = {
-        name: list_file_products(files, name) & KIND_BY_PRODUCT.keys()
-        for name in select_device_files(files, data_files)
-    }
-    directories = {posixpath.dirname(name) for name in own}
-    for name, keys in own.items():
-        for product in keys or (() if resolved or any(own.values()) else ("iosxe",)):
-            guessed.setdefault(product, set()).add(guess_root(files, name, directories))
+    guessed = _guess_roots(files, data_files, has_resolved=bool(resolved))
     # A resolved project may be named by its data directory, and may hold the other product too.
     named = {root for roots in resolved.values() for root in roots}
     for product in guessed.keys() - resolved.keys():

@@ -97,7 +97,9 @@ def open_tree(store: "ObjectStore", tree: str, *, submodule_files: Collection[st
 
     entries = list(walk_tree(store, tree))
     blobs = {entry.path: entry.id for entry in entries if stat.S_ISREG(entry.mode)}
-    for link in (entry for entry in entries if stat.S_ISLNK(entry.mode)):
+    for link in entries:
+        if not stat.S_ISLNK(link.mode):
+            continue
         target = posixpath.normpath(posixpath.join(posixpath.dirname(link.path), os.fsdecode(store.blob(link.id))))
         if target in blobs:
             blobs[link.path] = blobs[target]

@@ -41,7 +41,8 @@ def describe_health(machine: Machine, observed: ClusterObservation) -> str:
     """Describe the first health check that a machine fails or has no result for. Empty if it is healthy."""
     actual = observed.machines.get(machine.name)
     gates = {gate.name: gate for gate in actual.gates} if actual is not None else {}
-    for name in (*_GATES, *(("static-pods",) if machine.is_control_plane else ())):
+    required = (*_GATES, "static-pods") if machine.is_control_plane else _GATES
+    for name in required:
         gate = gates.get(name)
         if gate is None or not gate.passed:
             detail = actual.problem.message if actual is not None and actual.problem is not None else "not observed"

@@ -196,7 +196,9 @@ def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequen
     elif isinstance(base, list) and isinstance(patch, list):
         # What an earlier rollout of these patches added is added again, so it makes no selector ambiguous.
         added = {format_decoded(f"{path}[]", item) for other in remaining if isinstance(other, list) for item in other}
-        for selector in (item for item in patch if isinstance(item, dict) and is_deletion(item)):
+        for selector in patch:
+            if not isinstance(selector, dict) or not is_deletion(selector):
+                continue
             fields = {key: value for key, value in selector.items() if key != DIRECTIVE}
             others = [item for item in base if format_decoded(f"{path}[]", item) not in added]
             _require_one_item(path, others, fields)
@@ -269,7 +271,9 @@ def _merge(path: str, base: ConfigTree, patch: ConfigTree) -> ConfigTree:
 def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree]) -> list[ConfigTree]:
     # The patch itself may repeat an item, as in the arguments of a command.
     known = {format_decoded(f"{path}[]", item) for item in base}
-    for item in (item for item in patch if not is_deletion(item)):
+    for item in patch:
+        if is_deletion(item):
+            continue
         if (index := _find_item(path, base, item)) is not None:
             base[index] = _merge(f"{path}[]", base[index], item)
         elif format_decoded(f"{path}[]", item) not in known:

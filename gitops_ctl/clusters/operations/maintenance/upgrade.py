@@ -63,7 +63,9 @@ def check_versions(
     elif lowest is not None and target not in (lowest, lowest + 1):
         message = f"the cluster runs {observed.lowest_version}, so spec.kubernetes.version must be in 1.{lowest}"
         yield ClusterProblem(_UNSUPPORTED, f"{message} or 1.{lowest + 1}, not {version}")
-    for actual in (actual for actual in observed.machines.values() if actual.version and actual.name not in skipped):
+    for actual in observed.machines.values():
+        if not actual.version or actual.name in skipped:
+            continue
         if target not in KUBERNETES_BY_TALOS.get(parse_minor(actual.version) or 0, ()):
             message = f"{actual.name} runs Talos {actual.version}, which is not known to support Kubernetes {version}"
             yield ClusterProblem(_UNSUPPORTED, message)
@@ -131,7 +133,9 @@ def _advance_kube_proxy(
         return _wait_for_kube_proxy("; ".join(check_kube_proxy(proxy)))
 
     outdated = {}
-    for machine in (machine for machine in inputs.machines if not machine.held):
+    for machine in inputs.machines:
+        if machine.held:
+            continue
         actual = observed.machines.get(machine.name)
         pod = actual.proxy_pod if actual is not None else None
         if pod is None or not pod.ready:

@@ -87,7 +87,9 @@ def check_rollouts(documents: Sequence[Document], namespace: str) -> Iterator[Di
     """
     clusters = {}
     patches = dict[tuple[str, str], list[Document]]()
-    for document in (document for document in documents if document.id.group == ICHOR_GROUP):
+    for document in documents:
+        if document.id.group != ICHOR_GROUP:
+            continue
         if document.id.kind == "TalosCluster":
             clusters[document.id.namespace or namespace, document.id.name] = document
         elif document.id.group_kind == CONFIG_PATCH and (name := get_target_cluster(document.tree)):
@@ -131,7 +133,9 @@ def check_patch_targets(kind: GroupKind, documents: Sequence[Document], _namespa
         for document in documents
         if document.id.group_kind == GroupKind(ICHOR_GROUP, "TalosMachine")
     }
-    for document in (document for document in documents if document.id.group_kind == kind):
+    for document in documents:
+        if document.id.group_kind != kind:
+            continue
         for cluster, pointer, patch in _list_patches(document):
             for index, name in enumerate(patch.machines):
                 if (cluster, name) not in known:

@@ -37,7 +37,9 @@ class Occupancy:
         """Leave out each flavor in which a Workload has no hosts yet, since it may get any."""
         hosts: dict[str, set[str]] = {}
         unknown: set[str] = set()
-        for workload in (item for item in workloads if item.queue and not item.is_finished):
+        for workload in workloads:
+            if not workload.queue or workload.is_finished:
+                continue
             if workload.hosts is None:
                 unknown |= workload.flavors
             for flavor in workload.flavors:

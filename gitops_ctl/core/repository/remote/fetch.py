@@ -221,9 +221,9 @@ class FetchResult:
 
 def error_to_json(error: GitopsError) -> JsonObject:
     """Encode an error as JSON for the child's response. A type that the parent cannot decode becomes TransientError."""
-    kind = next((name for name in (type(error).__name__,) if name in _ERRORS), "TransientError")
+    kind = type(error).__name__
     return {
-        "kind": kind,
+        "kind": kind if kind in _ERRORS else "TransientError",
         "code": error.code.name,
         "message": error.message,
         "subject": error.subject,

@@ -200,7 +200,9 @@ class DriftReader:
         declared = {name: self.configuration[name] for name in names if name in self.configuration}
         configuration = self.profile.dialect.narrow_data(declared, trails)
         labels = {}
-        for node in (node for node in build_data_tree(self._tables, configuration, self.secrets).walk() if node.hidden):
+        for node in build_data_tree(self._tables, configuration, self.secrets).walk():
+            if not node.hidden:
+                continue
             if node.kind == "value":
                 labels[node.pointer] = self.secrets.get(node.pointer, KEPT_SECRET * (node.items == (KEPT_SECRET,)))
             else:

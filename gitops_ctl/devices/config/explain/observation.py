@@ -101,7 +101,9 @@ def read_observation(
 
     # Two kinds of difference are not sent, so they get notes and are not changes: a value that the device did not
     # keep, and a foreign entry, such as an ACL line added by hand, which stays until a person adopts or removes it.
-    for entry in (entry for entry in drift.entries if entry.unverified):
+    for entry in drift.entries:
+        if not entry.unverified:
+            continue
         location = entry.pointer and locate(entry.pointer)
         name = format_key(reader.name_place(entry.path, entry.pointer)) + (location and f" ({location})")
         notes.append(f"{name} was written and did not come back; it is not sent again")

@@ -127,7 +127,9 @@ def _find_values_without_data(old: StoredState, new: StoredState) -> dict[str, s
     before, after = (dict(_list_values(state.parse(), "", is_secret=False)) for state in (old, new))
     unmapped = {*old.imported.unmapped, *new.imported.unmapped}
     found: dict[str, str] = {}
-    for path in (path for path in before | after if before.get(path) != after.get(path)):
+    for path in before | after:
+        if before.get(path) == after.get(path):
+            continue
         # The history has only a secret's fingerprint, which shows that it changed, but not its value.
         is_secret, _ = after.get(path) or before[path]
         if is_secret:
@@ -140,7 +142,9 @@ def _find_values_without_data(old: StoredState, new: StoredState) -> dict[str, s
 
 def _list_reordered_lists(old: StoredState, new: StoredState) -> Iterator[str]:
     """Yield the key of each list in the data whose entries have changed their order."""
-    for node in (node for node in (new.data, *new.data.walk()) if node.members):
+    for node in (new.data, *new.data.walk()):
+        if not node.members:
+            continue
         earlier = old.data.find(node.key) or node
         for name in dict.fromkeys(member.name for member in node.members.values() if member.kind == "entry"):
             # An entry that was added or removed is no change of the order, so only those in both states count.

@@ -79,7 +79,9 @@ def _find_shared_names(kind: GroupKind, documents: Sequence[Document], namespace
     taken = {
         (item.id.namespace or namespace, item.id.name): item for item in documents if item.id.group_kind in earlier
     }
-    for document in (item for item in documents if item.id.group_kind == kind):
+    for document in documents:
+        if document.id.group_kind != kind:
+            continue
         if other := taken.get((document.id.namespace or namespace, document.id.name)):
             message = f"{other.id} in {other.file} has the same name"
             yield document.to_diagnostic(

@@ -226,7 +226,9 @@ class Neighbors:
         """Each pair of neighbors, once from each end."""
         found = []
         for attachment, speakers in self.speakers.items():
-            for own in (item for item in speakers if not item.is_silent):
+            for own in speakers:
+                if own.is_silent:
+                    continue
                 for other, doubt in self._segments.find_peers(attachment).items():
                     for peer in self.speakers.get(other, ()):
                         is_candidate = peer.protocol == own.protocol and other.router != attachment.router

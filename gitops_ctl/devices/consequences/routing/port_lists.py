@@ -55,10 +55,13 @@ def _list_needs(network: Network, vlan: int) -> Iterator[tuple[Effect, PacketSet
     """Yield what the hosts of a VLAN must be able to send. Several sites may use its number, each with its subnet."""
     gateways: list[Interface] = []
     has_dhcp = []
-    for switch in (item for item in network.switches.values() if item.routes):
-        for interface in (item for item in switch.interfaces if item.vlan == vlan and item.ipv4):
-            gateways.append(interface)
-            has_dhcp.append(bool(interface.helpers) or any(map(interface.has_subnet_of, switch.dhcp.pools)))
+    for switch in network.switches.values():
+        if not switch.routes:
+            continue
+        for interface in switch.interfaces:
+            if interface.vlan == vlan and interface.ipv4:
+                gateways.append(interface)
+                has_dhcp.append(bool(interface.helpers) or any(map(interface.has_subnet_of, switch.dhcp.pools)))
     if not gateways:
         return
 

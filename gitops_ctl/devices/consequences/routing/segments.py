@@ -296,7 +296,9 @@ class Segments:
         segment = attachment.segment
         if segment is None or self.has_unmanaged_device(segment):
             return True
-        for device in (node for node in self.list_nodes(segment) if node in network.switches):
+        for device in self.list_nodes(segment):
+            if device not in network.switches:
+                continue
             vlans = unite(port.allowed for _, port in network.list_silent_trunks(device))
             if counts_desks:
                 vlans |= unite(port.host_vlans for _, port in network.list_desks(device))

@@ -98,8 +98,9 @@ def list_lost_routes(before: RoutedNetwork, after: RoutedNetwork, differences: D
             causes[prefix].append(cause)
         if prefix != DEFAULT_ROUTE:
             subnets = (item for item in after.segments.by_subnet if item.length < POINT_TO_POINT_LENGTH)
-            for subnet in (item for item in subnets if prefix is None or (item != prefix and item.overlaps(prefix))):
-                causes[subnet].append(cause)
+            for subnet in subnets:
+                if prefix is None or (subnet != prefix and subnet.overlaps(prefix)):
+                    causes[subnet].append(cause)
 
     for prefix, own in causes.items():
         # Nobody needs the subnet of a link, or one that is gone.

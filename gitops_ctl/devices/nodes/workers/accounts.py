@@ -192,12 +192,14 @@ class AccountRotator:
             log.warning("worker account quarantined", namespace=tenant.namespace, plane=plane.value, cause=cause)
             await self._annotate(account, QUARANTINED, cause)
         removable = [item for item in exposures if item.is_removable]
-        for grant in (item for item in removable if item.resource is not POD):
-            await self._delete(grant.resource, grant.obj)
+        for grant in removable:
+            if grant.resource is not POD:
+                await self._delete(grant.resource, grant.obj)
         await self._revoke(tenant, plane, account)
         await self._stop_workloads(tenant, plane)
-        for pod in (item for item in removable if item.resource is POD):
-            await self._delete(POD, pod.obj)
+        for grant in removable:
+            if grant.resource is POD:
+                await self._delete(POD, grant.obj)
 
     async def _annotate(self, account: JsonObject, key: str, value: str) -> None:
         """Set an annotation on the account, or remove it if `value` is empty.

@@ -38,7 +38,9 @@ def describe_canaries(rollout: FrozenRollout, upgrades: Sequence[Upgrade]) -> It
     ordered = sorted(upgrades, key=lambda upgrade: bool(upgrade.binding.prepared_upgrade_uid))
     latest = {upgrade.device_name: upgrade for upgrade in ordered}
 
-    for target in (target for target in rollout.targets if not target.wave):
+    for target in rollout.targets:
+        if target.wave:
+            continue
         label = f"Canary {target.device_name} ({target.cohort})"
         upgrade = latest.get(target.device_name)
         if upgrade is None:

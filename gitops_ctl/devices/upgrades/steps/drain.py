@@ -309,7 +309,9 @@ class DrainSession:
             return await self._write(drain.build_recovery(now=now, revision=revision))
         await self._node.uncordon(drain.token)
         is_attested = self._upgrade.recovery is not None
-        for record in (item for item in drain.pods if get_str(item, "phase") != "Complete"):
+        for record in drain.pods:
+            if get_str(record, "phase") == "Complete":
+                continue
             pod = await self._node.read_pod(record)
             action = plan_pod(get_str(record, "phase"), pod, is_recovering=True, is_attested=is_attested)
             if action is not PodAction.LOST:

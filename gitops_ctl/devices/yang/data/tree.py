@@ -223,7 +223,9 @@ def find_list_keys(table: MappingTable) -> Mapping[Shape, tuple[str, ...]]:
     found: dict[Shape, dict[str, None]] = {}
 
     def visit(variants: Iterable[TableRow | TableGroup], shape: Shape) -> None:
-        for group in (variant for variant in variants if isinstance(variant, TableGroup)):
+        for group in variants:
+            if not isinstance(group, TableGroup):
+                continue
             if group.each:
                 found.setdefault(shape, {}).update(dict.fromkeys(_list_selecting_keys(group, shape)))
             for name, children in group.children.items():

@@ -75,7 +75,9 @@ def find_partial_groups(
         present = _collect_groups(observed, group, group.members)
         others = _collect_groups(observed, group, group.others)
 
-        for name in (name for name in declared if name in present):
+        for name in declared:
+            if name not in present:
+                continue
             lines = (line for trail in (*present[name], *others.get(name, ())) for line in _compare(trail, desired))
             missing = tuple(line for line in lines if group.is_needed(line.names))
             hidden = group.find_hidden(present[name][0], declared[name][0])
@@ -105,7 +107,9 @@ def find_lost_groups(desired: ConfigNode, old: ConfigNode, new: ConfigNode, mode
 def list_lost_definitions(desired: ConfigNode, old: ConfigNode, new: ConfigNode, modes: CommandModes) -> list[str]:
     """Return the paths of the named groups, such as route maps, that `desired` uses and that only `old` defines."""
     paths = []
-    for group in (group for group in modes.groups if group.used_by):
+    for group in modes.groups:
+        if not group.used_by:
+            continue
         defined = {*_collect_groups(desired, group, group.members), *_collect_groups(new, group, group.members)}
         for name, (trail, *_) in _collect_groups(old, group, group.members).items():
             if name not in defined and any(map(group.is_use, _list_uses(desired, trail[-1].keys[0], ""))):

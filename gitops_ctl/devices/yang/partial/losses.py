@@ -78,7 +78,9 @@ def describe_lost_lines(
     if old is None:
         # Only the data and the worker's record tell what the old chassis had.
         lost = {group.path: group.describe_write() for group in find_lost_groups(desired, desired, new, modes)}
-        for entry in (entry for entry in owned.partial if entry.kind == "filter" and not has_left(entry, desired)):
+        for entry in owned.partial:
+            if entry.kind != "filter" or has_left(entry, desired):
+                continue
             path = format_path(find_trail(desired, entry.path, desired.mask))
             if find_node(new, entry.path, desired.mask) is None:
                 lost.setdefault(path, str(WordLoss(path, "", entry.words)))

@@ -221,8 +221,9 @@ class TableReader:
             if (value := self.read(variants, shape.children[key], scopes, cursor, item.get(key))) is not None:
                 item[key] = value
         # An `$also` row has no key, but its node is written with the mapping, and so counts as read.
-        for row in (row for row in group.also if is_chosen(row, cursor)):
-            self._claim_row(row, scopes, cursor, {})
+        for row in group.also:
+            if is_chosen(row, cursor):
+                self._claim_row(row, scopes, cursor, {})
 
         # A list entry counts as read even with nothing but its keys, as `vlan 10` without a name.
         end = cursor[-1]

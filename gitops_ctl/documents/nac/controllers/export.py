@@ -100,12 +100,11 @@ def build_config(
     if not managed:
         hint = "add a section to managedSections in the resolved file, or delete that file"
         raise NacError("the data has only sections that managedSections leaves out", document.tree.origin, hint=hint)
-    references = [
-        {"section": section, "path": format_pointer(path), "source": secret.key}
-        for secret in sorted(document.secrets, key=lambda secret: secret.pointer)
-        for section, *path in [parse_pointer(secret.pointer)]
-        if section in managed
-    ]
+    references = []
+    for secret in sorted(document.secrets, key=lambda secret: secret.pointer):
+        section, *path = parse_pointer(secret.pointer)
+        if section in managed:
+            references.append({"section": section, "path": format_pointer(path), "source": secret.key})
     spec = {
         "controllerRef": {"name": controller},
         "mode": get_str(existing, "spec", "mode", default="report"),

@@ -23,7 +23,10 @@ def rewrite_configuration(tree: Tree) -> Tree:
     """Return a configuration in the form in which IOS stores it, which the datastore shows after a device sync."""
     encrypts = get_node(tree, "native", "service", "password-encryption") is not None
     tree = update_nodes(tree, "native", _move_ifindex)
-    for path, rule in (*_RULES.items(), *(_ENCRYPTION_RULES.items() if encrypts else ())):
+    rules = list(_RULES.items())
+    if encrypts:
+        rules += _ENCRYPTION_RULES.items()
+    for path, rule in rules:
         tree = update_nodes(tree, f"native/{path}", rule)
     return tree
 

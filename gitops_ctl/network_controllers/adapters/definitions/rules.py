@@ -134,8 +134,9 @@ class ItemMapper:
                 for index, item in enumerate(node):
                     yield from walk(item, f"{pointer}/{index}", tree)
             elif isinstance(node, Mapping):
-                for name in (name for name in node if name in tree):
-                    yield from walk(node[name], f"{pointer}/{name}", tree[name])
+                for name in node:
+                    if name in tree:
+                        yield from walk(node[name], f"{pointer}/{name}", tree[name])
 
         return walk(*self._item, _build_key_tree(rules.keys))
 

@@ -125,7 +125,9 @@ def index_interfaces(groups: list[Members], switch: str) -> Iterator[tuple[tuple
     """
     for group in groups:
         mode = _POLICY_MODES.get(re.sub(r"_11_1\Z", "", group.get("policy") or ""), "")
-        for item in (item for item in group.get("interfaces") or () if item.get("ifName")):
+        for item in group.get("interfaces") or ():
+            if not item.get("ifName"):
+                continue
             members = {**(item.get("nvPairs") or {}), "mode": mode}
             serials = item.get("serialNumber", switch).split("~")
             members["INTF_VRF"] = members.get("INTF_VRF") or "default"

@@ -47,11 +47,14 @@ def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: 
     section = read_mapping(intent, sections, "", "policy")
     count = len(intent.problems)
     read_table(intent, section, "/policy", {}, ("policies", "groups", "switches"))
-    policies, groups, targets = (
-        {at: read_table(intent, node, at, table or {"name": _NAME, **_build_table(node)}) for at, node in items}
-        for name, table in (("policies", None), ("groups", _GROUP), ("switches", _SWITCH))
-        for items in [read_items(intent, section, "/policy", name)]
-    )
+    policies = {
+        at: read_table(intent, node, at, {"name": _NAME, **_build_table(node)})
+        for at, node in read_items(intent, section, "/policy", "policies")
+    }
+    groups = {at: read_table(intent, node, at, _GROUP) for at, node in read_items(intent, section, "/policy", "groups")}
+    targets = {
+        at: read_table(intent, node, at, _SWITCH) for at, node in read_items(intent, section, "/policy", "switches")
+    }
     if len(intent.problems) > count:
         return
     _mark_unassigned(intent, policies, groups, targets.values())

@@ -313,9 +313,10 @@ PRIVATE_KEYS: Final = frozenset({"authentication_key", "bootstrap_freeform", *(f
 
 def parse_settings(intent: Intent, sections: JsonObject, managed: Collection[str], fabric: str) -> None:
     """Add one entry to `intent` for each of the sections `fabric`, `global` and `underlay` that is managed."""
-    for section in (name for name in TABLES if name in managed):
-        values = read_table(intent, read_mapping(intent, sections, "", section), f"/{section}", TABLES[section])
-        intent.entries.append(Entry(Key(section, fabric), f"/{section}", values))
+    for section in TABLES:
+        if section in managed:
+            values = read_table(intent, read_mapping(intent, sections, "", section), f"/{section}", TABLES[section])
+            intent.entries.append(Entry(Key(section, fabric), f"/{section}", values))
 
 
 def observe_settings(fabric: Fabric, entry: Entry) -> Observed:

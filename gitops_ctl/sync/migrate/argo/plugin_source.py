@@ -119,8 +119,9 @@ def _read_inputs(location: Location, settings: str) -> tuple[list[str], dict[str
 
     follow(settings, directory)
     for root in roots:  # `follow` appends to `roots` during the loop
-        for file in (file for file in files.all_paths[1] if _is_in(file, root) and not file.endswith(".md")):
-            follow(texts.setdefault(file, files.read(file).decode(errors="replace")), posixpath.dirname(file))
+        for file in files.all_paths[1]:
+            if _is_in(file, root) and not file.endswith(".md"):
+                follow(texts.setdefault(file, files.read(file).decode(errors="replace")), posixpath.dirname(file))
     return sorted(roots[1:]), texts
 
 

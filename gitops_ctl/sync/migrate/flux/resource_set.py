@@ -60,9 +60,10 @@ def convert_resource_set(context: ClusterContext, source: SourceObject) -> list[
         if text := _get_annotation(source.tree, annotation):
             draft.spec[name] = convert_duration(source, name, text)
     for obj in (source.tree, *objects):
-        for name in (name for name in (*_READS_CLUSTER, "force", "recreateOnFailure") if _get_annotation(obj, name)):
-            severity = FindingSeverity.BLOCKED if name in _READS_CLUSTER else FindingSeverity.DROPPED
-            source.report(severity, "", f"{RESOURCE_SET.group}/{name} on {identify(obj)} has no equivalent")
+        for name in (*_READS_CLUSTER, "force", "recreateOnFailure"):
+            if _get_annotation(obj, name):
+                severity = FindingSeverity.BLOCKED if name in _READS_CLUSTER else FindingSeverity.DROPPED
+                source.report(severity, "", f"{RESOURCE_SET.group}/{name} on {identify(obj)} has no equivalent")
     source.report(FindingSeverity.TODO, "", "the set is evaluated once: edit the written objects and Syncs from now on")
     source.report_unread()
     return [draft]

@@ -117,8 +117,10 @@ class FabricControllerApi:
 
     async def _list_switches(self, request: web.Request) -> web.Response:
         fabric, _ = self._open(request)
-        return web.json_response(
-            [
+        rows = []
+        for switch in self._get_switches()[request.match_info["fabric"]]:
+            peer = fabric.find_peer(switch["serialNumber"])
+            rows.append(
                 {
                     "logicalName": switch["hostname"],
                     "serialNumber": switch["serialNumber"],
@@ -128,10 +130,8 @@ class FabricControllerApi:
                     "peerSerialNumber": peer,
                     "vpcDomain": int(peer is not None),
                 }
-                for switch in self._get_switches()[request.match_info["fabric"]]
-                for peer in [fabric.find_peer(switch["serialNumber"])]
-            ]
-        )
+            )
+        return web.json_response(rows)
 
     async def _list_links(self, request: web.Request) -> web.Response:
         return web.json_response(self._open(request)[0].links)

@@ -93,14 +93,11 @@ class GroupRoutes:
         group = self._find_group(request)
         self._state.drop_unused_variables(group)
         names = self._state.get_variable_types(group)
-        devices = [
-            {
-                "device-id": router.chassis_id,
-                "variables": [{"name": name, **({"value": values[name]} if name in values else {})} for name in names],
-            }
-            for router in self._state.list_routers(group)
-            for values in [group.get_membership(router).variables]
-        ]
+        devices = []
+        for router in self._state.list_routers(group):
+            values = group.get_membership(router).variables
+            variables = [{"name": name, "value": values[name]} if name in values else {"name": name} for name in names]
+            devices.append({"device-id": router.chassis_id, "variables": variables})
         groups = [{"name": group.name, "group-variables": []}]
         return web.json_response({"family": "sdwan", "groups": groups, "devices": devices})
 

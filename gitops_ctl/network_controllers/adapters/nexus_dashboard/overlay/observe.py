@@ -67,11 +67,10 @@ class OverlayReader:
         fabric = self._fabric
         for overlay in OVERLAYS:
             listed = await read_list(self._api, overlay.build_path(fabric.name))
-            keys = {
-                name: self._add_definition(overlay, name, item)
-                for item in listed
-                for name in [item[f"{overlay.kind}Name"]]
-            }
+            keys = {}
+            for item in listed:
+                name = item[f"{overlay.kind}Name"]
+                keys[name] = self._add_definition(overlay, name, item)
             names = [name for name, key in keys.items() if self._scope.is_complete or key in self._scope.entries]
             attachments = await overlay.read_attachments(self._api, fabric.name, names)
             for name in names:

@@ -74,9 +74,10 @@ def _list_secondary(item: JsonObject, pointer: str) -> Iterator[Address]:
 
 def _list_virtual(item: JsonObject) -> Iterator[JsonValue]:
     groups = (*get_objects(item, "hsrp", "groups"), *get_objects(item, "vrrp_v2"), *get_objects(item, "vrrp_v3"))
-    for group in (group for group in groups if group.get("shutdown") is not True):
-        yield group.get("ip_primary_address")
-        yield from get_list(group, "ip_secondary_addresses")
+    for group in groups:
+        if group.get("shutdown") is not True:
+            yield group.get("ip_primary_address")
+            yield from get_list(group, "ip_secondary_addresses")
 
 
 def _list_addresses(configuration: JsonObject, name: str, item: JsonObject, pointer: str) -> Iterator[Address]:

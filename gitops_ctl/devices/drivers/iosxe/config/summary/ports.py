@@ -47,7 +47,9 @@ class PortReader:
         groups: dict[Port, dict[str, str]] = {}
         ports = list(list_ports(self._configuration, "ethernets"))
         parents = {get_parent_interface(name) for name in (*(port.name for port in ports), *self.channels)}
-        for port in (port for port in ports if not get_parent_interface(port.name)):
+        for port in ports:
+            if get_parent_interface(port.name):
+                continue
             is_span_destination = any(has_span_port(text, port.name) for text in self._span_destinations)
 
             # Most ports of a switch differ only in their description.

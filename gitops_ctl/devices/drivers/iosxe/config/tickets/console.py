@@ -303,7 +303,9 @@ class DataConsole:
         elif new.line.text == "switchport":
             self._assumed_switchports.discard(parents)
 
-        for text in (text for text in implied if text.endswith(" activate")):
+        for text in implied:
+            if not text.endswith(" activate"):
+                continue
             is_unicast = parents[-1] == "address-family ipv4"
             is_active = is_unicast and "no bgp default ipv4-unicast" not in self._list_texts(parents[:-1])
             if not is_active and not parents[-1].startswith("address-family ipv4 vrf"):
