@@ -71,8 +71,9 @@ class SyncDependencies:
         sync, _, number = name.name.rpartition("-")
         key = NamespacedName(name.namespace, sync)
         sync_state = self.states.get(key)
-        shards = sync_state.inventory.shards if sync_state is not None and sync_state.inventory is not None else ()
-        if sync_state is not None and number in {str(shard.number) for shard in shards}:
+        if sync_state is None or sync_state.inventory is None:
+            return
+        if number in {str(shard.number) for shard in sync_state.inventory.shards}:
             sync_state.require_read()
             sync_state.require_pipeline()
             self.enqueue(key)

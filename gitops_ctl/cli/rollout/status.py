@@ -40,11 +40,10 @@ def write_upgrade(item: JsonObject, *, with_devices: bool = True, with_next_step
     """Print in plain words where a rollout stands, what each device does, and what a person does next."""
     standing = decide_standing(item)
     echo("", f"Upgrade {get_str(item, 'name')}: {standing}. {summarize_upgrade(item)}.")
-    devices = get_objects(item, "devices") if with_devices else ()
-    for device in sorted(
-        devices, key=lambda device: (get_int(device, "wave"), split_numbers(get_str(device, "device")))
-    ):
-        echo(f"  {get_str(device, 'device')}: {describe_device(device) or 'not started'}")
+    if with_devices:
+        devices = get_objects(item, "devices")
+        for device in sorted(devices, key=lambda row: (get_int(row, "wave"), split_numbers(get_str(row, "device")))):
+            echo(f"  {get_str(device, 'device')}: {describe_device(device) or 'not started'}")
     if standing in _WITH_CAUSE and (cause := get_str(item, "cause")):
         echo(f"  why:  {cause}")
     if with_next_step and (next_step := describe_next_step(item)):

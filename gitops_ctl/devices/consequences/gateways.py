@@ -128,7 +128,9 @@ def explain_loss(change: NetworkChange, gateway: Gateway) -> Cause | None:
         return cause
     if not switch.routes:
         return Cause(Fault.ROUTING_OFF, device)
-    stopped = change.list_stopped(device) if gateway.interface.is_svi else ()
+    if not gateway.interface.is_svi:
+        return None
+    stopped = change.list_stopped(device)
     return next((block.cause for block in stopped if has_vlan(block.vlans, gateway.vlan)), None)
 
 

@@ -162,8 +162,9 @@ def _select_misread(end: End, far: End) -> VlanSet:
 
     # A subinterface that is not the native one takes only tagged frames.
     if far.settings.mode == "routed":
-        interfaces = far.switch.interfaces if far.switch else ()
-        expects_tag = any(item.port == far.interface and item.vlan == untagged for item in interfaces)
+        if not far.switch:
+            return 0
+        expects_tag = any(item.port == far.interface and item.vlan == untagged for item in far.switch.interfaces)
         return 1 << untagged if expects_tag else 0
 
     # An untagged frame arrives in the other VLAN. PVST blocks both of them on the link (%SPANTREE-2-RECV_PVID_ERR).

@@ -157,7 +157,9 @@ class _ManagementJudge:
         old = self._change.before.switches[device].routing
         new = self._change.after.switches[device].routing
         added = {new.default_gateway, *new.next_hops} - {old.default_gateway, *old.next_hops}
-        gateways = self._paths.gateways_after if added else ()
+        if not added:
+            return False
+        gateways = self._paths.gateways_after
         sources = {
             item.node: 1 << vlan for item in gateways if item.vlan == vlan and added.intersection(item.addresses)
         }

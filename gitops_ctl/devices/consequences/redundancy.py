@@ -172,7 +172,9 @@ def _explain_routed_link(old: Link, new: Link) -> tuple[Cause, ...]:
 
 
 def _find_address(end: End) -> str:
-    interfaces = end.switch.interfaces if end.switch else ()
+    if not end.switch:
+        return ""
+    interfaces = end.switch.interfaces
     return next((address.ip for item in interfaces if item.port == end.interface for address in item.ipv4), "")
 
 

@@ -102,8 +102,9 @@ def read_renderer(file: str, content: bytes) -> RendererFile | None:
             posixpath.normpath(posixpath.join(directory, string.rpartition("=")[2])) for string in strings
         ) - {directory}
         return RendererFile(tool, file, inputs, transforms=not obj.keys() <= _LISTING_FIELDS)
-    names = ("templates", "charts") if tool == HELM else ()
-    return RendererFile(tool, file, frozenset([posixpath.join(directory, name) for name in names] or [directory]))
+    if tool != HELM:
+        return RendererFile(tool, file, frozenset([directory]))
+    return RendererFile(tool, file, frozenset(posixpath.join(directory, name) for name in ("templates", "charts")))
 
 
 def find_claims(

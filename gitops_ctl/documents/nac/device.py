@@ -258,10 +258,10 @@ class DeviceResolver:
             return tree
         tree = expander.expand(tree)
         self._problems.extend(expander.problems)
-        flat = (
-            [self._label_configuration(self._inventory.defaults, _DEFAULTS_LAYER)] if rules.reads_flat_defaults else []
-        )
-        for more in (defaults, *flat):
+        all_defaults = [defaults]
+        if rules.reads_flat_defaults:
+            all_defaults.append(self._label_configuration(self._inventory.defaults, _DEFAULTS_LAYER))
+        for more in all_defaults:
             tree = apply_defaults(tree, more, self._find_type) if more.value else tree
         return tree
 

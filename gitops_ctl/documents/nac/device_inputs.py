@@ -52,7 +52,9 @@ def _has_product(files: ProjectFiles, inputs: ProjectInputs, product: str) -> bo
     for path in inputs.data_files:
         with suppress(NacError):
             text = read_text(files, path)
-            documents = YamlLoader(path, []).load_documents(text) if key.search(text) else []
+            if not key.search(text):
+                continue
+            documents = YamlLoader(path, []).load_documents(text)
             if not any(document.find_child(product) for document in documents):
                 continue
         return True

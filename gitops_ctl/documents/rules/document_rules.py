@@ -64,8 +64,9 @@ def _check_sync(document: Document) -> Iterator[ObjectDiagnostic]:
     """Reject a Sync that depends on itself, because it would never start."""
     name = document.id.name
     others = get_object(document.tree, "spec").get("dependsOn")
-    entries = others if isinstance(others, list) else []
-    for index, entry in enumerate(entries):
+    if not isinstance(others, list):
+        return
+    for index, entry in enumerate(others):
         if entry == name or (isinstance(entry, dict) and get_str(entry, "name") == name):
             yield ObjectDiagnostic(
                 ErrorCode.DEPENDENCY_CYCLE, f"the Sync {name} depends on itself", f"/spec/dependsOn/{index}"

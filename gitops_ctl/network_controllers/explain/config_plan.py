@@ -293,7 +293,9 @@ def _list_risks(revisions: ConfigRevisions, changes: list[EntryChange]) -> Itera
 
 
 def _describe_released(old: DeclaredConfig | None, new: DeclaredConfig) -> Iterator[str]:
-    was_held = old.intent.held if old and old.applies else ()
+    if not old or not old.applies:
+        return
+    was_held = old.intent.held
     released = (key for key in was_held if key in new.entries and not new.entries[key].hold and not _is_state(new, key))
     if names := [format_text(str(key)) for key in released]:
         yield f"No longer held by an unsupported key, so whatever differs is written: {format_list(names)}."

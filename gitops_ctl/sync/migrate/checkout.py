@@ -231,7 +231,9 @@ class MigrationCheckout(RepositoryFiles):
         """
         readers = [doc for doc in self.list_converted() if _reads_own_artifact(doc)]
         paths = {get_str(doc.tree, "spec", "path") for doc in readers}
-        roots = list_parents(readers[0].file) if readers else ()
+        if not readers:
+            return None
+        roots = list_parents(readers[0].file)
         return next((root for root in roots if all(self.has_directory(f"./{root}/{path}") for path in paths)), None)
 
     def list_unreadable(self) -> list[Diagnostic]:

@@ -80,9 +80,10 @@ def evaluate_sources(  # noqa: PLR0913  what a cluster holds
         if read is None and get_object(obj, "spec").get("nodeLabels") is None:
             continue  # its snapshot is not in the checkout, or is held
         decision = plan_source(obj, read, cluster, now=now, options=options).decision
-        conditions = decision.conditions if decision is not None else ()
+        if decision is None:
+            continue
         for failure in (("Valid", "False"), ("OwnershipConflict", "True")):
-            if item := next((item for item in conditions if (item.type, item.status) == failure), None):
+            if item := next((item for item in decision.conditions if (item.type, item.status) == failure), None):
                 findings.append(LiveDiagnostic(document.id, document.file, document.line, item.reason, item.message))
     return tuple(findings)
 

@@ -134,7 +134,9 @@ def list_unverified(operations: Iterable[ClusterOperation]) -> frozenset[str]:
     """Return the machines that the last operation with any progress changed, and did not see stay healthy."""
     ended = (operation for operation in operations if operation.is_finished and operation.state.progress)
     last = newest_operation(ended)
-    progress = last.state.progress if last is not None else ()
+    if last is None:
+        return frozenset()
+    progress = last.state.progress
     return frozenset(entry.name for entry in progress if entry.state in (MachinePhase.VERIFYING, MachinePhase.FAILED))
 
 

@@ -62,8 +62,9 @@ def _api_server_paths(machine: Machine) -> tuple[str, ...]:
 
     They block the migration of that machine.
     """
-    pending = (machine.pending or ()) if machine.is_control_plane else ()
-    return tuple(item.path for item in pending if item.cls == _API_SERVER)
+    if not machine.is_control_plane or not machine.pending:
+        return ()
+    return tuple(item.path for item in machine.pending if item.cls == _API_SERVER)
 
 
 def is_kube_proxy(item: PendingChange) -> bool:

@@ -63,9 +63,10 @@ def collect_garbage(path: Path, *, keep: tuple[str, ...], into: Path) -> None:
         builder.write(into / "objects" / "pack")
     record_packs(into)
     with ObjectStore.open(into) as new_store:
-        edges = (path / "shallow").read_text().split() if (path / "shallow").exists() else ()
-        if shallow := "".join(f"{commit}\n" for commit in edges if new_store.contains(commit)):
-            (into / "shallow").write_text(shallow)
+        if (path / "shallow").exists():
+            edges = (path / "shallow").read_text().split()
+            if shallow := "".join(f"{commit}\n" for commit in edges if new_store.contains(commit)):
+                (into / "shallow").write_text(shallow)
         for name, target in refs.items():
             new_store.repository.references.create(name, target)
 

@@ -75,7 +75,9 @@ def _list_changes(old: ConfigNode | None, new: ConfigNode | None, path: NodePath
 
 
 def _index_children(node: ConfigNode | None) -> dict[tuple[str, ...], ConfigNode]:
-    children = (*node.children.values(), *list_unmapped(node)) if node else ()
+    if not node:
+        return {}
+    children = (*node.children.values(), *list_unmapped(node))
     return {child.node_id: child for child in children}
 
 

@@ -56,10 +56,11 @@ def describe_blocker(config: ConfigState, device: DeviceState) -> str:
 
     A missing opt-in to unconfirmed writes is skipped if `device` now has that opt-in.
     """
-    blockers = config.plan.blockers or () if config.plan else ()
+    if not config.plan or not config.plan.blockers:
+        return ""
     found = (
         item
-        for item in blockers
+        for item in config.plan.blockers
         if not (device.allows_unconfirmed_writes and item.reason == ConfigReason.OPT_IN_MISSING)
     )
     return next((f"{item.reason}: {item.message}" for item in found), "")

@@ -40,8 +40,9 @@ def apply_filter(applied: Filter, packets: PacketSet) -> Verdict:
 
 def is_aimed(entry: Entry | None) -> bool:
     """Return True for an entry that names addresses. The implicit deny and `deny ip any any` name none."""
-    matches = entry.matches if entry else ()
-    return any(match.sources != ALL_ADDRESSES or match.destinations != ALL_ADDRESSES for match in matches)
+    if not entry:
+        return False
+    return any(match.sources != ALL_ADDRESSES or match.destinations != ALL_ADDRESSES for match in entry.matches)
 
 
 def find_last_denial(applied: Filter, packets: PacketSet) -> Entry | None:

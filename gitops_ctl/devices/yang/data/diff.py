@@ -207,7 +207,9 @@ def _split_text(shown: str) -> list[str] | None:
     text = parse_text(shown)
     if text.endswith("…"):
         return None
-    lines = text.removesuffix("\n").split("\n") if text else []
+    if not text:
+        return []
+    lines = text.removesuffix("\n").split("\n")
     return [line if line.isprintable() and line == line.rstrip() else quote_text(line) for line in lines]
 
 

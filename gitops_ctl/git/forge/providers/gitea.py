@@ -189,7 +189,9 @@ class GiteaAdapter(GithubStyleAdapter):
     async def _read_merged_head(self, pr: PullRequest) -> str:
         name = f"pull/{pr.number}/head"
         response = await self._find(f"/git/refs/{quote_segment(name)}")
-        refs = () if response is None else response.objects
+        if response is None:
+            return pr.head.sha
+        refs = response.objects
         return next((get_str(ref, "object", "sha") for ref in refs if ref.get("ref") == f"refs/{name}"), pr.head.sha)
 
     async def _find_branch(self, name: str) -> JsonObject | None:

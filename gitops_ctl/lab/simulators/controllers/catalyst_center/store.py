@@ -162,7 +162,9 @@ class SimulatedObjects:
         for table in self.tables.values():
             for path, target in table.refers.items():
                 other, _, member = target.partition(".")
-                users = self.rows[table.name].values() if other == name else ()
+                if other != name:
+                    continue
+                users = self.rows[table.name].values()
                 is_used = any(record.get(member) in list_values(user, path) for user in users)
                 require(not is_used, f"The object is in use in {table.name}")
 

@@ -53,7 +53,9 @@ def _list_known_keys(kind: str) -> tuple[str, ...]:
 def _list_shared_keys(kind: str) -> tuple[str, ...]:
     """Return the keys that are written inside this feature, but configure another feature of its profile."""
     feature = model.FEATURES[kind]
-    others = model.PROFILES[feature.parent].features if feature.parent in model.PROFILES else ()
+    if feature.parent not in model.PROFILES:
+        return ()
+    others = model.PROFILES[feature.parent].features
     keys = (key for other in others if not other.key for key in other.rules.keys)
     return tuple(key.partition(".")[2] for key in keys if key.startswith(f"{feature.key}."))
 

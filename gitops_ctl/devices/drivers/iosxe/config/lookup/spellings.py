@@ -112,7 +112,9 @@ def expand_members(text: str) -> list[str]:
     """Return one line for each member of a range, or of a list of flags. Any other line is returned alone."""
     spaced = " ".join(text.split())
     no = "no " * spaced.lower().startswith("no ")
-    members = _list_members(spaced[len(no) :]) if len(spaced) <= MAX_LINE_LENGTH else []
+    if len(spaced) > MAX_LINE_LENGTH:
+        return [text]
+    members = _list_members(spaced[len(no) :])
     return [f"{no}{member}" for member in members] or [text]
 
 
