@@ -192,7 +192,9 @@ def changes_scheduling(change: DeclaredChange) -> bool:
     if change.list_names(kind) or any(map(is_managed, queues)):
         return True
     names = {name.name for name in change.list_names(resources.CONFIG_MAP.gvk.group_kind)}
-    sources = change.read_after(resources.TOPOLOGY_SOURCE).values() if names else ()
+    if not names:
+        return False
+    sources = change.read_after(resources.TOPOLOGY_SOURCE).values()
     return any(get_str(source, "spec", "configMap", "configMapRef", "name") in names for source in sources)
 
 

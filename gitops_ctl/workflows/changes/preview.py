@@ -116,7 +116,9 @@ def _list_network_waits(judged: Sequence[DraftJudgement]) -> dict[NamespacedName
 def list_unsafe_edits(changed: ChangedSpecs) -> Iterator[Diagnostic]:
     """Yield an error for each edit that a driver knows to do harm, such as one that suspends a port channel's member."""
     before = {spec.id: spec.configuration for spec in changed.before}
-    for spec in (spec for spec in changed.after if spec.id in before):
+    for spec in changed.after:
+        if spec.id not in before:
+            continue
         for error in spec.profile.dialect.check_edit(before[spec.id], spec.configuration):
             yield Diagnostic(error.code, f"on {spec.device}, {error.message}", spec.file, hint=error.hint)
 

@@ -56,7 +56,9 @@ class ImportedNode:
     @property
     def other_accelerators(self) -> dict[str, int]:
         """The accelerators of a Node in a CPU flavor, such as AMD's GPUs, by resource."""
-        offered = self.resources.allocatable.items() if self.pool == "cpu" else ()
+        if self.pool != "cpu":
+            return {}
+        offered = self.resources.allocatable.items()
         return {name: int(amount) for name, amount in offered if is_any_accelerator(name)}
 
     @property
@@ -178,18 +180,15 @@ def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: Im
             if get_labels(queue.tree) == POOL_LABELS["gpu"]:
                 files.set_pool(queue, "all")
 
-    # The label of a queue that is not mixed selects flavors, so a Node in a CPU flavor needs the queue `cpu`.
-    members: dict[str, list[ImportedNode]] = {"cpu": [], "gpu": []}
-    for node in (node for node in nodes if node.pool):
-        members["gpu" if is_mixed and node.has_accelerators else node.pool].append(node)
-
     served = {max(_list_pools(queue)) for queue in _list_queues(files)}
-    for pool in (pool for pool in members if members[pool] and pool not in served):
-        if not is_first and any(MANAGED in node.labels for node in members[pool]):
+    for pool, pool_nodes in _group_by_pool(nodes, is_mixed=is_mixed).items():
+        if not pool_nodes or pool in served:
+            continue
+        if not is_first and any(MANAGED in node.labels for node in pool_nodes):
             continue  # the pool is not new, so the user has removed its queue
         name = f"{choices.queue_prefix}{pool}"
         # Clouds put this taint on GPU Nodes to keep other Pods away. Any other may mark a broken Node.
-        taints = {f"{taint.key}:{taint.effect}" for node in members[pool] for taint in node.resources.taints}
+        taints = {f"{taint.key}:{taint.effect}" for node in pool_nodes for taint in node.resources.taints}
         labeled = "all" if pool == "gpu" and is_mixed else pool
         files.add_cluster_queue(name, pool=labeled, taints=taints & {f"{NVIDIA_GPU}:NoSchedule"})
         if not choices.job_namespaces:
@@ -198,6 +197,16 @@ def _add_queues(files: TopologyFiles, nodes: Sequence[ImportedNode], choices: Im
     for queue in _list_queues(files):
         for namespace in (*choices.job_namespaces, *choices.model_namespaces):
             files.add_local_queue(queue.id.name, namespace)
+
+
+def _group_by_pool(nodes: Sequence[ImportedNode], *, is_mixed: bool) -> dict[str, list[ImportedNode]]:
+    """Return the Nodes that need the queue `cpu`, and those that need `gpu`."""
+    # The label of a queue that is not mixed selects flavors, so a Node in a CPU flavor needs the queue `cpu`.
+    members: dict[str, list[ImportedNode]] = {"cpu": [], "gpu": []}
+    for node in nodes:
+        if node.pool:
+            members["gpu" if is_mixed and node.has_accelerators else node.pool].append(node)
+    return members
 
 
 def _describe_cpu_flavors(
