@@ -7,7 +7,6 @@ from dataclasses import asdict, dataclass
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.processes import ProcessStatus
@@ -44,7 +43,6 @@ class ReplacementRecord:
         self.entries = read_replacements(directory)
         self._saved = self.entries
         self._file = directory.logs / _FILE
-        self._last_manager_log = directory.logs / "manager.log.1"
         self._clock = clock
         self._seen: dict[str, ProcessStatus] = {}
         self._killed: set[str] = set()
@@ -58,30 +56,17 @@ class ReplacementRecord:
         self._killed.add(name)
 
     def add_restarts(self, statuses: Mapping[str, ProcessStatus]) -> None:
-        """Record each process that was restarted since the last call, unless a command has stopped it."""
+        """Record each process that was restarted since the last call."""
         for name, status in statuses.items():
             earlier = self._seen.get(name, ProcessStatus(pid=status["pid"], restarts=0))
             self._seen[name] = status
             was_restarted = status["restarts"] > earlier["restarts"]
-            if was_restarted and name not in self._killed and not self._was_stopped_on_purpose(name):
+            if was_restarted and name not in self._killed:
                 self.add(name, status.get("last_exit", "exited"))
 
             # The process of a new Pod also succeeds a killed one, without a restart.
             if was_restarted or status["pid"] not in (0, earlier["pid"]):
                 self._killed.discard(name)
-
-    def _was_stopped_on_purpose(self, name: str) -> bool:
-        """Return True for a manager that exited because `restore` or `backup --move` took its Lease.
-
-        It exits with 1, as after a fault. Only its log says who took the Lease.
-        """
-        if name != "manager":
-            return False
-        try:
-            log = self._last_manager_log.read_bytes()
-        except OSError:
-            return False
-        return any(f"held by {holder}".encode() in log for holder in (RESTORE_HOLDER, MOVED_HOLDER))
 
     def save(self) -> None:
         """Write the record if it has changed. After an OSError, the next call tries again."""
