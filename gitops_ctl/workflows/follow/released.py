@@ -21,12 +21,18 @@ from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.progress import assess_progress
-from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.scope import CommitScope, list_live_ids
-from gitops_ctl.workflows.follow.steps import FollowStep, describe_device
+from gitops_ctl.workflows.follow.steps import FollowStep, describe_device, mark_window_waits
 
 _HELD_STAGES: Final = (CommitStage.BLOCKED, CommitStage.HALTED, CommitStage.PAUSED)
+_TURN_REASONS: Final = SLOT_REASONS | {
+    GrantReason.CANARY_PENDING,
+    GrantReason.BUDGET_EXHAUSTED,
+    GrantReason.OTHER_WRITE_FIRST,
+}
+"""A write with one of these has its turn, or waits only for that."""
 
 
 def may_release(
@@ -46,7 +52,10 @@ def may_release(
     def list_files_since(commit: str) -> set[str]:
         return {file.path for file in diff_trees(store, store.links(commit).tree, store.links(changed.parent).tree)}
 
+    known = {spec.id for spec in changed.before}
     for spec in changed.after:
+        if spec.id not in known:  # a new device has held nothing
+            continue
         for key in live.keys() & list_live_ids(spec, syncs):
             had = _find_earlier_commit(LiveConfig(live[key]), scope)
             if not had or not store.contains(had) or spec.file in list_files_since(had):
@@ -76,10 +85,13 @@ def list_consented_commits(
 
 @dataclass(slots=True)
 class ReleasedWrites:
-    """The devices with a write of an earlier commit that is `watched`. Those in `released` are followed."""
+    """The devices with a write of an earlier commit that is `watched`. Those in `released` are followed.
+
+    `watched` has the generation of each. Another generation is the change of a later commit, and is not followed.
+    """
 
     consented_commits: frozenset[str] = frozenset()
-    watched: list[ObjectId] = field(default_factory=list)
+    watched: dict[ObjectId, int] = field(default_factory=dict)
     released: set[ObjectId] = field(default_factory=set)
 
     def watch(self, config: JsonObject) -> None:
@@ -90,16 +102,26 @@ class ReleasedWrites:
             self.released.add(key)
         elif step.stage.is_final and step.stage not in _HELD_STAGES:
             return
-        self.watched.append(key)
+        self.watched[key] = LiveConfig(config).generation
 
     def list_steps(self, live: Mapping[ObjectId, JsonObject]) -> Iterator[FollowStep]:
         """Yield the step of each write that is released by now."""
-        for key in filter(live.__contains__, self.watched):
+        for key, generation in self.watched.items():
+            if key not in live or LiveConfig(live[key]).generation != generation:
+                continue
             step = _assess(live[key])
-            if step.stage not in _HELD_STAGES and step.reason != GrantReason.WINDOW_CLOSED:
+            if _goes_on(step):
                 self.released.add(key)
             if key in self.released:
-                yield step
+                # Its window can be that of another Sync, whose opening time is not known here.
+                yield from mark_window_waits([step])
+
+
+def _goes_on(step: FollowStep) -> bool:
+    """Return True unless a write is held, replaced by a later one, or waits for something else than its turn."""
+    if step.stage is CommitStage.WAITING:
+        return step.reason in _TURN_REASONS
+    return step.stage not in (*_HELD_STAGES, CommitStage.SUPERSEDED)
 
 
 def _assess(config: JsonObject) -> FollowStep:

@@ -352,6 +352,38 @@ def test_only_a_commit_on_a_device_that_was_behind_waits_for_earlier_writes(reso
     assert list_devices(resolved) == (0, dict.fromkeys(written, "Applied"))
 
 
+@pytest.mark.parametrize("reason", ["GroupPending", "PlanPending"])
+def test_a_consent_does_not_wait_for_the_stuck_write_of_another_commit(resolved, cluster, reason):
+    consent_to_outage(resolved, cluster)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", "Applied")
+    cluster.set_device("sw3", commit=cluster.old, reason=reason)
+
+    assert list_devices(resolved) == (0, {"sw1": "Applied", "sw2": "Applied"})
+
+
+def test_a_later_change_of_a_held_device_is_not_followed(resolved, cluster):
+    def fail_later_change():
+        cluster.set_device("sw3", "RolledBack")
+        cluster.objects[IOSXE_CONFIG.path("net", "sw3")]["metadata"]["generation"] += 1
+
+    consent_to_outage(resolved, cluster)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", reason="BudgetExhausted")
+    cluster.set_device("sw3", commit=cluster.old, reason="ConsentRequired")
+    cluster.script = [*[lambda: None] * 24, fail_later_change, lambda: cluster.set_device("sw2", "Applied")]
+
+    assert list_devices(resolved) == (0, {"sw1": "Applied", "sw2": "Applied"})
+
+
+def test_a_released_device_behind_a_closed_window_does_not_use_up_the_timeout(resolved, cluster):
+    consent_to_outage(resolved, cluster)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", reason="WindowClosed")
+
+    assert (resolved.run("follow", "--timeout", "600").code, cluster.now_s > 60) == (3, False)
+
+
 def request_secret(cluster, name, **status):
     path = IOSXE_CONFIG.path("net", name)
     cluster.objects[path]["metadata"]["annotations"] = {ANNOTATION_REQUESTED_AT: f"{REQUEST_FOR_SECRET}1"}
