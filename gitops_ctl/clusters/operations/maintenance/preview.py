@@ -106,9 +106,15 @@ def _describe_machines(old: _DeclaredCluster, new: _DeclaredCluster) -> Iterator
     groups: dict[str, list[str]] = {}
     for machine in new.machines.values():
         is_joining = machine.name not in old.machines or (old.machines[machine.name].held and not machine.held)
-        before = [] if is_joining else old.select(machine)
-        after = new.select(machine)
-        if before == after:
+        before = _drop_selectors(old.select(machine))
+        after = _drop_selectors(new.select(machine))
+        if is_joining and not machine.held:
+            if not after and machine.name not in old.machines:
+                continue
+            # It may have missed any change during its hold, also a removal.
+            reboot = "A drain and a reboot are possible." if new.may_reboot else "No machine is rebooted."
+            text = f"The patches of {{}} are brought up to date. {reboot}"
+        elif before == after:
             if not after or machine.held:
                 continue
             text = "The patches of {} stay the same, and are written again only where a machine differs from them."
@@ -122,6 +128,11 @@ def _describe_machines(old: _DeclaredCluster, new: _DeclaredCluster) -> Iterator
 
     for text, names in groups.items():
         yield text.format(format_list(names, limit=len(names)))
+
+
+def _drop_selectors(patches: Sequence[ConfigPatch]) -> list[ConfigPatch]:
+    """Return the patches as one machine sees them. Which other machines they select does not matter to it."""
+    return [ConfigPatch(patch.name, patch.patch) for patch in patches]
 
 
 def _describe_reboot(changed: Sequence[ConfigPatch], cluster: _DeclaredCluster) -> str:

@@ -26,8 +26,8 @@ def build_documents(rollout, held):
     return {ObjectId.from_object(document): document for document in documents}
 
 
-def list_machine_lines(old, new, *, held=""):
-    before = build_documents(old, held)
+def list_machine_lines(old, new, *, held="", was_held=""):
+    before = build_documents(old, held or was_held)
     after = build_documents(new, held)
     live = LiveObjects(datetime(2027, 1, 1, tzinfo=UTC))
     change = DeclaredChange(before, after, lambda *_: before, lambda *_: after, "talos", live)
@@ -61,3 +61,20 @@ def test_a_machine_on_hold_is_named_apart():
 def test_a_rerun_names_the_machines_that_it_may_write():
     (line,) = list_machine_lines({"patches": [SYSCTL]}, {"patches": [SYSCTL], "rerun": 1})
     assert [name for name in ROLES if name in line] == ["w-1", "w-2"]
+
+
+def test_a_machine_whose_hold_ends_may_reboot_for_a_patch_that_it_still_has():
+    machine = next(name for name, role in ROLES.items() if role == "worker")
+    lines = list_machine_lines({"patches": [ENV]}, {"patches": [SYSCTL]}, was_held=machine)
+
+    (line,) = (line for line in lines if machine in line)
+    assert "reboot are possible" in line
+
+
+def test_a_patch_that_selects_one_more_machine_changes_only_that_one():
+    first, second = (name for name, role in ROLES.items() if role == "worker")
+    old = {"patches": [{**ENV, "machines": [first]}]}
+    lines = list_machine_lines(old, {"patches": [{**ENV, "machines": [first, second]}]})
+
+    (line,) = (line for line in lines if "needs a reboot" in line)
+    assert (first in line, second in line) == (False, True)
