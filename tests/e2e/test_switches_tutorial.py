@@ -5,7 +5,6 @@ import re
 import pytest
 import yaml
 
-from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from tests.support.cli.installed import ROOT
 from tests.support.cli.terminal import open_terminal
 from tests.support.cluster.site import open_empty_site
@@ -39,7 +38,6 @@ def read_switches(site) -> list[dict]:
 @pytest.fixture
 def site(wheel_programs, tmp_path):
     terminal = open_terminal(tmp_path, programs=wheel_programs, typed="y\n" * 4)
-    terminal.environment[PASSWORD_VARIABLE] = re.search(r"the password \(`(.*?)`\)", TUTORIAL)[1]
     with open_empty_site(terminal) as opened:
         yield opened
 
