@@ -318,9 +318,10 @@ def test_config_patches_are_rolled_out_together_once_the_sync_has_applied_all_of
         await ended(harness, "Succeeded", "Succeeded")
         assert (worker.applies, b'vm.swappiness: "20"' in worker.active) == (2, True)
 
-        harness.commit(patches={"a": first})  # needs no verb install, so it must not bring the 10 back
+        harness.commit(patches={"a": first})  # the removal is rolled out too, which brings the 10 back
         await harness.until(lambda: len(harness.get("talosconfigpatches")) == 1, quiet_s=60.0)
-        assert (worker.applies, cluster_ready(harness)) == (2, ("True", "Observed"))
+        assert (worker.applies, cluster_ready(harness)) == (3, ("True", "Observed"))
+        assert b'vm.swappiness: "10"' in worker.active
 
     end_of(scenario_of(play))
 

@@ -195,6 +195,10 @@ class ShardedSite:
             entry for entry in writes if entry["objectRef"]["name"] == name and entry["responseStatus"]["code"] < 300
         ]
         holders = [parse_holder(obj) for _, obj in self.leases.events if obj["metadata"]["name"] == name]
+        # The holder goes on renewing, and the watch may not have delivered its last writes yet.
+        written, unseen = written[: len(holders)], written[len(holders) :]
+        assert {get_mark(entry) for entry in unseen} <= {holders[-1]}
+
         changes = [(0.0, "")]
         for entry, holder in zip(written, holders, strict=True):
             if holder != changes[-1][1]:

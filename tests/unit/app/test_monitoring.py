@@ -278,6 +278,7 @@ async def test_the_outage_of_each_site_and_its_end_reach_each_endpoint_once_acro
             for name, place in sites.items():
                 metadata = {"namespace": "campus", "name": name, "annotations": {ANNOTATION_SITE: place}}
                 site.manager.put(fleet.devices.caches.devices, {"metadata": metadata})
+                site.manager.put(fleet.configs.informer.members[0], site.objects[name])
 
             # Caches that are not filled yet must not end the outage.
             await site.clock.advance(400)
