@@ -29,8 +29,6 @@ _SETTLE_S: Final = 5.0
 """A device that waits for a person may only be waiting for the manager to see what this commit brought."""
 _MISSING_DEVICE_SETTLE_S: Final = 30.0
 """The CiscoDevice of a replaced chassis is made anew, and the worker may take 15 seconds to look for it again."""
-_ADMISSION_SETTLE_S: Final = 30.0
-"""A model server is `Pending` until its Pods exist and Kueue has admitted them, and also if that never happens."""
 _UNFINISHED_REASONS: Final = tuple(
     code.reason for code in (ErrorCode.HEALTH_CHECK_FAILED, ErrorCode.PRUNE_BLOCKED, ErrorCode.PRUNE_FAILED)
 )
@@ -260,12 +258,9 @@ def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:
 
 
 def get_settle_s(*steps: FollowStep) -> float:
-    """Return for how many seconds the steps must stay unchanged to count as final."""
-    if any(step.reason == GrantReason.DEVICE_NOT_FOUND for step in steps):
-        return _MISSING_DEVICE_SETTLE_S
-    if any((step.kind, step.reason) == ("ModelDeployment", "Pending") for step in steps):
-        return _ADMISSION_SETTLE_S
-    return _SETTLE_S
+    """Return for how many seconds the steps must stay unchanged to count as final: longer if a device is missing."""
+    is_missing = any(step.reason == GrantReason.DEVICE_NOT_FOUND for step in steps)
+    return _MISSING_DEVICE_SETTLE_S if is_missing else _SETTLE_S
 
 
 def is_finished(steps: Collection[FollowStep]) -> bool:
