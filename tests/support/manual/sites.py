@@ -230,7 +230,8 @@ async def _start_racks(stack: AsyncExitStack, home: Path) -> JobSite:
     plane.request("POST", "/api/v1/namespaces/serving/serviceaccounts", {"metadata": {"name": "default"}})
 
     def list_objects(resource: Any) -> list[Any]:
-        return plane.request("GET", resource.path()).body.get("items", [])
+        response = plane.request("GET", resource.path())
+        return [] if response.status == 404 else response.body["items"]  # the import has yet to install the CRD
 
     def run_pods() -> None:
         """Do what the kubelets and the garbage collector would."""
