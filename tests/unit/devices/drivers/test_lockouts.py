@@ -79,6 +79,7 @@ ssh:
     v2: true
     vrfs: [{name: default, ipv4_access_list: SSH}]
     netconf_vrfs: [{name: default, ipv4_access_list: NETCONF}]
+telnet: {vrfs: [{name: default, ipv4_max_servers: 5}]}
 aaa:
   group_servers: {tacacs: [{name: ADMINS, servers: [{address: 192.0.2.31}]}]}
   authentication: {login: [{name: PEOPLE, groups: [ADMINS, local]}, {name: CONSOLE, groups: [local]}]}
@@ -299,6 +300,9 @@ PLANE = "control_plane/management_plane/inband/interfaces_all"
         ("ssh/server/vrfs=", "vrfs"),
         ("ssh/server/port=5520", "port"),
         ("ssh/server/disable_hmacs=[sha1]", "disable"),
+        ("telnet/vrfs=", "Telnet"),
+        ("telnet/vrfs/0/ipv4_max_servers=1", "Telnet"),
+        ("telnet/vrfs/0/ipv4_access_list=VTY", "VTY of the Telnet"),
         (f"{PLANE}/ssh/0/length=25", "management plane"),
     ],
 )
@@ -324,6 +328,8 @@ def test_a_router_change_that_may_admit_less_is_a_risk(change, named):
         "tacacs_server/hosts/+={address: 192.0.2.32, port: 49, key_type: 7, key: 0822455D0A16}",
         "ssh/server/rate_limit=600",
         "ssh/server/vrfs/+={name: oob, ipv4_access_list: SSH}",
+        "telnet/vrfs/0/ipv6_max_servers=5",
+        "telnet/vrfs/+={name: oob, ipv4_max_servers: 5}",
         f"{PLANE}/ssh/+={{address: 203.0.113.0, length: 24}}",
         f"{PLANE}/snmp/0/length=25",
     ],
