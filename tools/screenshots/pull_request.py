@@ -7,7 +7,7 @@ from tests.support.git.forge.gitea import run_gitea
 from tests.support.git.forge.pull_team import PullTeam, start_team, wait_for
 from tests.support.ui.browser import open_browser
 
-_SIZE = (1100, 1200)
+_SIZE = (1360, 1200)
 _END_OF_DIFF = "return document.querySelector('.comment-body .language-diff').getBoundingClientRect().bottom + 32"
 """The picture ends after the change of the switch. The rest of the comment is about approvals."""
 _TITLE = "Allow the printer VLAN to access-1"
