@@ -81,6 +81,9 @@ def _merge(known: _KnownMember, sent: Any, held: Any, skipped: Collection[str]) 
             _merge(child, get_member(sent, step), get_member(held, step), skipped)
     elif isinstance(sent, dict) and isinstance(held, dict):
         for name, value in held.items():
+            if name == "value" and "optionType" in known.children:
+                # It belongs to the held option type. Beside another one it would hide that a write changes the option.
+                continue
             if name in known.children:
                 _merge(known.children[name], sent.get(name), value, skipped)
             elif value is not None and name not in skipped and not _may_be_masked(name, value):

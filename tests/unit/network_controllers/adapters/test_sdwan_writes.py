@@ -24,7 +24,13 @@ OTHER = "set-by-hand"
 OPTION = {"optionType": "global", "value": OTHER}
 VARIABLES = Key("device_variables", SOUTH)
 SAMPLES = {"Bool": True, "Int64": 7, "Float64": 7, "ipv4": "192.0.2.1", "ipv6": "2001:db8::1"}
-IN_EVERY_RUN = ("system_omp", "system_aaa", "transport_management_ethernet", "transport_ipv4_acl")
+IN_EVERY_RUN = (
+    "system_omp",
+    "system_aaa",
+    "transport_management_ethernet",
+    "transport_ipv4_acl",
+    "service_routing_eigrp",
+)
 
 
 def build_sample(attributes: tuple[ProviderAttribute, ...], variant: int) -> dict[str, Any]:
