@@ -13,6 +13,7 @@ from tests.support.devices.consequences.campus import enter
 KEYS = Path(__file__).parents[4] / "docs/reference/configuration-keys.md"
 INTERFACES = "int vlan10; description desks; int gi1/0/1; description desk"
 BGP = "router bgp 64500; neighbor 192.0.2.9 remote-as 64501"
+ROUTED_PORT = "int gi1/0/2; no switchport; ip address 192.0.2.2 255.255.255.0"
 ROUTE_MAP = "route-map OUT permit 10; match ip address 10; exit; ip access-list standard 10; 10 permit host 192.0.2.1"
 
 
@@ -58,6 +59,16 @@ def test_each_path_is_a_key_of_the_data():
         (ROUTE_MAP, "ip access-list standard 10; 5 deny host 192.0.2.2", "/access_lists/standard"),
         (f"{ROUTE_MAP}; int vlan10; ip policy route-map OUT", "route-map OUT deny 5", "/route_maps"),
         (INTERFACES, "int vlan10; ip access-group MISSING in", "/interfaces/vlans/0/ipv4/access_group_in"),
+        (
+            f"{ROUTED_PORT}; standby 12 ip 192.0.2.1",
+            "int gi1/0/2; no standby 12",
+            "/interfaces/ethernets/0/hsrp/groups/ip_primary_address",
+        ),
+        (
+            f"{ROUTED_PORT}; vrrp 12 ip 192.0.2.1",
+            "int gi1/0/2; vrrp 12 ip 192.0.2.254",
+            "/interfaces/ethernets/0/vrrp_v2/ip_primary_address",
+        ),
     ],
 )
 def test_replacement_or_restriction_is_named(before, ticket, pointer):
@@ -81,6 +92,7 @@ def test_replacement_or_restriction_is_named(before, ticket, pointer):
         (INTERFACES, "int vlan10; ip hello-interval eigrp 100 2"),
         ("int vlan10; ip helper-address 192.0.2.67", "no int vlan10"),
         (INTERFACES, "int vlan30; ip address 198.18.3.1 255.255.255.0; standby version 2"),
+        (f"{ROUTED_PORT}; standby 12 ip 192.0.2.1", "int gi1/0/2; standby 12 priority 110"),
     ],
 )
 def test_harmless_change_is_not_named(before, ticket):

@@ -121,6 +121,21 @@ SUBJECTS: Final = (
         "interface Vlan10; ip pim sparse-mode",
     ),
     Subject(
+        "who uses an address of HSRP or VRRP",
+        "interface.hsrp.groups.ip_primary_address interface.hsrp.groups.ip_secondary_addresses "
+        "interface.vrrp_v2.ip_primary_address interface.vrrp_v2.ip_secondary_addresses "
+        "interface.vrrp_v3.ip_primary_address interface.vrrp_v3.ip_secondary_addresses",
+        "interface Vlan10; standby 10 ip 192.0.2.1",
+        is_partly_judged=True,
+    ),
+    Subject(
+        "who uses a VRRP group that is shut down or enabled",
+        "interface.vrrp_v2.shutdown interface.vrrp_v3.shutdown",
+        "interface Vlan10; vrrp 10 shutdown",
+        restricts=True,
+        is_partly_judged=True,
+    ),
+    Subject(
         "whether HSRP routers agree",
         "interface.hsrp.version interface.hsrp.groups.authentication_text interface.hsrp.groups.authentication_key_string "
         "interface.hsrp.groups.authentication_key_chain",
