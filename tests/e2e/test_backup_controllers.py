@@ -4,6 +4,7 @@ from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
 
 import pytest
+from msgspec.structs import replace
 
 from gitops_ctl.api.names import (
     ANNOTATION_RESTORED_AT,
@@ -13,6 +14,7 @@ from gitops_ctl.kube.resources import (
 )
 from gitops_ctl.lab.demo.controllers.environment import start_controllers
 from gitops_ctl.lab.demo.controllers.scenario import ControllersScenario
+from gitops_ctl.network_controllers.worker.plan.journal import decode_journal
 from tests.support.cluster.backup_site import BackupSite
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
@@ -38,6 +40,8 @@ async def test_a_controller_gets_no_request_twice(site):
     await site.start_server(controllers="controllers")
     await site.restore(file, "--yes")
     config = await site.cluster.client.get(path)
-    assert (config["spec"]["mode"], config["status"]["journal"]) == ("apply", journal)
+    # A restore passes through report mode, and a report records that no write waits for an upgrade.
+    expected = replace(decode_journal(journal), held_revision="")
+    assert (config["spec"]["mode"], decode_journal(config["status"]["journal"])) == ("apply", expected)
     assert config["metadata"]["annotations"][ANNOTATION_RESTORED_AT] == ""
     assert len(simulator.mutations) == changes
