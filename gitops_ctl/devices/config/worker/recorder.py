@@ -74,6 +74,7 @@ class _FollowedDevice:
         changed_by: the users of the last such change; None before the first, and after the device was in sync again.
         write: the worker's own, which no read has followed yet.
         failures, losses: reads that failed, and subscriptions that ended early, in a row.
+        has_retried: a read was repeated to subscribe, and there has been no subscription since.
         login_at_s: the earliest time for another login, after one was rejected.
         poll_at_s: when the task reads again without a notification; 0 if it has to read at once.
         read_at, digest: the start of the last read that was stored, and the digest of what it returned.
@@ -94,6 +95,7 @@ class _FollowedDevice:
     write: WriteRecord | None = None
     failures: int = 0
     losses: int = 0
+    has_retried: bool = False
     login_at_s: float = 0.0
     is_pushed: bool = False
     poll_at_s: float = 0.0
@@ -311,7 +313,7 @@ class HistoryRecorder:
             try:
                 with followed.count_read():
                     async with access_device(self._deps, key) as device:
-                        await self._subscribe(device, followed)
+                        is_settled = await self._subscribe(device, followed)
                         if device.physical_identity:
                             await device.verify_chassis()
                         await self._record(device, followed)
@@ -320,6 +322,11 @@ class HistoryRecorder:
                 return self._handle_failure(name, followed, error)
 
         followed.failures = 0
+        if not is_settled and not followed.has_retried:
+            # The device came back between the two logins. One that never has a second session is asked only once more.
+            followed.has_retried = True
+            followed.poll_at_s = 0.0
+            return _RETRY_S
         return interval_s
 
     def _handle_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> float:
@@ -452,8 +459,8 @@ class HistoryRecorder:
             self._indexer.note_read(device.context.key, is_changed=entry is not None)
         return entry
 
-    async def _subscribe(self, device: DeviceAccess, followed: _FollowedDevice) -> None:
-        """Subscribe to the device's change notifications, if there is room.
+    async def _subscribe(self, device: DeviceAccess, followed: _FollowedDevice) -> bool:
+        """Subscribe to the device's change notifications, if there is room. Return False after a transient error.
 
         This comes before the read, so that no change falls between the two.
         """
@@ -461,7 +468,7 @@ class HistoryRecorder:
         now_s = self._worker.clock.boot_s()
         is_full = len(self._subscribed) >= self._history.max_subscriptions
         if is_full or name in self._subscribed or now_s < followed.subscribe_at_s:
-            return
+            return True
 
         async with AsyncExitStack() as stack:
             self._subscribed.add(name)
@@ -472,14 +479,17 @@ class HistoryRecorder:
                 if isinstance(session, ChangeSession) and await session.subscribe():
                     listening = asyncio.create_task(self._listen(device, followed, session, stack.pop_all()))
                     followed.listening = self._track(listening)
+                    followed.has_retried = False
                     await asyncio.sleep(0)  # a task that is cancelled before it starts would not close the session
-                    return
+                    return True
             except (NetconfRefused, TransientError) as error:
                 # The read shows whether the device is away, or only has no second session or no notifications.
                 log.info("no subscription", device=name, error=error.message)
-                followed.subscribe_at_s = 0.0 if isinstance(error, TransientError) else now_s + POLL_S
-            else:
-                followed.subscribe_at_s = now_s + POLL_S
+                if isinstance(error, TransientError):
+                    return False
+
+        followed.subscribe_at_s = now_s + POLL_S
+        return True
 
     async def _listen(
         self, device: DeviceAccess, followed: _FollowedDevice, session: ChangeSession, stack: AsyncExitStack

@@ -159,6 +159,20 @@ def test_a_change_while_the_session_was_lost_is_recorded_and_the_subscription_re
     run(tmp_path, scenario)
 
 
+@pytest.mark.parametrize(("losses", "users"), [(1, ("tester",)), (-1, ())], ids=["once", "always"])
+def test_a_subscription_that_is_lost_before_a_good_read_is_tried_once_more(tmp_path, losses, users):
+    async def scenario(rig):
+        rig.switch.inject(Fault("drop-after", "create-subscription", times=losses))
+        await start(rig)
+        await rig.clock.sleep(120)
+        rig.set_vlan(99, "heard", user="tester")
+        await rig.clock.sleep(3)
+        assert list_entries(rig)[-1].origin.users == users
+        assert rig.switch.requests.count("create-subscription") == 2
+
+    run(tmp_path, scenario)
+
+
 def test_a_write_that_a_new_worker_finishes_is_no_change_by_hand(tmp_path):
     async def scenario(rig):
         await start(rig)
