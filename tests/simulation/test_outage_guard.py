@@ -329,3 +329,21 @@ def test_both_ends_are_sampled_after_a_write_to_their_link_and_one_switch_on_req
     assert list_sampled(site, "commit", "--yes") == set()
     site.edit("dist-2", f"int gi1/0/2; {ADD}")
     assert list_sampled(site, "commit", "--yes") == {"dist-2", "access-1"}
+
+
+def test_a_link_that_a_rollback_has_brought_back_is_guarded_again(site):
+    site.system.wait(1200)  # the samples that follow the first writes are over
+    site.edit("access-2", "int gi1/0/1; shutdown")
+    site.run("commit", "--yes", "--allow-outage")
+    site.system.wait(30)
+    assert site.system.network.read("access-2").ports["1/0/1"].is_shut
+    site.run("reconcile", "dist-1", "--no-wait")  # a sample while the link is down
+    site.run("follow", code=1)
+    site.git("revert", "--no-commit", "HEAD")
+    site.run("commit", "--yes")
+    site.run("follow")
+
+    site.edit("dist-1", CUT)
+    site.run("commit", "--yes")
+    assert site.list_held() == {"dist-1"}
+    assert not site.is_cut

@@ -28,7 +28,7 @@ from gitops_ctl.devices.config.worker.decision import (
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
-from gitops_ctl.devices.config.worker.link_samples import request_samples
+from gitops_ctl.devices.config.worker.link_samples import request_samples, request_samples_of_all_links
 from gitops_ctl.devices.config.worker.model import (
     ConfigBlocked,
     PlanOutdated,
@@ -71,6 +71,8 @@ from gitops_ctl.devices.worker.network.maintenance import (
 
 LEASE_MARGIN_S: Final = 600
 """How much longer than the rollback timer the Lease lasts."""
+_FAILED_IN_RUNNING: Final = (TransactionResult.ROLLED_BACK, TransactionResult.FAILED)
+"""The results of a failed write that the running configuration had for a while."""
 _VERIFYING: Final = Readiness("Verifying", ConfigReason.VERIFYING, "reading the device again after the write")
 
 
@@ -150,6 +152,8 @@ class DeviceWriter:
             self.postponed_check = guard.postponed
             guard.record_gaps()
             request_samples(self._device, planned.changes)
+        elif outcome.result in _FAILED_IN_RUNNING:
+            request_samples_of_all_links(self._device)
 
         finished = FinishedWrite(
             record=self._record,
@@ -305,6 +309,8 @@ class DeviceWriter:
         async with self._watch_transaction():
             outcome = await recover_transaction(context, attempt, is_applied)
         await self._report_transaction(outcome)
+        if outcome.result in (TransactionResult.APPLIED, *_FAILED_IN_RUNNING):
+            request_samples_of_all_links(self._device)
 
         return await self._record_outcome(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
 
