@@ -7,9 +7,9 @@ from threading import Lock
 from typing import Final
 
 from gitops_ctl.core.repository.clones.cache import CloneCache
-from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.store import ObjectStore, TreeCache
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
+from gitops_ctl.devices.config.earlier_commits import list_earlier_commits
 from gitops_ctl.documents.check.checker import check_own_source
 from gitops_ctl.documents.diagnostic import sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet
@@ -77,10 +77,10 @@ class RevisionReader:
             change.path for change in changes if not (known and any(glob.matches(change.path) for glob in known.paths))
         ]
 
-    def list_file_commits(self, revision: AcceptedRevision, path: str, old: str, new: str) -> tuple[str, ...]:
-        """Return the commits that changed a file from its content in `old` to that in `new`, newest first. Thread-safe."""
+    def list_earlier_commits(self, revision: AcceptedRevision, path: str, old: str, new: str) -> tuple[str, ...]:
+        """Return the commits after `old` and before `new` that changed a spec in a file, newest first. Thread-safe."""
         with self.open_store(revision) as store:
-            return list_file_commits(store, path, old=old, new=new)
+            return list_earlier_commits(store, self.documents, path, old=old, new=new)
 
     def read_file(self, revision: AcceptedRevision, path: str) -> bytes:
         """Return the content of a file in a revision, or b"" if it does not exist. Thread-safe."""

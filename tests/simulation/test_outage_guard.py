@@ -347,3 +347,18 @@ def test_a_link_that_a_rollback_has_brought_back_is_guarded_again(site):
     site.run("commit", "--yes")
     assert site.list_held() == {"dist-1"}
     assert not site.is_cut
+
+
+def test_the_revert_of_a_failed_write_leaves_out_an_earlier_consent(site):
+    site.edit("access-2", "int gi1/0/8; switchport access vlan 71")
+    site.run("commit", "--yes")
+    assert site.list_held() == {"access-2"}
+    site.run(*CONSENT, code=2)
+    site.run("commit", "--yes")
+    site.run("follow")
+
+    site.edit("access-2", "int gi1/0/1; shutdown")
+    site.run("commit", "--yes", "--allow-outage")
+    site.run("follow", code=1)
+    status = site.read_statuses()["access-2"]
+    assert (status["outcome"]["result"], status["grant"].get("earlierCommits")) == ("RolledBack", None)

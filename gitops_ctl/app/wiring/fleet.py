@@ -122,7 +122,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         revisions=shared.revisions,
         read=shared.reader,
         list_unproposable=shared.reader.list_unproposable,
-        list_file_commits=shared.reader.list_file_commits,
+        list_earlier_commits=shared.reader.list_earlier_commits,
         read_outage_holds=OutageGuard(shared.revisions, shared.reader.open_store, shared.reader.documents).read_holds,
         inventory=TopologyInventory(topology.caches, topology.options),
         emit=shared.build_emitter("Grant"),

@@ -27,7 +27,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.config.cached import CachedConfig
-from gitops_ctl.devices.config.dependencies import ListFileCommits
+from gitops_ctl.devices.config.dependencies import ListEarlierCommits
 from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, DeclaredConfig
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.outages.consent import is_guarded
@@ -70,9 +70,9 @@ class ConfigAuthorizer:
     the caller sees that it must not act on that result.
     """
 
-    def __init__(self, reader: DeclarationReader, list_file_commits: ListFileCommits) -> None:
+    def __init__(self, reader: DeclarationReader, list_earlier_commits: ListEarlierCommits) -> None:
         self._reader = reader
-        self._list_file_commits = list_file_commits
+        self._list_earlier_commits = list_earlier_commits
         self._declarations: dict[NamespacedName, _CheckedSpec] = {}
         self._opt_ins: dict[tuple[NamespacedName, OwnedObject], bool] = {}
         self._spec_digests: dict[NamespacedName, _SpecDigest] = {}
@@ -165,10 +165,10 @@ class ConfigAuthorizer:
             declaration,
             ignores_window=declaration.has_window_consent,
             predates_restore=await predates_restore(revision, declaration.commit),
-            earlier_commits=await self._list_earlier_commits(config, declaration, revision) if is_stopped else (),
+            earlier_commits=await self._read_earlier_commits(config, declaration, revision) if is_stopped else (),
         )
 
-    async def _list_earlier_commits(
+    async def _read_earlier_commits(
         self, config: CachedConfig, declaration: DeclaredConfig, revision: AcceptedRevision
     ) -> tuple[str, ...]:
         """Return the other commits that the device still lacks, and that its write therefore carries."""
@@ -176,9 +176,9 @@ class ConfigAuthorizer:
         if not (applied and declaration.commit):
             return ()
         commits = await asyncio.to_thread(
-            self._list_file_commits, revision, declaration.file, applied, declaration.commit
+            self._list_earlier_commits, revision, declaration.file, applied, declaration.commit
         )
-        return tuple(commit for commit in commits if commit != declaration.commit)[:MAX_EARLIER_COMMITS]
+        return commits[:MAX_EARLIER_COMMITS]
 
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
         """Return the digest of the spec in Git, or "" if it is invalid. It is cached until the document changes."""

@@ -14,8 +14,8 @@ from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
-ListFileCommits: TypeAlias = Callable[[AcceptedRevision, str, str, str], tuple[str, ...]]
-"""Given a path and two commits, returns the commits that changed the file from the first to the second, newest first."""
+ListEarlierCommits: TypeAlias = Callable[[AcceptedRevision, str, str, str], tuple[str, ...]]
+"""Given a path and two commits, returns the commits between them that changed a spec in the file, newest first."""
 AddVerdict: TypeAlias = Callable[[str, NamespacedName, str, JsonObject], JsonObject]
 """Given an object's kind, key and resource version, returns a patch of its status with the verdict after that patch."""
 
@@ -51,7 +51,7 @@ class ConfigDependencies:
     Attributes:
         read: loads the documents of an accepted revision.
         list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
-        list_file_commits: is called in a thread too.
+        list_earlier_commits: is called in a thread too.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
     """
@@ -60,7 +60,7 @@ class ConfigDependencies:
     revisions: AcceptedRevisions
     read: ReadDocuments
     list_unproposable: Callable[[AcceptedRevision, str, str], list[str]]
-    list_file_commits: ListFileCommits
+    list_earlier_commits: ListEarlierCommits
     read_outage_holds: ReadOutageHolds
     inventory: DeviceInventory
     emit: Emit

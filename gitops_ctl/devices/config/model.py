@@ -211,7 +211,7 @@ class DeclaredConfig:
         is_outdated: the problem is only that the live spec differs from the one in Git.
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
-        earlier_commits: after `commit` has failed, those that changed the file since the device last had it; newest first.
+        earlier_commits: after `commit` has failed, those that changed the spec since the device last had it; newest first.
         allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
         ignores_window: a signed consent lets this spec be written while the windows of its Sync are closed.
         predates_restore: the installation of a restored backup may have written this spec.
