@@ -157,8 +157,11 @@ class DataEditor:
             port["description"] = f"text {self._draw.randrange(1000)}"
 
     def move_host(self) -> None:
+        """The VLAN must exist. IOS would create it for the port, and the simulated switch does not."""
         switchport = self._pick_host_port()["switchport"]
-        switchport["access_vlan"] = next(vlan for vlan in USER_VLANS if vlan != switchport["access_vlan"])
+        other = next(vlan for vlan in USER_VLANS if vlan != switchport["access_vlan"])
+        if any(vlan["id"] == other for vlan in self._open_shared()["vlan"]["vlans"]):
+            switchport["access_vlan"] = other
 
     def shut_or_open_host_port(self) -> None:
         _toggle_shutdown(self._pick_host_port())

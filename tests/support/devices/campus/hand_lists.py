@@ -27,6 +27,7 @@ class HandLists:
         self._system = system
         self._counts = counts
         self._edited_at_s = -NOTICE_S
+        self._was_out_of_reach = False
 
     def edit_any(self) -> None:
         self.draw.choice((self.add_entry, self.resequence))(self.draw.choice(SWITCHES))
@@ -57,6 +58,7 @@ class HandLists:
         self._counts[label] += 1
         self.edited.add(name)
         self._edited_at_s = self._system.loop.time()
+        self._was_out_of_reach |= name not in self._system.network.list_reachable()
 
     def select_edited(self, name: str, keys: set[tuple]) -> set[tuple]:
         """Return the keys of a list that may have been edited after the write. `judge_status` judges those later."""
@@ -64,6 +66,9 @@ class HandLists:
 
     def judge_status(self, notice_s: float = NOTICE_S) -> None:
         """Require that `status` is not green for a switch whose list differs from Git."""
+        if self._was_out_of_reach:  # the worker could not read the edit until the troubles ended
+            self._edited_at_s = self._system.loop.time()
+            self._was_out_of_reach = False
         self._system.wait(max(0.0, self._edited_at_s + notice_s - self._system.loop.time()))
         declared = read_declared(self._system.checkout)
         rows = self._system.run("status").text.splitlines()

@@ -7,7 +7,7 @@ code of the product's model of the network, so that it can judge that.
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from tests.support.devices.campus.network import GATEWAYS, HOST_PORTS, SwitchSettings, list_joined
+from tests.support.devices.campus.network import GATEWAYS, HOST_PORTS, MANAGEMENT_VLAN, SwitchSettings, list_joined
 
 Campus = dict[str, SwitchSettings]
 
@@ -43,8 +43,28 @@ def _reaches_gateway(campus: Campus, host: Host, vlan: int) -> bool:
 
 
 def list_cut_hosts(before: Campus, after: Campus) -> set[Host]:
-    """Return the hosts that lose their gateway. One whose port is shut was taken off on purpose."""
-    return (list_served(before) & list_hosts(after).keys()) - list_served(after)
+    """Return the hosts that lose their gateway. One whose port is shut, or in a quarantine, was taken off on purpose."""
+    return (list_served(before) & list_hosts(after).keys()) - list_served(after) - _list_quarantined(after)
+
+
+def _list_quarantined(campus: Campus) -> set[Host]:
+    """Return the hosts in a VLAN that has a name, and no gateway anywhere."""
+    hosts = list_hosts(campus).items()
+    return {host for host, vlan in hosts if vlan not in GATEWAYS and campus[host.switch].vlans.get(vlan)}
+
+
+def list_stranded_hosts(before: Campus, after: Campus) -> set[Host]:
+    """Return the hosts that keep a gateway which loses its way to other subnets.
+
+    The default route of a gateway leaves by the management interface, and so does the way to the other gateway.
+    """
+    down = {name for name in after if _has_management_interface(before[name]) > _has_management_interface(after[name])}
+    vlans = list_hosts(after)
+    return {host for host in list_served(after) if GATEWAYS[vlans[host]].switch in down}
+
+
+def _has_management_interface(switch: SwitchSettings) -> bool:
+    return MANAGEMENT_VLAN in switch.vlans and not switch.is_management_shut
 
 
 def name_outage(campus: Campus, host: Host) -> str:

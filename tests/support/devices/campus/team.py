@@ -31,8 +31,17 @@ from tests.support.devices.campus.edits import (
     read_consents,
     read_declared,
 )
+from tests.support.devices.campus.followed import is_held, is_unreachable, list_held
 from tests.support.devices.campus.hand_lists import NOTICE_S, HandLists
-from tests.support.devices.campus.hosts import Campus, Host, list_cut_hosts, list_hosts, list_served, name_outage
+from tests.support.devices.campus.hosts import (
+    Campus,
+    Host,
+    list_cut_hosts,
+    list_hosts,
+    list_served,
+    list_stranded_hosts,
+    name_outage,
+)
 from tests.support.devices.campus.login_changes import LoginChanges
 from tests.support.devices.campus.network import (
     ADDRESSES,
@@ -54,6 +63,8 @@ _STILL_ON_ITS_WAY = 3
 _HAS_CHANGES = 2
 _YES_TO_ALL = "y\ny\n"
 """`commit` may ask for a consent before it asks for the signature."""
+_REMOVE = "remove\n"
+"""After a revert, `commit` may first ask what becomes of deleted values. Any other question rejects this and is asked again."""
 
 
 class Manner(enum.StrEnum):
@@ -95,6 +106,7 @@ class CampusTeam:
         self._troubles = Troubles(system, self._draw)
         self.lists = HandLists(system, seed, self.counts)
         self._is_enforcing = False
+        self._has_stacked_commits = False
         self._left: dict[str, set[tuple]] = {name: set() for name in SWITCHES}
         self._consents = dict.fromkeys(SWITCHES, "")
         self._excused: set[Host] = set()
@@ -163,6 +175,7 @@ class CampusTeam:
         before = self._observe()
         self._excused.clear()
         self._answers = list(answers)
+        self._has_stacked_commits |= len(commits) > 1
         if not is_healthy:
             self._troubles.start_one()
             if self.lists.draw.random() < 0.5:
@@ -288,12 +301,14 @@ class CampusTeam:
         declared = self._read_declared()
         cut = list_cut_hosts(before.settings, self._predict_campus())
         if manner in (Manner.ALLOW_OUTAGE, Manner.AT_THE_PROMPT):
-            require(Rule.STEP_WORKS, not _is_held(followed), followed.text)
+            require(Rule.STEP_WORKS, not is_held(followed), followed.text)
             self._judge_consent(before)
-        elif not _is_held(followed):
+        elif is_unreachable(followed) and not is_held(followed):
+            self._judge_hosts(before)  # a switch is held only once it has been read
+        elif not is_held(followed):
             require(Rule.HOSTS_KEEP_GATEWAY, not cut, cut)
 
-        if not cut and not _is_held(followed) and narrows_a_path(before.declared, declared):
+        if not cut and not is_held(followed) and narrows_a_path(before.declared, declared):
             self.counts["a path goes, and no host"] += 1
 
     def _judge_consent(self, before: _Before) -> None:
@@ -301,7 +316,9 @@ class CampusTeam:
         cut = list_cut_hosts(before.settings, self._predict_campus())
         expected = {name_outage(declared, host) for host in cut}
         named = {name_outage(declared, host) for host in self._excused}
-        possible = {name_outage(declared, host) for host in list_without_vlan(before.declared, declared)}
+        # A management VLAN that leaves the data counts as deleted, also where it stays on the switch.
+        others = list_without_vlan(before.declared, declared) | list_stranded_hosts(before.settings, declared)
+        possible = {name_outage(declared, host) for host in others}
         require(Rule.CONSENT_IS_EXACT, expected <= named <= expected | possible, (expected, named))
 
     def _judge_unwritten(self, before: _Before, held: Campus) -> None:
@@ -314,11 +331,11 @@ class CampusTeam:
             require(Rule.HELD_IS_NOT_WRITTEN, {(name, key) for key in written} <= by_hand, (name, written))
 
     def _predict_campus(self) -> Campus:
-        """Return what Git says, with the VLANs that a preview said would stay on the switch."""
+        """Return what Git says, with the VLANs that a preview said would stay on the switch. Git has no name for those."""
         campus = self._read_declared()
         for name, switch in campus.items():
             running = self._network.read(name).vlans
-            staying = {vlan: text for vlan, text in running.items() if ("vlan", vlan) in self._left[name]}
+            staying = {vlan: "" for vlan in running if ("vlan", vlan) in self._left[name]}
             switch.vlans = staying | switch.vlans
         return campus
 
@@ -356,7 +373,7 @@ class CampusTeam:
         `held` is what Git declared after the held commit, if that was the only one. The others may have landed.
         """
         for attempt in range(_MOST_ATTEMPTS):
-            if not _is_held(followed):
+            if not is_held(followed):
                 return followed
             self.counts["holds"] += 1
             self._judge_hold(before)
@@ -378,7 +395,7 @@ class CampusTeam:
             followed = self._follow_since(before)
             if held:
                 self._judge_unwritten(before, held)
-        require(Rule.STEP_WORKS, not _is_held(followed), followed.text)
+        require(Rule.STEP_WORKS, not is_held(followed), followed.text)
         return followed
 
     def _choose_answer(self, before: _Before, *, is_first: bool) -> Answer:
@@ -399,7 +416,7 @@ class CampusTeam:
     def _consent(self, followed: CommandResult) -> None:
         """Type the command that the hold names, and then the steps that it prints."""
         # A commit on top of the held one is not told the command. The author of that one was.
-        told = followed.text + (f"`{CONSENT_COMMAND}`" if self.counts["held, and committed on top"] else "")
+        told = followed.text + (f"`{CONSENT_COMMAND}`" if self._has_stacked_commits else "")
         hint = re.search(r"`gitops-ctl (consent [^`]+)`", told)
         require(Rule.STEP_WORKS, hint, followed.text)
         done = self._system.run(*shlex.split(hint[1]))
@@ -420,6 +437,7 @@ class CampusTeam:
     def _commit_on_top(self, before: _Before) -> None:
         """Commit something else. It must not be held if it changes only switches that the change leaves alone."""
         self.counts["held, and committed on top"] += 1
+        self._has_stacked_commits = True
         held = self._read_declared()
         waiting = {name for name in SWITCHES if held[name] != before.declared[name]}
         self._commit_in_manner(
@@ -431,7 +449,7 @@ class CampusTeam:
         changed = {name for name in SWITCHES if held[name] != declared[name]}
         if changed and changed.isdisjoint(waiting):
             self.counts["on top, beside the held switches"] += 1
-            require(Rule.SOUND_IS_NOT_HELD, changed.isdisjoint(_list_held(followed)), followed.text)
+            require(Rule.SOUND_IS_NOT_HELD, changed.isdisjoint(list_held(followed)), followed.text)
 
     # Following the printed steps
 
@@ -448,7 +466,7 @@ class CampusTeam:
         for attempt in range(_MOST_ATTEMPTS):
             if followed.code == 0:
                 return
-            if not _is_held(followed):
+            if not is_held(followed):
                 followed = self._take_next_step(before, followed, is_first=attempt == 0)
             followed = self._answer_holds(before, followed)
             if followed.code == 0:
@@ -511,7 +529,7 @@ class CampusTeam:
                 self._git(*arguments)
                 continue
             self.counts["commits"] += arguments[0] == "commit"
-            done = self._system.run(*arguments, typed=_YES_TO_ALL)
+            done = self._system.run(*arguments, typed=_REMOVE + _YES_TO_ALL)
             self._note_staying(done)
             is_refused = done.code and (arguments[0] == "commit" or "error GC" in done.text)
             require(Rule.STEP_WORKS, not is_refused, done.text)
@@ -558,14 +576,6 @@ class CampusTeam:
             self._system.note(f"$ git {' '.join(arguments)}\n{done.stdout}{done.stderr}")
         require(Rule.STEP_WORKS, done.returncode == 0, done.stderr)
         return done.stdout.strip()
-
-
-def _list_held(followed: CommandResult) -> list[str]:
-    return re.findall(r"^(\S+): Blocked \(ConsentRequired\)", followed.text, re.MULTILINE)
-
-
-def _is_held(followed: CommandResult) -> bool:
-    return followed.code != 0 and bool(_list_held(followed))
 
 
 def _list_new_names(old: dict[str, str], new: dict[str, str]) -> set[str]:
