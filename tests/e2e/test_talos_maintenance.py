@@ -118,8 +118,10 @@ async def test_signed_commits_maintain_a_cluster_without_showing_its_secrets(tmp
         worker = next(yaml.safe_load_all(b64decode(read_machines(env.home)["north-w-1"]["persistent"])))
         assert worker["machine"]["nodeLabels"]["rack"] == "a"
 
+        # Nobody here has both `edit` and `install`, so one person removes the patch and another rolls that out.
         demo.repository.write(file, yaml.safe_dump({**patch, "spec": spec}))
-        await request(demo, reported)
+        await demo.commit("Withdraw the label", author=PLATFORM)
+        await request(demo, reported, machineConfig={"patches": PATCHES, "minReadySeconds": 1, "rerun": 1})
         assert b"rack" not in b64decode(read_machines(env.home)["north-w-1"]["persistent"])
 
         await request(demo, reported, kubernetes={"version": "1.37.1"})
