@@ -39,7 +39,7 @@ from gitops_ctl.core.http_session import (
 from gitops_ctl.core.proxy import build_proxy_error, find_proxy
 from gitops_ctl.core.tls import build_client_context
 from gitops_ctl.git.forge.errors import AnswerRefused, RedirectRefused, ResponseTooLong
-from gitops_ctl.git.forge.rate_limit import ForgeRateLimiter, parse_rate_limit, parse_retry_after
+from gitops_ctl.git.forge.rate_limit import ForgeRateLimiter, parse_retry_after
 
 _TIMEOUTS: Final = aiohttp.ClientTimeout(connect=10.0, sock_read=30.0)
 """`connect` covers the wait for a free connection, DNS, TCP, the proxy and TLS."""
@@ -144,17 +144,15 @@ class ForgeHttpClient:
         effect.
         """
         call = _format_call(request)
-        now = self._clock.wall()
-        requested_s = parse_rate_limit(response, now=now)
+        requested_s = self._rate_limiter.record(_get_server(request.url), request.headers, response)
         if requested_s is not None:
-            self._rate_limiter.pause(_get_server(request.url), request.headers, seconds=requested_s)
             raise _rate_limit_error(call, requested_s)
         if response.status >= 500:
             raise _no_response_error(
                 call,
                 f"returned status {response.status}",
                 sent=not repeatable,
-                retry_after_s=parse_retry_after(response.headers, now=now),
+                retry_after_s=parse_retry_after(response.headers, now=self._clock.wall()),
             )
 
     async def _send_with_redirects(

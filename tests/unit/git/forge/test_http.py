@@ -21,12 +21,13 @@ from gitops_ctl.core.http_session import (
 )
 from gitops_ctl.git.forge.errors import AnswerRefused, RedirectRefused
 from gitops_ctl.git.forge.http import ForgeHttpClient
-from gitops_ctl.git.forge.rate_limit import parse_rate_limit, parse_retry_after
+from gitops_ctl.git.forge.rate_limit import ForgeRateLimiter, parse_rate_limit, parse_retry_after
 from tests.support.clocks import JumpingClock
 from tests.support.core.repository.servers import Authority
 
 HERE = "https://git.example.net/api"
 TOKEN = "not-for-anybody-5f1c"
+SECONDARY = b'{"message": "You have exceeded a secondary rate limit."}'
 Answer = HttpResponse | Exception | None
 
 
@@ -183,6 +184,10 @@ async def test_redirects_in_a_circle_end():
         (403, {}, b'{"message": "You have exceeded a Secondary Rate Limit. Please wait"}', 60.0),
         (403, {"x-ratelimit-remaining": "0", "x-ratelimit-reset": "1767226600"}, b"", 1000.0),
         (429, {"ratelimit-remaining": "0", "ratelimit-reset": "1767225700"}, b"", 100.0),
+        (403, {"x-ratelimit-remaining": "4990", "x-ratelimit-reset": "1767229000"}, SECONDARY, 60.0),
+        (429, {"x-ratelimit-remaining": "4990", "x-ratelimit-reset": "1767229000"}, b"", 60.0),
+        (403, {"x-ratelimit-reset": "1767229000"}, SECONDARY, 60.0),
+        (403, {"x-ratelimit-remaining": "0", "x-ratelimit-reset": "1767226600"}, SECONDARY, 1000.0),
         (429, {"retry-after": "86400"}, b"", 3600.0),
         (429, {"retry-after": "Thu, 01 Jan 2026 00:01:00 GMT"}, b"", 60.0),
         (429, {"retry-after": "soon"}, b"", 60.0),
@@ -215,6 +220,22 @@ async def test_P13_a_pause_counts_for_all_calls_of_the_token_and_is_not_tried_me
     assert (await http.request("GET", HERE, headers=other)).status == 200
     clock.now_s += 11
     assert (await http.request("GET", HERE, headers=mine)).status == 200
+
+
+async def test_a_secondary_limit_that_lasts_doubles_the_pause_until_it_has_been_quiet():
+    http, _, clock = client(HttpResponse(403, {"x-ratelimit-remaining": "4990"}, SECONDARY))
+    pauses = []
+    for quiet_s in (0, 0, 0, 0, 0, 0, 0, 601, 0):
+        with pytest.raises(RateLimited) as caught:
+            await http.request("POST", HERE)
+        pauses.append(caught.value.retry_after_s)
+        clock.now_s += pauses[-1] + quiet_s
+    assert pauses == [60, 120, 240, 480, 960, 1920, 3600, 3600, 60]
+
+
+def test_requests_that_were_under_way_together_count_as_one_limit():
+    limiter = ForgeRateLimiter(JumpingClock())
+    assert [limiter.record("forge", {}, HttpResponse(403, {}, SECONDARY)) for _ in range(3)] == [60, 60, 60]
 
 
 async def test_a_server_that_is_down_says_when_to_come_back():
