@@ -21,12 +21,13 @@ logs/               one file per process, and the optional audit.log
 *.yaml              the audit policy and the kwok stages
 """
 
+import errno
 import fcntl
 import json
 import os
 import shlex
 import shutil
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
@@ -60,6 +61,18 @@ _OWNED_ENTRIES = (
     "audit-policy.yaml",
     "kwok-stages.yaml",
 )
+
+
+def delete_directory(path: Path) -> None:
+    """Delete a directory with its content. A mount point is only emptied, since it cannot be removed."""
+
+    def keep_mount_point(function: Callable[..., object], _: str, raised: tuple[type, BaseException, object]) -> None:
+        error = raised[1]
+        # A directory above a mount point is not empty.
+        if function is not os.rmdir or getattr(error, "errno", None) not in (errno.EBUSY, errno.ENOTEMPTY):
+            raise error
+
+    shutil.rmtree(path, onerror=keep_mount_point)
 
 
 def get_state_home() -> Path:
@@ -240,13 +253,14 @@ class SystemDirectory:
         for name in {*_OWNED_ENTRIES, *issued} - self._list_preexisting():
             entry = self.path / name
             if entry.is_dir() and not entry.is_symlink():
-                shutil.rmtree(entry)
+                delete_directory(entry)
             else:
                 entry.unlink(missing_ok=True)
         for record in (self.state_file, self._failure, self._ports, self._lock, self._marker):
             record.unlink(missing_ok=True)
         if not self.list_names() and not self.path.is_symlink():
-            self.path.rmdir()
+            with suppress(OSError):  # a mount point, or in a directory of another user; empty, it may stay
+                self.path.rmdir()
 
     def _list_preexisting(self) -> set[str]:
         """Return the entries that predate the first start, or all entries if the marker is unreadable."""

@@ -5,7 +5,6 @@ import filecmp
 import os
 import pwd
 import re
-import shutil
 import signal
 import socket
 import sys
@@ -31,7 +30,7 @@ from gitops_ctl.server.programs.binaries import ASSETS_VARIABLE, PROGRAMS, Binar
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.service.rollback import put_back_on_failure
 from gitops_ctl.server.service.systemd import JOURNAL_HINT, SERVICE, run_command
-from gitops_ctl.server.state import SERVER_DIRECTORY, SERVER_UNIT, SystemDirectory
+from gitops_ctl.server.state import SERVER_DIRECTORY, SERVER_UNIT, SystemDirectory, delete_directory
 
 USER: Final = "gitops-ctl"
 PROGRAM_DIRECTORY: Final = Path("/usr/local/lib/gitops-ctl")
@@ -358,6 +357,6 @@ def _restart(directory: SystemDirectory) -> None:
 
 def _delete(path: Path) -> None:
     if path.is_dir():
-        shutil.rmtree(path)
+        delete_directory(path)
     else:
         path.unlink()

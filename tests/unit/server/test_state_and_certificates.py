@@ -1,5 +1,6 @@
 """The state directory of a local system: its lock, stale state files, and certificates."""
 
+import errno
 import json
 import os
 import shlex
@@ -21,7 +22,7 @@ from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.programs.binaries import PROGRAMS, find_asset_binaries
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.resources import get_free_memory, require_memory
-from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory, get_state_home
+from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory, delete_directory, get_state_home
 
 
 def a_state(kind: str = "processes") -> SystemState:
@@ -188,3 +189,32 @@ def test_a_kept_key_or_certificate_that_is_empty_is_named_with_a_remedy_that_wor
 def test_a_new_directory_is_closed_to_other_users(tmp_path):
     SystemDirectory(tmp_path / "state").create()
     assert (tmp_path / "state").stat().st_mode & 0o077 == 0
+
+
+def refuse_to_remove(monkeypatch, name, number):
+    rmdir = os.rmdir
+
+    def remove(path, **options):
+        if Path(path).name == name:
+            raise OSError(number, os.strerror(number))
+        rmdir(path, **options)
+
+    monkeypatch.setattr(os, "rmdir", remove)
+
+
+@pytest.mark.parametrize(("mounted", "left"), [("volume", []), ("etcd", ["etcd"]), ("member", ["etcd", "member"])])
+def test_a_purge_empties_a_mount_point_and_leaves_it(tmp_path, monkeypatch, mounted, left):
+    directory = SystemDirectory(tmp_path / "volume")
+    with directory.lock():
+        (directory.path / "etcd/member").mkdir(parents=True)
+        (directory.path / "etcd/member/db").write_text("data")
+        refuse_to_remove(monkeypatch, mounted, errno.EBUSY)
+        directory.remove()
+    assert sorted(path.name for path in directory.path.rglob("*")) == left
+
+
+def test_another_failure_of_a_deletion_is_raised(tmp_path, monkeypatch):
+    (tmp_path / "etcd").mkdir()
+    refuse_to_remove(monkeypatch, "etcd", errno.EROFS)
+    with pytest.raises(OSError, match="Read-only"):
+        delete_directory(tmp_path)
