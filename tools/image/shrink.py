@@ -48,7 +48,7 @@ WITH_SOURCE = (
     "paramiko",  # LGPL
 )
 # Descriptions in schemas, and help texts.
-WITH_DOCSTRINGS = ("gitops_ctl/api", "gitops_ctl/cli", "gitops_ctl/lab/trial")
+WITH_DOCSTRINGS = ("gitops_ctl/api", "gitops_ctl/cli")
 WITH_EMPTY_SOURCE = ("apprise",)  # finds its services by the names of their source files
 ARCHIVED = (
     "dateutil",

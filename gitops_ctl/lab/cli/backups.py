@@ -1,5 +1,6 @@
 """Reads a folder of backups for `lab --from`, and says what the twins lack."""
 
+import hashlib
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -14,14 +15,16 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.model import TransactionMode
+from gitops_ctl.devices.model.interfaces import is_physical_port
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
-from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
-from gitops_ctl.lab.devices.cabling.matching import plan_cabling
-from gitops_ctl.lab.devices.cabling.records import TwinCabling
-from gitops_ctl.lab.devices.cabling.report import encode_cabling
-from gitops_ctl.lab.devices.cabling.sources import read_cable_sources
 from gitops_ctl.lab.devices.state import LabSwitch
-from gitops_ctl.lab.devices.twins import SwitchTwin, plan_twins
+from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
+from gitops_ctl.workflows.twins.cabling.matching import plan_cabling
+from gitops_ctl.workflows.twins.cabling.records import TwinCabling
+from gitops_ctl.workflows.twins.cabling.report import encode_cabling
+from gitops_ctl.workflows.twins.cabling.sources import read_cable_sources
+from gitops_ctl.workflows.twins.reading import SwitchTwin, plan_twins
 
 _LIMITS: Final = (
     "A twin has only what the text has. It cannot show:",
@@ -63,11 +66,27 @@ def load_twins(path: Path) -> tuple[list[SwitchTwin], TwinCabling, JsonObject]:
     return twins, cabling, report
 
 
+def build_lab_switch(twin: SwitchTwin) -> LabSwitch:
+    """Return the simulated switch of a twin, without cables."""
+    # The same name gives the same chassis, so that a repository still fits after another start.
+    serial = f"LAB{hashlib.sha256(twin.backup.name.encode()).hexdigest()[:8].upper()}"
+    return LabSwitch(
+        twin.backup.name,
+        serial,
+        twin.profile.release,
+        twin.profile.platform,
+        TransactionMode.CONFIRMED_COMMIT,
+        twin.native,
+        text_only=tuple(line.path for line in twin.left_out),
+        ports=tuple(filter(is_physical_port, twin.ports.interfaces)),
+    )
+
+
 def connect_twin(twin: SwitchTwin, cabling: TwinCabling) -> LabSwitch:
     """Return the switch of a twin, with its neighbors that have no twin, its ports without a link, and its hosts."""
-    name = twin.switch.name
+    name = twin.backup.name
     return replace(
-        twin.switch,
+        build_lab_switch(twin),
         outside=cabling.outside.get(name, ()),
         unlinked=cabling.unlinked.get(name, ()),
         learned=cabling.learned.get(name, {}),
@@ -76,7 +95,7 @@ def connect_twin(twin: SwitchTwin, cabling: TwinCabling) -> LabSwitch:
 
 def _build_entry(twin: SwitchTwin) -> JsonObject:
     return {
-        "name": twin.switch.name,
+        "name": twin.backup.name,
         "file": str(twin.backup.file),
         "leftOut": [{"line": line.number, "path": list(line.path)} for line in twin.left_out],
         "notes": list(_list_notes(twin)),
@@ -85,11 +104,11 @@ def _build_entry(twin: SwitchTwin) -> JsonObject:
 
 def describe_twins(twins: Sequence[SwitchTwin]) -> Iterator[str]:
     """Yield the lines that the twins lack, once for all twins that lack them, and then what else they cannot show."""
-    for group, paths in group_paths({twin.switch.name: [line.path for line in twin.left_out] for twin in twins}):
+    for group, paths in group_paths({twin.backup.name: [line.path for line in twin.left_out] for twin in twins}):
         yield f"Left out of {format_list(group)}:"
         yield from (f"  {line}" for line in format_paths(paths))
         yield ""
-    if notes := group_by_cause((twin.switch.name, note) for twin in twins for note in _list_notes(twin)):
+    if notes := group_by_cause((twin.backup.name, note) for twin in twins for note in _list_notes(twin)):
         yield from (*notes, "")
     yield from (*_LIMITS, "")
 
@@ -101,7 +120,7 @@ def _list_notes(twin: SwitchTwin) -> Iterator[str]:
     if any(line.path[0].startswith("interface Ethernet") and "switchport " in line.path[-1] for line in twin.left_out):
         yield "Cisco's YANG model has no `switchport` settings for ports such as Ethernet0/0"
     if not saved.release:
-        yield f"the text has no `version` line, so the twin runs {twin.switch.release}"
+        yield f"the text has no `version` line, so the twin runs {twin.profile.release}"
     elif int(saved.release.partition(".")[0]) < _FIRST_WITH_NETCONF:
         yield f"IOS {saved.release} has no NETCONF with YANG, so the real switch cannot be managed"
     elif Profile(saved.release).is_older:

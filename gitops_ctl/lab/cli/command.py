@@ -26,14 +26,15 @@ from gitops_ctl.lab.cli.backups import connect_twin, describe_twins, load_twins
 from gitops_ctl.lab.cli.controller_command import controller
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration
-from gitops_ctl.lab.devices.cabling.report import describe_cabling
 from gitops_ctl.lab.devices.control import start_switches
 from gitops_ctl.lab.devices.example import EXAMPLE_CABLES, EXAMPLE_PASSWORD, EXAMPLE_VERSION, build_example_switches
-from gitops_ctl.lab.devices.state import Cable, LabDirectory, LabPlan, LabSwitch
+from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.recorded import DEVICE_NAME, require_servable
 from gitops_ctl.server.lab_processes import LAB_KINDS, stop_lab
 from gitops_ctl.workflows.onboarding.repository import open_draft, read_contents
+from gitops_ctl.workflows.twins.cabling.records import Cable
+from gitops_ctl.workflows.twins.cabling.report import describe_cabling
 
 
 class _LabGroup(DefaultGroup):
@@ -131,7 +132,7 @@ def _start_backups(path: Path, output: OutputFormat) -> None:
         echo(f"note: the cables have changed; if these twins are onboarded, {advice}", err=True)
     if output.is_table:
         echo(*describe_twins(twins), *describe_cabling([twin.ports for twin in twins], cabling), "")
-    suggestion = f"gitops-ctl ticket {twins[0].switch.name} 'vlan 30' 'name printers'  # then commit --enforce"
+    suggestion = f"gitops-ctl ticket {twins[0].backup.name} 'vlan 30' 'name printers'  # then commit --enforce"
     _report_login(directory, output, suggestion, more=report)
 
 

@@ -39,7 +39,6 @@ from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
 from gitops_ctl.lab.cli.observed import ObservedDevice, fetch_observed
 from gitops_ctl.lab.cli.show import build_login
 from gitops_ctl.lab.devices.control import start_switches
-from gitops_ctl.lab.devices.seed import invent_secrets, render_seed
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.server.lab_processes import stop_lab
 from gitops_ctl.server.system import Provider, UpRequest, bring_up
@@ -50,6 +49,7 @@ from gitops_ctl.workflows.onboarding.comparison import wait_for_comparisons
 from gitops_ctl.workflows.onboarding.installation import LiveState, follow_repository
 from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
 from gitops_ctl.workflows.onboarding.repository import DraftRepository, RepositoryContents
+from gitops_ctl.workflows.twins.seed import invent_secrets, render_seed
 
 _NEWEST_RELEASE: Final = "17.18"
 _WAIT_S: Final = 120.0

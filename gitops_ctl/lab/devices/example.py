@@ -4,9 +4,10 @@ from typing import Any, Final
 
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.model import TransactionMode
-from gitops_ctl.lab.devices.seed import render_seed
-from gitops_ctl.lab.devices.state import Cable, LabSwitch
+from gitops_ctl.lab.devices.state import LabSwitch
 from gitops_ctl.lab.simulators.iosxe.passwords import hash_secret
+from gitops_ctl.workflows.twins.cabling.records import Cable
+from gitops_ctl.workflows.twins.seed import render_seed
 
 EXAMPLE_PASSWORD: Final = "lab-password"  # noqa: S105 - of simulated switches on the loopback address
 EXAMPLE_CABLES: Final[tuple[Cable, ...]] = tuple(

@@ -17,7 +17,7 @@ from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.recording.file import read_recording
 from gitops_ctl.lab.devices.failures import LabFailures, listen_for_requests
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
-from gitops_ctl.lab.simulators.cables import OutsideNeighbor, connect_devices, connect_outside, learn_hosts
+from gitops_ctl.lab.simulators.cables import connect_devices, connect_outside, learn_hosts
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import (
@@ -33,6 +33,7 @@ from gitops_ctl.lab.simulators.logins import DeviceLogins
 from gitops_ctl.lab.simulators.recorded import build_recorded_device
 from gitops_ctl.server.lab_processes import LAB_KINDS
 from gitops_ctl.server.state import hold_lock
+from gitops_ctl.workflows.twins.cabling.records import OutsideNeighbor
 
 _CAPABILITIES: Final = {
     TransactionMode.CONFIRMED_COMMIT: CONFIRMED_COMMIT,

@@ -14,13 +14,11 @@ import json
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
-from typing import Any, TypeAlias
+from typing import Any
 
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.lab_processes import LabKind, LabProcesses
-
-Cable: TypeAlias = tuple[str, str, str, str]
-"""The name of a device and its port, and the same for the other end."""
+from gitops_ctl.workflows.twins.cabling.records import Cable
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ A BGP session is established only while both configurations agree, and follows a
 ignored. Between switches, `iosxe.peering` adds HSRP, VRRP and EIGRP.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from ipaddress import IPv4Interface
 from typing import Any, Final, NamedTuple, TypeAlias
@@ -16,6 +16,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.configuration import find_all, get_text, index_interfaces, list_inherited
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
+from gitops_ctl.workflows.twins.cabling.records import OutsideNeighbor
 
 Device: TypeAlias = SimulatedSwitch | SimulatedRouter
 _HOLD_S: Final = 180
@@ -30,22 +31,6 @@ _ANNOUNCED_CAPABILITIES: Final[dict[str, dict[str, Any]]] = {
     Capability.UNKNOWN: {"capability": "IGMP", "roles": ()},
 }
 """The same for a neighbor that is no host."""
-
-
-class OutsideNeighbor(NamedTuple):
-    """A device on a port of a simulated switch that is not simulated itself, such as a firewall or a phone.
-
-    `role` is a value of `NeighborRole`, and `capability` one of `Capability`. `protocol` is `cdp` or `lldp`; a switch
-    that runs only the other one uses that.
-    """
-
-    port: str
-    name: str
-    far_port: str
-    role: str
-    protocol: str
-    addresses: Sequence[str] = ()
-    capability: str = ""
 
 
 class _Neighbor(NamedTuple):

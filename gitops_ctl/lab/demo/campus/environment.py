@@ -20,11 +20,11 @@ from gitops_ctl.lab.demo.repository import (
     create_plain_repository,
     load_example_documents,
 )
-from gitops_ctl.lab.devices.seed import render_seed
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.workflows.twins.seed import render_seed
 
 TEAM: Final = Team(
     DEVICE_NAMESPACE,

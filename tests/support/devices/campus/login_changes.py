@@ -5,7 +5,7 @@ import subprocess
 from collections import Counter
 from collections.abc import Callable, Sequence
 
-from gitops_ctl.lab.devices.seed import render_seed
+from gitops_ctl.workflows.twins.seed import render_seed
 from tests.support.devices.campus.logins import (
     LOGINS,
     RISKY_LOGIN_EDITS,

@@ -4,8 +4,8 @@ import pytest
 
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
+from gitops_ctl.cli.trial.command import EXAMPLE_FOLDER
 from gitops_ctl.lab.devices.state import LabDirectory
-from gitops_ctl.lab.trial.command import EXAMPLE_FOLDER
 
 
 @pytest.fixture

@@ -2,7 +2,7 @@ import pytest
 
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, Profile
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
-from gitops_ctl.lab.devices.seed import invent_secrets
+from gitops_ctl.workflows.twins.seed import invent_secrets
 from tests.support.devices.config.engine import render_configuration
 
 

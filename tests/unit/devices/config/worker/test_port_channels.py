@@ -7,8 +7,8 @@ from gitops_ctl.devices.config.worker import planner
 from gitops_ctl.devices.drivers.iosxe.config import profile
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from gitops_ctl.devices.yang.tables.importer import import_configuration
-from gitops_ctl.lab.devices.seed import render_seed
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.workflows.twins.seed import render_seed
 from tests.support.devices.config.port_channels import build_channel, build_trunk
 from tests.support.devices.config.undo import undo, write
 from tests.support.devices.config.worker import run_with_worker

@@ -7,7 +7,7 @@ from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import list_text_only
 from gitops_ctl.devices.drivers.iosxe.config.text.masking import mask_command
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_commands
-from gitops_ctl.lab.devices.seed import render_seed
+from gitops_ctl.workflows.twins.seed import render_seed
 
 MODELS = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
 PROFILE = Profile("17.15", "C9000")

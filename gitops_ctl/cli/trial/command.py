@@ -8,13 +8,13 @@ import click
 
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.ticket_text import read_ticket_text
+from gitops_ctl.cli.trial.report import TrialReport
 from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import read_ticket
-from gitops_ctl.lab.trial.changes import apply_to_switches
-from gitops_ctl.lab.trial.reading import FolderReader
-from gitops_ctl.lab.trial.report import TrialReport
-from gitops_ctl.lab.trial.verdict import check_site, judge_changes, judge_folder, read_site
+from gitops_ctl.workflows.trial.changes import apply_to_switches
+from gitops_ctl.workflows.trial.reading import FolderReader
+from gitops_ctl.workflows.trial.verdict import check_site, judge_changes, judge_folder, read_site
 
 EXAMPLE_FOLDER: Final = Path(__file__).parent / "example"
 _EXIT_OUTAGE: Final = 2

@@ -7,7 +7,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model.interfaces import shorten_interface
 from gitops_ctl.devices.model.neighbors import NeighborRole
-from gitops_ctl.lab.devices.cabling.records import TwinCabling, TwinPorts
+from gitops_ctl.workflows.twins.cabling.records import TwinCabling, TwinPorts
 
 _CABLE_KEYS: Final = ("device", "interface", "neighbor", "remoteInterface")
 _MAX_SHOWN: Final = 20

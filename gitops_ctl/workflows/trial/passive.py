@@ -14,7 +14,7 @@ from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
 from gitops_ctl.devices.model.interfaces import is_same_interface, split_interface
-from gitops_ctl.lab.devices.twins import SwitchTwin
+from gitops_ctl.workflows.twins.reading import SwitchTwin
 
 PassiveDefaults: TypeAlias = Mapping[str, tuple[str, ...]]
 """The exceptions of each process whose default is not in the data, by its line, such as `router ospf 1`."""

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from gitops_ctl.documents.files.spreadsheet import CsvRow
-from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
+from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
 
 # Headings are in lower case and without punctuation.
 PORT_HEADING: Final = re.compile(r"(?<!re)(?<!sup)(?<!trans)port|interface|intf|intrfce|termination|side[ab]name")

@@ -8,7 +8,7 @@ from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import expand_interface_type
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface, split_interface
 from gitops_ctl.devices.model.neighbors import Announcement, DeviceAliases, DeviceDirectory
-from gitops_ctl.lab.devices.cabling.records import TABLE, TwinPorts
+from gitops_ctl.workflows.twins.cabling.records import TABLE, TwinPorts
 
 
 class TwinDirectory:

@@ -4,15 +4,31 @@ from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from enum import StrEnum
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
-from gitops_ctl.lab.devices.state import Cable
-from gitops_ctl.lab.simulators.cables import OutsideNeighbor
 
+Cable: TypeAlias = tuple[str, str, str, str]
+"""The name of a device and its port, and the same for the other end."""
 TABLE: Final = "table"
 """The `source` of a neighbor from a table of cables."""
 TABLE_HINT: Final = "give it the columns device,port,neighbor,neighbor port, or move it out of the folder"
+
+
+class OutsideNeighbor(NamedTuple):
+    """A device on a port of a twin that has no twin itself, such as a firewall or a phone.
+
+    `role` is a value of `NeighborRole`, and `capability` one of `Capability`. `protocol` is `cdp` or `lldp`; a switch
+    that runs only the other one uses that.
+    """
+
+    port: str
+    name: str
+    far_port: str
+    role: str
+    protocol: str
+    addresses: Sequence[str] = ()
+    capability: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,14 +17,14 @@ from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fa
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
-from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
-from gitops_ctl.lab.devices.cabling.matching import plan_cabling
-from gitops_ctl.lab.devices.cabling.records import ProblemKind, TwinCabling, TwinPorts
-from gitops_ctl.lab.devices.cabling.samples import build_samples
-from gitops_ctl.lab.devices.cabling.sources import read_cable_sources
-from gitops_ctl.lab.trial.changes import SwitchChange, compare_switches, pair_switches
-from gitops_ctl.lab.trial.passive import read_with_defaults
-from gitops_ctl.lab.trial.reading import BackupSwitch, SwitchFolder
+from gitops_ctl.workflows.trial.changes import SwitchChange, compare_switches, pair_switches
+from gitops_ctl.workflows.trial.passive import read_with_defaults
+from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
+from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
+from gitops_ctl.workflows.twins.cabling.matching import plan_cabling
+from gitops_ctl.workflows.twins.cabling.records import ProblemKind, TwinCabling, TwinPorts
+from gitops_ctl.workflows.twins.cabling.samples import build_samples
+from gitops_ctl.workflows.twins.cabling.sources import read_cable_sources
 
 
 @dataclass(frozen=True, slots=True)

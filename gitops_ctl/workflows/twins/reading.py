@@ -1,8 +1,7 @@
-"""Plans a simulated switch for each backup: a twin, which starts with the configuration of the text."""
+"""Plans a twin for each backup: a switch with the configuration of the text."""
 
-import hashlib
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final
 
 from lxml import etree
@@ -17,15 +16,12 @@ from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine, list_text_only
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_commands
-from gitops_ctl.devices.drivers.model import TransactionMode
-from gitops_ctl.devices.model.interfaces import is_physical_port
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.nac.secrets import find_secret_key
 from gitops_ctl.documents.pointer import parse_pointer
-from gitops_ctl.lab.devices.cabling.records import TwinPorts
-from gitops_ctl.lab.devices.seed import invent_secrets, render_seed
-from gitops_ctl.lab.devices.state import LabSwitch
+from gitops_ctl.workflows.twins.cabling.records import TwinPorts
+from gitops_ctl.workflows.twins.seed import invent_secrets, render_seed
 
 _FILES_PER_PROCESS: Final = 4
 _NEWEST_RELEASE: Final = "17.18"
@@ -33,15 +29,17 @@ _NEWEST_RELEASE: Final = "17.18"
 
 @dataclass(frozen=True, slots=True)
 class SwitchTwin:
-    """The simulated switch for a backup, and the lines of the text that it does not have.
+    """What NETCONF would show of the switch of a backup, and the lines of the text that it would not.
 
     Attributes:
+        native: its configuration, as XML.
         origins: the line of the text for each key of its data.
         routing: that section of its data.
     """
 
     backup: Backup
-    switch: LabSwitch
+    profile: Profile
+    native: str = field(repr=False)
     left_out: Sequence[TextOnlyLine]
     ports: TwinPorts
     origins: Sequence[KeyOrigin]
@@ -77,18 +75,6 @@ def plan_twin(backup: Backup) -> SwitchTwin:
         for entry in root.iterfind("{*}interface/*[{*}name]")
     }
 
-    # The same name gives the same chassis, so that a repository still fits after another start.
-    serial = f"LAB{hashlib.sha256(backup.name.encode()).hexdigest()[:8].upper()}"
-    switch = LabSwitch(
-        backup.name,
-        serial,
-        profile.release,
-        profile.platform,
-        TransactionMode.CONFIRMED_COMMIT,
-        native,
-        text_only=tuple(line.path for line in left_out),
-        ports=tuple(filter(is_physical_port, interfaces)),
-    )
     addresses = root.iterfind("{*}interface/*/{*}ip/{*}address/{*}primary/{*}address")
     ports = TwinPorts(
         backup.name,
@@ -100,7 +86,7 @@ def plan_twin(backup: Backup) -> SwitchTwin:
         addresses=tuple(leaf.text or "" for leaf in addresses),
         discovery=frozenset(_list_discovery(root)),
     )
-    return SwitchTwin(backup, switch, left_out, ports, lookup.origins, get_object(configuration, "routing"))
+    return SwitchTwin(backup, profile, native, left_out, ports, lookup.origins, get_object(configuration, "routing"))
 
 
 def _list_switch_trunks(configuration: JsonObject) -> Iterator[str]:

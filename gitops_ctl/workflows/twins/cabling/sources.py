@@ -10,9 +10,15 @@ from gitops_ctl.devices.access.config_text.backups import Backup, BackupFolder, 
 from gitops_ctl.devices.access.config_text.mac_table import read_mac_tables
 from gitops_ctl.devices.access.config_text.neighbors import NeighborListing, read_neighbors
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES
-from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
-from gitops_ctl.lab.devices.cabling.records import CableSources, CablingProblem, ListedCable, ListedHosts, ProblemKind
-from gitops_ctl.lab.devices.cabling.table import OTHER_WORKBOOKS, read_cable_table
+from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
+from gitops_ctl.workflows.twins.cabling.records import (
+    CableSources,
+    CablingProblem,
+    ListedCable,
+    ListedHosts,
+    ProblemKind,
+)
+from gitops_ctl.workflows.twins.cabling.table import OTHER_WORKBOOKS, read_cable_table
 
 
 def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSources:

@@ -13,12 +13,12 @@ from gitops_ctl.devices.consequences.filters.text import describe_list_edits, en
 from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.consequences.text import describe_consequences
 from gitops_ctl.devices.yang.listing import format_paths, group_paths
-from gitops_ctl.lab.devices.cabling.records import ProblemKind
-from gitops_ctl.lab.devices.cabling.report import describe_cabling, encode_cabling, list_uncabled
-from gitops_ctl.lab.trial.changes import SwitchChange
-from gitops_ctl.lab.trial.places import LineFinder
-from gitops_ctl.lab.trial.reading import BackupSwitch
-from gitops_ctl.lab.trial.verdict import TrialVerdict
+from gitops_ctl.workflows.trial.changes import SwitchChange
+from gitops_ctl.workflows.trial.places import LineFinder
+from gitops_ctl.workflows.trial.reading import BackupSwitch
+from gitops_ctl.workflows.trial.verdict import TrialVerdict
+from gitops_ctl.workflows.twins.cabling.records import ProblemKind
+from gitops_ctl.workflows.twins.cabling.report import describe_cabling, encode_cabling, list_uncabled
 
 _MAX_LINES: Final = 8
 """Of the skipped files and the unread lines. They are the same in each run, and must not bury the verdict."""

@@ -7,8 +7,8 @@ import socket
 import pytest
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.lab.trial import reading
-from gitops_ctl.lab.trial.command import EXAMPLE_FOLDER
+from gitops_ctl.cli.trial.command import EXAMPLE_FOLDER
+from gitops_ctl.workflows.trial import reading
 from tests.support.devices.config.backups import SECRETS, build_text
 
 pytestmark = pytest.mark.ci

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
 from gitops_ctl.devices.consequences.vlans import build_vlan_set
 from gitops_ctl.devices.model.neighbors import Announcement, Capability, NeighborRole
-from gitops_ctl.lab.devices.cabling.records import TwinCabling, TwinPorts
+from gitops_ctl.workflows.twins.cabling.records import TwinCabling, TwinPorts
 
 
 def build_samples(twins: Sequence[TwinPorts], cabling: TwinCabling) -> dict[str, DeviceSample]:

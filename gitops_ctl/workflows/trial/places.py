@@ -10,8 +10,8 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
 from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, build_data_tree
 from gitops_ctl.documents.pointer import parse_pointer
-from gitops_ctl.lab.trial.changes import SwitchChange
-from gitops_ctl.lab.trial.reading import BackupSwitch
+from gitops_ctl.workflows.trial.changes import SwitchChange
+from gitops_ctl.workflows.trial.reading import BackupSwitch
 
 _Key = tuple[str, ...]
 

@@ -27,9 +27,9 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
-from gitops_ctl.lab.devices.cabling.records import TwinPorts
-from gitops_ctl.lab.devices.twins import plan_twin
-from gitops_ctl.lab.trial.passive import PassiveDefaults, find_passive_defaults, read_with_defaults
+from gitops_ctl.workflows.trial.passive import PassiveDefaults, find_passive_defaults, read_with_defaults
+from gitops_ctl.workflows.twins.cabling.records import TwinPorts
+from gitops_ctl.workflows.twins.reading import plan_twin
 
 _FILES_PER_PROCESS: Final = 4
 _FILES_PER_STEP: Final = 48
@@ -153,13 +153,13 @@ def _summarize_backup(backup: Backup) -> TextSummary | str:
     except Refused as error:
         return error.message
 
-    profile = Profile(twin.switch.release, twin.switch.platform)
-    observed = IMPORTER.parse(etree.fromstring(twin.switch.native), profile)
+    profile = twin.profile
+    observed = IMPORTER.parse(etree.fromstring(twin.native), profile)
     configuration = import_resolvable(observed, profile).configuration
     passive_defaults = find_passive_defaults(twin, configuration)
     return TextSummary(
-        release=twin.switch.release,
-        platform=twin.switch.platform,
+        release=profile.release,
+        platform=profile.platform,
         switch=read_with_defaults(configuration, passive_defaults),
         ports=twin.ports,
         left_out=tuple(twin.left_out),

@@ -17,18 +17,18 @@ from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
 from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
-from gitops_ctl.lab.devices.cabling.directory import TwinDirectory, expand_port
-from gitops_ctl.lab.devices.cabling.records import (
+from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory, expand_port
+from gitops_ctl.workflows.twins.cabling.records import (
     TABLE,
     TABLE_HINT,
     CableSources,
     CablingProblem,
     ListedCable,
     ListedHosts,
+    OutsideNeighbor,
     ProblemKind,
     TwinCabling,
 )
-from gitops_ctl.lab.simulators.cables import OutsideNeighbor
 
 _SOURCES: Final = ("cdp", "lldp", TABLE)
 """In the order of trust. What a switch has seen counts more than what someone has written down."""

@@ -13,9 +13,9 @@ from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
 from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES, read_workbook
-from gitops_ctl.lab.devices.cabling.columns import PORT_HEADING, CableColumns, find_columns
-from gitops_ctl.lab.devices.cabling.directory import TwinDirectory
-from gitops_ctl.lab.devices.cabling.records import (
+from gitops_ctl.workflows.twins.cabling.columns import PORT_HEADING, CableColumns, find_columns
+from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
+from gitops_ctl.workflows.twins.cabling.records import (
     TABLE,
     TABLE_HINT,
     CableSources,
