@@ -89,7 +89,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "topology": (".scheduling.import_command:topology", "Import the racks of a cluster, and create its job queues."),
     "trust": (".commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
     "try": (
-        "gitops_ctl.lab.trial.command:try_change",
+        "gitops_ctl.cli.trial.command:try_change",
         "Say who would lose the network by a change, from your backups.",
     ),
     "ui": (".commands.ui:ui", "Serve a live, read-only web view, to you or to a team."),
