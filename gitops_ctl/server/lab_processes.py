@@ -27,6 +27,8 @@ class LabProcesses:
         self.path = get_state_home() / "lab" / kind
         self.lock = self.path / "lock"
         self.known_hosts = self.path / "known_hosts"
+        self.tls = self.path / "tls"
+        self.ca = self.tls / "ca.crt"
         self.password_file = self.path / "password"
         self.log = self.path / ("controller.log" if kind == "controller" else "switches.log")
         self.system = SystemDirectory(self.path / "system")

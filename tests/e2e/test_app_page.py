@@ -22,6 +22,7 @@ from gitops_ctl.server.manager import install_product
 from gitops_ctl.server.workers.device import WorkerHost, wait_for_worker_pod, write_pod_kubeconfig
 from tests.e2e.test_app_pods import HOWTO, load_example
 from tests.support.cli.terminal import YES, open_terminal
+from tests.support.devices.access.known_hosts import trust_server
 from tests.support.waiting import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
@@ -57,6 +58,7 @@ def onboard(terminal, cluster, network, switch):
     terminal.environment["PATH"] = f"{home}/bin:{terminal.environment['PATH']}"
     terminal.environment |= {"KUBECONFIG": cluster.state.kubeconfig, PASSWORD_VARIABLE: network.password}
 
+    trust_server(home, network)
     address = f"{switch.name}=127.0.0.1:{network.add(switch).port}"
     target = f"--kubeconfig {cluster.state.kubeconfig} --url file://{home}/remote.git"
     terminal.enter(f"gitops-ctl onboard {address} -u {network.username} {target} --yes")

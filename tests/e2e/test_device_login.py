@@ -22,6 +22,7 @@ from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.state import SystemDirectory, default_directory
 from gitops_ctl.workflows.logins.stored import fetch_logins
 from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE
+from tests.support.devices.access.known_hosts import trust_server
 from tests.support.devices.config.nac_checkout import NacCheckout
 from tests.support.devices.config.onboarding import PASSWORD, become_new_user
 
@@ -91,6 +92,7 @@ def network(tmp_path, monkeypatch, capsys):
     checkout = NacCheckout(become_new_user(tmp_path, monkeypatch), capsys)
     with SwitchServer() as server:
         made = Network(checkout, server)
+        trust_server(tmp_path, server)
         try:
             done = made.run("onboard", "--yes", "-u", "admin", *made.listed)
             assert done.code == 0, done.out + done.err

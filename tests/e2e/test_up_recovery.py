@@ -20,6 +20,7 @@ from gitops_ctl.server.state import SystemDirectory
 from tests.support.cli.terminal import open_terminal
 from tests.support.cluster.server import NAMESPACE, Server
 from tests.support.core.repository.servers import Authority, HttpsGitServer
+from tests.support.devices.access.known_hosts import trust_server
 from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
@@ -62,6 +63,7 @@ def onboard(server, git_server, network, switches):
     cluster = (f"--kubeconfig={kubeconfig}", f"--url={git_server.url(server.remote.name)}")
     devices = [f"{switch.name}=127.0.0.1:{network.add(switch).port}" for switch in switches]
     variables = {PASSWORD_VARIABLE: network.password, "GIT_SSL_CAINFO": ca}
+    trust_server(server.home, network)
     server.run("onboard", "--yes", "-u", network.username, *cluster, *access, *devices, environment=variables)
 
 

@@ -36,6 +36,7 @@ from tests.support.clusters.scheduling.control_planes import install_definitions
 from tests.support.clusters.scheduling.gpu_nodes import build_node
 from tests.support.clusters.scheduling.served_doubles import run_doubles
 from tests.support.clusters.talos.running_cluster import run_cluster
+from tests.support.devices.access.known_hosts import trust_server
 from tests.support.git.forge.pull_team import PullTeam
 from tests.support.pods.cluster import IMAGE_REPOSITORY, read_commands
 from tests.support.waiting import block_until, until
@@ -159,6 +160,7 @@ def install_and_onboard(site):
     switches = [SimulatedSwitch(f"access-{number}", serial=f"FOC2401L0A{number}") for number in range(4)]
     devices = " ".join(f"{switch.name}=127.0.0.1:{site.switches.add(switch).port}" for switch in switches)
     site.terminal.environment[PASSWORD_VARIABLE] = site.switches.password
+    trust_server(site.terminal.environment["HOME"], site.switches)
     options = f"--kubeconfig {site.plane.kubeconfig} {site.create_repository('network')}"
     site.enter(f"gitops-ctl onboard {devices} -u {site.switches.username} {options}", site.home / "network")
 

@@ -60,9 +60,10 @@ class Site:
     async def onboard(self) -> None:
         home, endpoint = self.repository.home, self.endpoint
         cluster = f"--kubeconfig {self.cluster.kubeconfig} --url {self.repository.url} -n {NAMESPACE}"
+        (home / "known_hosts").write_bytes(self.server.build_credentials()["known_hosts"])
         await self.repository.run(
             f"gitops-ctl onboard {NAME}={endpoint.address}:{endpoint.port} {cluster} --yes --timeout {DEADLINE_S:g} "
-            f"--username {self.server.username} --password-file - "
+            f"--username {self.server.username} --password-file - --known-hosts {home}/known_hosts "
             f"--git-username controller --git-password-file {home}/password --git-ca-file {home}/ca.crt",
             stdin=self.server.password,
         )

@@ -35,6 +35,7 @@ from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.kube.packed_config import pack_history
 from gitops_ctl.kube.resources import CONFIG_MAP, GIT_SOURCE, IOSXE_CONFIG, SYNC
 from tests.support.cluster.server import NAMESPACE, Server, run_server
+from tests.support.devices.access.known_hosts import add_known_hosts
 from tests.support.runner.processes import is_running
 from tests.support.waiting import block_until
 from tools.bench.figures import Figure, Report, Target, log, table
@@ -185,6 +186,7 @@ class Product:
         username, password = self._fleet.get_login()
         listed = [f"{name}=127.0.0.1:{port}" for name, port in self._ports.items()]
         program = (sys.executable, "-c", ("" if has_pace else _WITHOUT_PACE) + _ONBOARD_ENFORCED)
+        add_known_hosts(self.server.home, self._fleet.get_known_hosts())
         self.server.onboard(listed, username=username, password=password, program=program)
         log(f"{len(listed)} switches are onboarded")
         self._wait_until_in_sync()

@@ -105,6 +105,9 @@ class SwitchFleet:
     def get_pid(self) -> int:
         return os.getpid()
 
+    def get_known_hosts(self) -> str:
+        return self._server.build_credentials()["known_hosts"].decode()
+
     def get_ports(self) -> dict[str, int]:
         return self._ports
 

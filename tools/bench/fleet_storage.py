@@ -10,6 +10,7 @@ from pathlib import Path
 
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from tests.support.cluster.server import Server, run_server
+from tests.support.devices.access.known_hosts import add_known_hosts
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.fleet_change import (
     build_changes,
@@ -69,6 +70,7 @@ def measure_first_comparison(directory: Path, report: Report, *, devices: int, r
         listed = [f"{name}=127.0.0.1:{port}" for name, port in fleet.get_ports().items()]
         for number in range(rounds):
             with run_server(directory / str(number)) as server:
+                add_known_hosts(server.home, fleet.get_known_hosts())
                 before = _read_server_cpu_s(server)
                 began = time.monotonic()
                 server.onboard(listed, username=username, password=password)

@@ -21,6 +21,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.state import new_member
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
+from tests.support.devices.access.known_hosts import trust_server
 from tools.bench.figures import Figure, Report, Target
 
 _MODELS = NATIVE.removesuffix("native")
@@ -83,6 +84,8 @@ def _list_switches(server: SwitchServer, devices: int) -> list[str]:
 
 
 def _build_environment(home: Path, server: SwitchServer) -> dict[str, str]:
+    home.mkdir(parents=True, exist_ok=True)
+    trust_server(home, server)
     homes = dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME", "XDG_CACHE_HOME"), str(home))
     return {**os.environ, **homes, PASSWORD_VARIABLE: server.password}
 

@@ -17,6 +17,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES
 from gitops_ctl.kube.resources import IOSXE_CONFIG, LEASE
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from tests.support.cluster.server import Server, run_server
+from tests.support.devices.access.known_hosts import trust_server
 from tests.support.runner.processes import is_running
 from tests.support.waiting import block_until
 from tools.bench.figures import Figure, Report, Target
@@ -62,6 +63,7 @@ def measure_server(directory: Path, report: Report, *, devices: int, rounds: int
     with SwitchServer() as switches, run_server(directory) as server:
         built = [build_switch(number, release) for number, release in zip(range(devices), cycle(RELEASES))]
         listed = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in built]
+        trust_server(server.home, switches)
         server.onboard(listed, username=switches.username, password=switches.password)
         time.sleep(window_s / 4)
         before, _ = _sum_usage(server)

@@ -105,7 +105,7 @@ class _Request:
     "--yes",
     "confirmed",
     is_flag=True,
-    help="Do not ask. Without --known-hosts, this trusts the key that the device presents.",
+    help="Do not ask, except about a new host key.",
 )
 @output_option
 @group_options("request", _Request)
@@ -209,7 +209,7 @@ def _prepare_endpoint(address: str, port: int | None, access: AccessOptions) -> 
     listed = build_device("", address, "HOST", port=str(port or ""))
     device = OnboardedDevice(replace(listed, name=listed.host, port=listed.port or NETCONF_PORT))
     try:
-        prepare_access([device], replace(access, keeps_host_keys=False), {})
+        prepare_access([device], access, {})
     except GitopsError as error:  # the jump host failed; a device's failure is in `device.error`
         if error.code is ErrorCode.DEVICE_CREDENTIAL_REFUSED:
             return _build_unreached_endpoint(device, access), f"{error.message}; {error.hint}"

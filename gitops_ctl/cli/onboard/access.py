@@ -4,7 +4,7 @@
 
 1. With a jump host, it confirms that host's key and logs in to it once.
 2. It fetches the host key of each device, without a login.
-3. It refuses a key that differs from a pinned one, and asks about unknown keys.
+3. It refuses a key that differs from a pinned one, and asks about unknown keys, also with `--yes`.
 4. It asks for the user name and the password.
 
 Nothing is asked about the switches that `gitops-ctl lab` simulates: it has made their keys and their login.
@@ -107,12 +107,13 @@ def prepare_access(devices: Sequence[OnboardedDevice], options: AccessOptions, s
             device.error = result
     if not answered:
         return
-    lab = None if options.is_replacement else _find_own_lab([(server, key) for _, server, key, _ in answered], options)
+    lab = _find_own_lab([(server, key) for _, server, key, _ in answered], options)
     if lab is not None:
         echo("These are the simulated switches of `gitops-ctl lab`, so their host keys and login are known.", err=True)
         answered = [(device, server, key, _add_lab_key(pinned, key)) for device, server, key, pinned in answered]
+    if lab is not None and not options.uses_stored_login:
         options = _add_lab_login(options, lab, [device for device, *_ in answered], stored)
-    confirm_host_keys([entry[1:] for entry in answered], options)
+    confirm_host_keys([entry[1:] for entry in answered])
     login = _ask_login([device for device, *_ in answered], options, stored)
     for device, server, key, _ in answered:
         own = replace(login, username=_find_username(device, options, stored) or login.username)
@@ -132,8 +133,8 @@ def _find_own_lab(servers: Sequence[tuple[SshEndpoint, HostKey]], options: Acces
 
 
 def _add_lab_key(pinned: PinnedKeys, key: HostKey) -> PinnedKeys:
-    """Trust the key of a simulated switch, unless another is pinned for it, as after `lab replace`."""
-    return pinned if pinned.keys else PinnedKeys((key,))
+    """Trust the key of a simulated switch, unless another is binding for it, as after `lab replace`."""
+    return pinned if pinned.keys and pinned.is_binding else PinnedKeys((key,))
 
 
 def _add_lab_login(
@@ -176,7 +177,7 @@ def _describe_server(
     secret = stored.get(get_login_secret(spec), {})
     pinned = known.find(host, device.port, stored=_get_known_hosts(secret))
     if options.is_replacement and options.known_hosts is None:
-        pinned = replace(pinned, is_binding=False)
+        pinned = PinnedKeys((*known.find_optional(host, device.port), *pinned.keys), is_binding=False)
     may_opt_in = not device.declared or options.is_replacement
     allow_sha1 = spec.allow_ssh_sha1 or (may_opt_in and options.allow_ssh_sha1)
     return SshEndpoint(device.name, host, device.port, pinned.keys, _NO_LOGIN, allow_sha1, jump_host), pinned
@@ -201,7 +202,7 @@ def _open_jump_host(options: AccessOptions, known: KnownHosts, stored: StoredSec
         raise Unavailable(key.message, code=key.code, subject=address, hint=hint) from key
     if not isinstance(key, HostKey):
         raise key
-    confirm_host_keys([(server, key, pinned)], options)
+    confirm_host_keys([(server, key, pinned)])
     data = read_login(f"{user}@{address}", options.jump_private_key, JUMP_PASSWORD_VARIABLE, "--jump-private-key")
     server = replace(server, host_keys=(key,), login=parse_login(data, name=address, username=user))
     limits = NetconfLimits()
@@ -218,11 +219,12 @@ def _open_jump_host(options: AccessOptions, known: KnownHosts, stored: StoredSec
     return server
 
 
-def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]], options: AccessOptions) -> None:
-    """Show the SSH host keys that are not pinned, and ask whether to trust them. `--yes` trusts them without asking.
+def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]]) -> None:
+    """Show the SSH host keys that are not pinned, and ask whether to trust them. No option answers that question.
 
     Raises:
         BlockedError: DEVICE_HOST_KEY_REFUSED, a server presents another key than a pinned one that is binding.
+        Refused: HOST_KEYS_INVALID, a key is not pinned, and there is no terminal to ask in.
     """
     unknown = [(server, key, pinned) for server, key, pinned in servers if key not in pinned.keys]
     if changed := [(server, key, pinned) for server, key, pinned in unknown if pinned.keys and pinned.is_binding]:
@@ -247,12 +249,24 @@ def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]]
     )
     table = format_table(Table(("NAME", "HOST", "PORT", "TYPE", "HOST KEY"), rows), wide=True, width=None)
     echo("", *table.splitlines(), "", err=True)
-    if options.confirmed:
-        kept = ", and keeps them from now on" if options.keeps_host_keys else ""
-        echo(f"--yes trusts these host keys unchecked{kept}; --known-hosts pins them", err=True)
-        return
     echo("Whoever holds these keys gets the password. `show ip ssh` on a console shows the right key.", err=True)
-    confirm("Trust these host keys?", hint="in a script, pin the keys with --known-hosts and pass --yes", err=True)
+    if not sys.stdin.isatty():
+        raise _refuse_unknown_keys([server for server, _, _ in unknown])
+    confirm("Trust these host keys?", hint="pass --known-hosts", err=True)
+
+
+def _refuse_unknown_keys(servers: Sequence[SshEndpoint]) -> Refused:
+    first = servers[0]
+    scan = f"`ssh-keyscan -p {first.port} {first.address}`"
+    if first.jump_host:
+        scan += ", run on the jump host,"
+    return Refused(
+        f"the host key of {format_list([server.name for server in servers])} is not known, and there is no terminal "
+        "to ask in\nno password was sent to it, and nothing was written",
+        code=ErrorCode.HOST_KEYS_INVALID,
+        hint=f"run this in a terminal; or put the output of {scan} into a file, likewise for each other host, "
+        "check the keys, and pass the file with --known-hosts",
+    )
 
 
 def _find_username(device: OnboardedDevice, options: AccessOptions, stored: StoredSecrets) -> str:

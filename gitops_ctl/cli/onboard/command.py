@@ -114,7 +114,7 @@ class _OnboardOptions:
     "--yes",
     "confirmed",
     is_flag=True,
-    help="Do not ask. Without --known-hosts or --ca-file, this trusts the key or certificate that is presented.",
+    help="Do not ask, except about a new host key or certificate. A script pins those with --known-hosts or --ca-file.",
 )
 @click.option(
     "--timeout", type=click.FloatRange(1), default=120.0, show_default=True, help="Seconds to wait for a comparison."

@@ -22,13 +22,14 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.onboarding.model import AccessOptions
 from gitops_ctl.documents.nac.controllers.resolve import build_alias
 from gitops_ctl.network_controllers.direct import fetch_certificate, find_certificate_fault
+from gitops_ctl.server.lab_processes import LabProcesses
 
 
-def choose_trusted_certificates(endpoint: str, *, ca_file: Path | None, stored: bytes, confirmed: bool) -> bytes:
+def choose_trusted_certificates(endpoint: str, *, ca_file: Path | None, stored: bytes) -> bytes:
     """Return the PEM certificates that verify an endpoint; empty if the system's CAs do.
 
     They are those of `ca_file`, else the `stored` ones of an earlier run. Without either, a certificate that the system
-    does not trust is shown, and pinned if the user confirms it.
+    does not trust is shown, and pinned if the user confirms it. No option answers that question.
     """
     ca = _read_certificates(ca_file) if ca_file else stored
     fault = find_certificate_fault(endpoint, ca)
@@ -47,16 +48,23 @@ def choose_trusted_certificates(endpoint: str, *, ca_file: Path | None, stored: 
         hint = "use an address that the certificate names, or give the controller a valid certificate"
         raise _refuse(endpoint, f"its certificate cannot be pinned: {lasting}", hint)
 
+    if _is_own_lab(endpoint):
+        return presented
+
     echo("", f"No CA of this machine vouches for {endpoint} ({fault}). It presents the certificate", err=True)
     echo(f"  SHA-256 {fingerprint}", "", err=True)
-    if confirmed:
-        echo("--yes trusts this certificate unchecked; --ca-file verifies it", err=True)
-    else:
-        echo(
-            "Whoever holds its key gets the password. The controller's certificate page shows the right one.", err=True
-        )
-        confirm("Trust this certificate?", hint="in a script, pass --ca-file and --yes", err=True)
+    echo("Whoever holds its key gets the password. The controller's certificate page shows the right one.", err=True)
+    hint = "run this in a terminal; or save the certificate or its CA as PEM, and pass that with --ca-file"
+    if not sys.stdin.isatty():
+        raise _refuse(endpoint, "its certificate is not known, and there is no terminal to ask in", hint)
+    confirm("Trust this certificate?", hint=hint, err=True)
     return presented
+
+
+def _is_own_lab(endpoint: str) -> bool:
+    """Return True if the endpoint has a certificate that this user's running `gitops-ctl lab controller` made."""
+    lab = LabProcesses("controller")
+    return bool(lab.find_server()) and lab.ca.is_file() and not find_certificate_fault(endpoint, lab.ca.read_bytes())
 
 
 def _refuse(endpoint: str, message: str, hint: str) -> Refused:

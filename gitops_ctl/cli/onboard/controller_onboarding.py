@@ -119,8 +119,7 @@ def _find_root(repository: DraftRepository, project: Path | None) -> str | None:
 
 
 def _ask_access(request: ControllerRequest, *, stored_ca: bytes, stored_login: Mapping[str, bytes]) -> ControllerAccess:
-    confirmed = request.access.confirmed
-    ca = choose_trusted_certificates(request.endpoint, ca_file=request.ca_file, stored=stored_ca, confirmed=confirmed)
+    ca = choose_trusted_certificates(request.endpoint, ca_file=request.ca_file, stored=stored_ca)
     return ControllerAccess(request.endpoint, ca, ask_login(request.access, domain=request.domain, stored=stored_login))
 
 

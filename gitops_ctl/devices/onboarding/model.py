@@ -28,7 +28,6 @@ class AccessOptions:
 
     Attributes:
         confirmed: --yes was given.
-        keeps_host_keys: False if nothing is stored.
         is_replacement: the device is a new chassis, so an earlier host key does not count against it.
     """
 
@@ -40,7 +39,6 @@ class AccessOptions:
     jump_host: str = ""
     jump_private_key: Path | None = None
     confirmed: bool = False
-    keeps_host_keys: bool = True
     is_replacement: bool = False
 
     @property

@@ -34,8 +34,6 @@ class ControllerLab(LabProcesses):
 
     def __init__(self) -> None:
         super().__init__("controller")
-        self.tls = self.path / "tls"
-        self.ca = self.tls / "ca.crt"
         self.url_file = self.path / "url"
         self.password_file = self.path / "password"
         self._plan = self.path / "plan.json"

@@ -194,9 +194,11 @@ class TestJumpHost:
         assert "hostname: core" in result.stdout, result.exception
         assert f"target 127.0.0.1 port {device.port}" in jump.log.read_text()
 
-    def test_onboard_fetches_host_keys_through_it_and_declares_it(self, start_sshd, server, device, keys):
+    def test_onboard_fetches_host_keys_through_it_and_declares_it(self, start_sshd, server, device, keys, tmp_path):
         jump, listed = start_sshd(), OnboardedDevice(ListedDevice("core", "127.0.0.1", device.port, "", (), ""))
+        (tmp_path / "pins").write_bytes(jump.secret["known_hosts"] + server.build_credentials()["known_hosts"])
         options = AccessOptions(
+            known_hosts=tmp_path / "pins",
             username=server.username,
             private_key=keys["stranger"].path,
             jump_host=f"{getpass.getuser()}@127.0.0.1:{jump.endpoint.port}",

@@ -17,6 +17,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.cli.terminal import Terminal, open_terminal
 from tests.support.cluster.server import Server, run_server
+from tests.support.devices.access.known_hosts import trust_server
 
 _STATE = ".local/state/gitops-ctl"
 LAB = f"~/{_STATE}/lab/example"
@@ -40,6 +41,7 @@ class Site:
         """Serve a switch, and return the argument that names it to `onboard`."""
         assert self.network is not None
         self.switches.append(switch)
+        trust_server(self.home, self.network)
         return f"{switch.name}=127.0.0.1:{self.network.add(switch).port}"
 
     def write(self, path: str, text: str) -> None:

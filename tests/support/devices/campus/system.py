@@ -59,6 +59,7 @@ from gitops_ctl.workflows.follow import follower
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import DirectExchange, direct_client
 from tests.doubles.apiserver.streams import Streams
+from tests.support.devices.access.known_hosts import add_known_hosts
 from tests.support.devices.access.workers import HOST_KEY
 from tests.support.devices.campus.connections import CampusConnections
 from tests.support.devices.campus.network import SWITCHES, CampusNetwork
@@ -316,6 +317,7 @@ def _install_product() -> Snapshot:
 def open_campus_system(home: Path, seed: int, build: Callable[..., Any] = CampusSystem) -> Iterator[Any]:
     """Yield the system of a new user with an empty checkout. `onboard` starts its manager and worker."""
     with pytest.MonkeyPatch.context() as monkeypatch:
+        add_known_hosts(home, f"* {HOST_KEY}\n")
         system = build(home, become_new_user(home, monkeypatch), seed, monkeypatch)
         system.replace_surroundings()
         wrapper = structlog.make_filtering_bound_logger("info")

@@ -10,6 +10,7 @@ from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.lab.devices.example import build_example_switches
 from gitops_ctl.lab.devices.server import build_switch
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from tests.support.devices.access.known_hosts import add_known_hosts, trust_server
 from tests.support.devices.config.nac_checkout import NacCheckout
 
 INVENTORY, CONFIGS = "clusters/network/inventory", "clusters/network/configs"
@@ -18,6 +19,7 @@ INVENTORY, CONFIGS = "clusters/network/inventory", "clusters/network/configs"
 class ExampleNetwork:
     def __init__(self, server: SwitchServer, checkout: NacCheckout) -> None:
         self.server, self.checkout = server, checkout
+        trust_server(checkout.root.parent, server)
         self.switches = {planned.name: build_switch(planned) for planned in build_example_switches()}
         self.addresses = {name: f"127.0.0.1:{server.add(switch).port}" for name, switch in self.switches.items()}
 
@@ -32,7 +34,8 @@ class ExampleNetwork:
 
     def replace_chassis(self, name, serial):
         self.switches[name].replace_chassis(serial, user=self.server.username)
-        self.server.replace_host_key(self.switches[name])
+        key = self.server.replace_host_key(self.switches[name])
+        add_known_hosts(self.checkout.root.parent, f"{self.server.address} {key.get_name()} {key.get_base64()}\n")
 
     def follow_hint(self, done, start, *more, code=0):
         """Run the command in the output that starts with these words."""

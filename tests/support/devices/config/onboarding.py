@@ -1,11 +1,14 @@
 """Configured switches for `onboard`, and a user who has never used Git or gitops-ctl."""
 
+import os
 from pathlib import Path
 
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
+from tests.support.devices.access.known_hosts import trust_server
 
+_USER_HOME = "NEW_USER_HOME"  # unlike HOME, never the home of whoever runs the tests
 PASSWORD = "login-password"
 HASH = "$9$only-on-the-switch"
 CONFIGURATION = (
@@ -15,7 +18,7 @@ CONFIGURATION = (
 
 
 class ListedSwitches:
-    """Serves switches, and gives the argument that lists each."""
+    """Serves switches whose host key the user of `become_new_user` knows, and gives the argument that lists each."""
 
     def __init__(self, server: SwitchServer) -> None:
         self.server = server
@@ -24,6 +27,7 @@ class ListedSwitches:
     def add(self, name: str, **properties) -> str:
         switch = self.by_name[name] = SimulatedSwitch(name, **{"serial": f"FOC-{name}", **properties})
         switch.edit(CONFIGURATION)
+        trust_server(os.environ[_USER_HOME], self.server)
         return f"{name}=127.0.0.1:{self.server.add(switch).port}"
 
     def list_requests(self) -> set[str]:
@@ -32,7 +36,7 @@ class ListedSwitches:
 
 def become_new_user(home: Path, monkeypatch) -> Path:
     """Set the environment, and change into an empty directory, which is returned."""
-    for name in ("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME"):
+    for name in (_USER_HOME, "HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME"):
         monkeypatch.setenv(name, str(home))
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(home / "gitconfig"))
     monkeypatch.setenv("GIT_CONFIG_NOSYSTEM", "1")

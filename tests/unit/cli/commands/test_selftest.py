@@ -16,6 +16,7 @@ from gitops_ctl.devices.selftest.writes import WriteChecks
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import CANDIDATE_WITHOUT_TIMER
 from tests.support.core.repository.keys import SshKey
+from tests.support.devices.access.known_hosts import add_known_hosts
 from tests.support.devices.access.sshd import run_sshd
 from tests.support.devices.config.onboarding import HASH, PASSWORD, ListedSwitches, become_new_user
 from tests.support.logs import configured_logs
@@ -44,6 +45,7 @@ def jump_host(tmp_path):
     """Yield the options that lead through a real sshd, and that sshd."""
     host_key, user_key = (SshKey.generate(tmp_path, name=name) for name in ("jump-host", "jump-user"))
     with run_sshd(tmp_path, host_key, user_key) as sshd:
+        add_known_hosts(tmp_path, sshd.secret["known_hosts"].decode())
         address = f"{sshd.endpoint.login.username}@127.0.0.1:{sshd.endpoint.port}"
         yield ["--jump-host", address, "--jump-private-key", str(user_key.path)], sshd
 
@@ -61,7 +63,7 @@ def test_the_default_only_reads_and_stores_nothing(switches, capsys, tmp_path):
 
     assert read_results(capsys)["import-plan"] == "Holds"
     assert switches.list_requests() == {"get", "get-config", "is-syncing", "create-subscription", "close-session"}
-    assert [path.name for path in tmp_path.rglob("*")] == ["network"]
+    assert [path.name for path in tmp_path.rglob("*") if path.is_file()] == ["known_hosts"]
 
 
 def test_a_failed_assumption_gives_exit_code_1(switches, capsys, monkeypatch):
@@ -71,8 +73,10 @@ def test_a_failed_assumption_gives_exit_code_1(switches, capsys, monkeypatch):
     assert capsys.readouterr().out == "login\n"
 
 
-def test_no_password_goes_to_an_unconfirmed_host_key(switches):
-    assert run(build_command(switches)) == 1
+def test_no_password_goes_to_an_unconfirmed_host_key(switches, tmp_path):
+    arguments = build_command(switches, "--yes")
+    (tmp_path / ".ssh/known_hosts").unlink()
+    assert run(arguments) == 1
     assert switches.list_requests() == set()
 
 

@@ -239,7 +239,9 @@ def test_a_terminal_confirms_the_host_keys_first_and_the_changes_last(
 
     monkeypatch.setattr("sys.stdin.isatty", lambda: True)
     monkeypatch.setattr(click, "confirm", confirm)
-    assert run(["onboard", "-u", "automation", switches.add("sw1")]) == 130
+    listed = switches.add("sw1")
+    (checkout.root.parent / ".ssh/known_hosts").unlink()
+    assert run(["onboard", "-u", "automation", listed]) == 130
     assert (answers, logins, list(checkout.root.iterdir())) == ([], sent, [])
 
 

@@ -74,7 +74,8 @@ def serve(tmp_path):
 
 
 def onboard(checkout, simulator, *options):
-    return checkout.run("onboard", f"main={simulator.url}", "--yes", "--username", "admin", *options)
+    trust = ("--ca-file", str(simulator.ca_path))  # a later --ca-file wins
+    return checkout.run("onboard", f"main={simulator.url}", "--yes", "--username", "admin", *trust, *options)
 
 
 def read_spec(checkout, path):
@@ -159,8 +160,22 @@ def test_no_password_goes_to_a_server_that_the_given_ca_does_not_vouch_for(check
     assert (simulator.requests, (checkout.root / ".git").exists()) == ([], False)
 
 
-def test_a_pinned_certificate_is_accepted_and_no_other(checkout, serve, stored, tmp_path):
-    simulator = onboard_pools(checkout, serve)
+@pytest.mark.quick
+def test_yes_sends_no_password_to_a_new_certificate(checkout, serve):
+    simulator = serve("catalyst-center")
+
+    done = checkout.run("onboard", f"main={simulator.url}", "--yes", "--username", "admin", "--type", "catalyst-center")
+
+    assert (ErrorCode.CERTIFICATE_REFUSED.label in done.err, simulator.requests) == (True, [])
+
+
+def test_a_pinned_certificate_is_accepted_and_no_other(checkout, serve, stored, tmp_path, monkeypatch):
+    POOLS.write(checkout.root)
+    simulator = serve("catalyst-center")
+    with monkeypatch.context() as terminal:
+        terminal.setattr("sys.stdin.isatty", lambda: True)
+        terminal.setattr("click.confirm", lambda *_, **__: True)
+        assert checkout.run("onboard", f"main={simulator.url}", "--yes", "--username", "admin").code == 0
     pin = tmp_path / "pin.pem"
     pin.write_text(stored["main-ca"]["data"]["ca.crt"])
     other = serve("catalyst-center")
