@@ -62,9 +62,10 @@ class SearchResults:
         values = self._text.find_values(entry.stored.lower())
         commands: set[int] = set()
         if index := entry.index:
+            commands = {index.command_positions[number] for number in self._text.find_commands(index.commands)}
+            values = self._drop_other_commands(entry.stored, index, values, commands)
             listed = [position for number in values if (position := index.value_positions[number]) != NOT_LISTED]
             self._merged_count += len(listed) - len(set(listed))
-            commands = {index.command_positions[number] for number in self._text.find_commands(index.commands)}
             commands.difference_update(listed)
 
         implied = self._find_implied(entry)
@@ -74,6 +75,24 @@ class SearchResults:
         for position, path in enumerate(implied[: self._limit - len(self._matches)], start=entry.line_count):
             self._matches.append(LineMatch(entry.device, " ".join(path), path, position))
 
+    def _drop_other_commands(self, stored: str, index: DeviceIndex, values: list[int], commands: set[int]) -> list[int]:
+        """Leave out the stored lines whose command does not match, unless the search has one of their YANG names.
+
+        A stored line has the words of its parents too, so `permit ip` is in each entry that permits of `ip access-list`.
+        """
+        doubtful = [number for number in values if index.value_positions[number] not in commands]
+        if not doubtful:
+            return values
+
+        lines = stored.lower().split("\n")
+        spellings = index.join_spellings()
+        dropped = set()
+        for number in doubtful:
+            command = spellings.get(index.value_positions[number])
+            if command is not None and not self._text.has_yang_name(lines[number], command):
+                dropped.add(number)
+        return [number for number in values if number not in dropped]
+
     def _find_implied(self, entry: SearchedEntry) -> list[LinePath]:
         """Return the matching defaults, which are not in the listing."""
         if entry.lister is None or entry.origin is None:
@@ -82,7 +101,7 @@ class SearchResults:
         paths = list(entry.lister.list_implied(self._text.line, entry.stored, origin.release, origin.platform))
         if not paths:
             return []
-        return [paths[number] for number in self._text.find_commands("\n".join(map(" ".join, paths)).lower())]
+        return [paths[number] for number in self._text.find_commands("\n".join(map("\t".join, paths)).lower())]
 
     def build_answer(self, gaps: Iterable[HistoryGap]) -> HistoryAnswer:
         count = sum(self._counts.values())

@@ -19,6 +19,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.devices.config.history.search_text import list_spellings
 from gitops_ctl.devices.yang.listing import ListedLine
 
 log = structlog.get_logger(__name__)
@@ -32,7 +33,7 @@ class DeviceIndex(msgspec.Struct, frozen=True, array_like=True):
     """The listing of one entry, in a form that is quick to read. A position is the number of a line in the listing.
 
     Attributes:
-        commands: in lower case, a line for each spelling of a command, which starts with its parents.
+        commands: a line for each spelling of a command; see `list_spellings`.
         command_positions, value_positions: of each line of `commands`, and of each line that the entry stores.
         packed_paths: the lines of the listing. Most searches need them for few devices.
     """
@@ -48,16 +49,24 @@ class DeviceIndex(msgspec.Struct, frozen=True, array_like=True):
         """Return each line of the listing after its parents, with tabs between them."""
         return zlib.decompress(self.packed_paths).decode().split("\n")
 
+    def join_spellings(self) -> dict[int, str]:
+        """Return all spellings of each command as one text, by its position."""
+        joined: dict[int, str] = {}
+        for position, spelling in zip(self.command_positions, self.commands.split("\n"), strict=False):
+            joined[position] = joined.get(position, "") + spelling + "\n"
+        return joined
+
 
 def build_index(listing: Sequence[ListedLine], stored: Sequence[str]) -> DeviceIndex:
     """Return the index of an entry that has this listing and these stored lines."""
     # A search that matches a parent matches the lines below it too, which show it.
     parents = {line.path[:-1] for line in listing}
     spellings = [
-        (" ".join((*line.path[:-1], text)).lower(), position)
+        (spelling, position)
         for position, line in enumerate(listing)
-        if line.path not in parents and (line.is_command or line.path != line.values)
+        if (line.values or line.path not in parents) and (line.is_command or line.path != line.values)
         for text in dict.fromkeys(filter(None, (line.path[-1], line.alias)))
+        for spelling in list_spellings((*line.path[:-1], text))
     ]
     return DeviceIndex(
         commands="\n".join(text for text, _ in spellings),

@@ -64,7 +64,7 @@ def test_a_period_has_the_entries_of_all_devices_and_the_lines_of_a_change_by_ha
     ("text", "devices"),
     [
         ("vlan 10", ["sw1"]),
-        ("USERS vlan", ["sw1", "sw2", "sw2"]),
+        ("vlan USERS", ["sw1", "sw2", "sw2"]),
         ("vlan 30", []),
         ("GigabitEthernet1/0/1 desk", ["sw1"]),
         ("Gi1/0/1 desk", ["sw1"]),
