@@ -17,7 +17,7 @@ import click
 from gitops_ctl.cli.output import echo, sanitize
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.edit.editor import YamlEdit
-from gitops_ctl.documents.edit.flow import splice_annotation
+from gitops_ctl.documents.edit.flow import splice_any_style
 from gitops_ctl.documents.edit.location import (
     DocumentLocation,
     replace_file,
@@ -53,7 +53,7 @@ def apply_edits(
     if not edits:
         echo(f"nothing to do: {unchanged_message}")
         return EXIT_UNCHANGED
-    changed = splice_annotation(document.text, edits)
+    changed = splice_any_style(document.text, edits).text
     check(changed)
     return write_document(document, changed, meaning=meaning)
 

@@ -48,7 +48,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         return PullDeviceComparison(fold_diffs(diffs), notes, problems)
 
     wanted = list_wanted(changed, change.namespace)
-    view = ClusterView(error="the manager could not read them, and its log says why")
+    view = ClusterView(error="the manager could not read them")
     unknown = list(_describe_new_secrets(changed))
     if change.live_state:
         state = msgspec.json.decode(change.live_state, type=LiveState)
@@ -129,6 +129,7 @@ def _build_view(state: LiveState, wanted: Mapping[NamespacedName, str], now: dat
     devices = _decode(state.devices)
     fleet = PacedFleet(*state.pace, dict(map(read_device_place, devices.values()))) if state.pace else None
     view = ClusterView(
+        error="the pull request changes too many devices" if state.is_too_large else "",
         configs=_decode(state.configs),
         syncs=_decode(state.syncs),
         fleet=fleet,

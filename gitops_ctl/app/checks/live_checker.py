@@ -1,55 +1,75 @@
-"""Give the check of a pull request the live state of the devices that it changes.
+"""Give the check of a pull request the live state of the devices and objects that it changes.
 
-The check has no access to the cluster. Its first run names the devices, the manager reads them, and a second run gets
-them as data. A head is checked again after each review and each merge, and then mostly names the same devices.
+The check has no access to the cluster. Its first run names them, the manager reads them, and a second run gets them as
+data. A head is checked again after each review and each merge, and then mostly names the same ones.
 """
 
 from dataclasses import dataclass, field, replace
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple
 
 import msgspec
 import structlog
 
+from gitops_ctl.app.checks.access import DeniedReads
 from gitops_ctl.app.checks.live_state import LiveStateReader
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.lru import LruCache
-from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport
+from gitops_ctl.git.source.checks.model import FailedRead, PullCheckRequest, PullReport
 from gitops_ctl.git.source.checks.publisher import PullChecker
 from gitops_ctl.kube.client import KubeClient
 
 _KNOWN_HEADS: Final = 100
-_Wanted: TypeAlias = tuple[tuple[str, str, str], ...]
+_FORK: Final = "a fork gets no live state; push the branch to this repository"
+_NOT_ANSWERED: Final = "a read from the API server failed, and the manager's log has the cause"
 
 log = structlog.get_logger(__name__)
 
 
+class _Wanted(NamedTuple):
+    """The `wanted` and the `wanted_objects` of a report."""
+
+    devices: tuple[tuple[str, str, str], ...] = ()
+    objects: tuple[tuple[str, str, str], ...] = ()
+
+
 @dataclass(frozen=True, slots=True)
 class LiveStateChecker:
-    """Runs `checker`, and runs it again with the live state if the pull request would write to a device."""
+    """Runs `checker`, and runs it again with the live state if the plans of the pull request depend on that."""
 
     checker: PullChecker
     client: KubeClient
     _wanted: LruCache[tuple[str, ...], _Wanted] = field(default_factory=lambda: LruCache(_KNOWN_HEADS))
 
     async def check(self, request: PullCheckRequest) -> PullReport:
-        """Return the report. If the cluster cannot be read, it says what is not known."""
+        """Return the report. If the cluster cannot be read, it has `failed_read`."""
         key = (*request.source, str(request.number), request.head)
-        expected = self._wanted.get(key) or ()
+        expected = self._wanted.get(key) or _Wanted()
         report = await self._run(request, expected)
-        self._wanted.put(key, report.wanted)
-        if report.wanted == expected:
+        wanted = _Wanted(report.wanted, report.wanted_objects)
+        self._wanted.put(key, wanted)
+        if wanted == expected:
             return report
-        return await self._run(request, report.wanted)
+        return await self._run(request, wanted)
 
     async def _run(self, request: PullCheckRequest, wanted: _Wanted) -> PullReport:
-        if not wanted:
+        if not any(wanted):
             return await self.checker.check(request)
+        if request.is_fork:  # anyone may have written it
+            return replace(await self.checker.check(request), failed_read=FailedRead(_FORK))
 
         source = NamespacedName(*request.source)
+        denied = DeniedReads(self.client)
         try:
-            state = await LiveStateReader(self.client, source).read(wanted)
+            state = await LiveStateReader(self.client, source, denied).read(wanted.devices, wanted.objects)
+            failed = await denied.describe()
         except GitopsError as error:
-            log.warning("devices not read for a pull request", source=str(source), error=error.message)
-            return await self.checker.check(request)
-        return await self.checker.check(replace(request, live_state=msgspec.json.encode(state).decode()))
+            log.warning("cluster not read for a pull request", source=str(source), error=error.message)
+            # The server's words may name addresses and objects that are not the tenant's.
+            is_limit = error.code is ErrorCode.CHECK_ENDED
+            failed = FailedRead(error.message if is_limit else _NOT_ANSWERED)
+        else:
+            if failed is None:
+                return await self.checker.check(replace(request, live_state=msgspec.json.encode(state).decode()))
+        return replace(await self.checker.check(request), failed_read=failed)

@@ -1,13 +1,12 @@
-"""Read the devices that the check of a pull request names.
+"""Read the devices and objects that the check of a pull request names.
 
 The names are untrusted, so the check gets no object that another GitSource has applied.
 """
 
 import re
 from collections.abc import Collection, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Final, TypeAlias
 
 import msgspec
 import structlog
@@ -15,7 +14,7 @@ import structlog
 from gitops_ctl.api import patterns
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import fetch_paced_fleet
@@ -23,11 +22,12 @@ from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.jobs.registry import KINDS
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG, SYNC, Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.workflows.changes.statuses import fetch_statuses
 
 if TYPE_CHECKING:  # the check decodes `LiveState`, and the HTTP client is slow to import
+    from gitops_ctl.app.checks.access import DeniedReads
     from gitops_ctl.kube.client import KubeClient
 
 MAX_STATE_BYTES: Final = 64 * 2**20
@@ -35,8 +35,13 @@ _MAX_NAMESPACES: Final = 50
 _MAX_SINGLE_READS: Final = 10
 # `attempt` has the token that confirms a pending commit.
 _PRIVATE_STATUS: Final = ("attempt", "ownership")
+_Wanted: TypeAlias = Sequence[tuple[str, str, str]]
 
 log = structlog.get_logger(__name__)
+
+
+class _TooLarge(Refused):
+    code = ErrorCode.CHECK_ENDED
 
 
 @dataclass(slots=True)
@@ -45,7 +50,8 @@ class LiveState:
 
     Attributes:
         pace: the `sync`, `setting`, `size` and `policy_limit` of a `PacedFleet`, if there are waves to forecast.
-        is_partial: something that the waves depend on could not be read.
+        is_partial: the waves were forecast without the fleet policy.
+        is_too_large: the configurations and devices are left out. They add notes, and decide no result.
         samples: by namespace and name, the neighbors of each CiscoDevice.
         statuses: by namespace and name, how far the controller got with each configuration.
         objects: those that the plan of another job reads.
@@ -56,15 +62,17 @@ class LiveState:
     syncs: list[msgspec.Raw] = field(default_factory=list)
     pace: tuple[NamespacedName, int | str, int, int] | None = None
     is_partial: bool = False
+    is_too_large: bool = False
     objects: list[msgspec.Raw] = field(default_factory=list)
     samples: dict[str, dict[str, DeviceSample]] = field(default_factory=dict)
     statuses: dict[str, dict[str, SwitchStatus]] = field(default_factory=dict)
 
 
 class LiveStateReader:
-    """Reads the live state for one check."""
+    """Reads the live state for one check. It is complete only if `denied` has nothing to describe."""
 
-    def __init__(self, client: "KubeClient", source: NamespacedName) -> None:
+    def __init__(self, client: "KubeClient", source: NamespacedName, denied: "DeniedReads") -> None:
+        self._denied = denied
         self._client = client
         self._source = source
         self._state = LiveState()
@@ -72,17 +80,23 @@ class LiveStateReader:
         self._config_metadata: list[JsonObject] = []
         self._syncs: set[NamespacedName] = set()
 
-    async def read(self, wanted: Sequence[tuple[str, str, str]]) -> LiveState:
-        await self._read_objects([(namespace, name) for namespace, name, device in wanted if not device])
-        await self._read_samples({namespace for namespace, name, device in wanted if device or not name})
-        wanted = [item for item in wanted if item[2]]
+    async def read(self, devices: _Wanted, objects: _Wanted) -> LiveState:
+        """Read the `wanted` and the `wanted_objects` of a report."""
+        for (kind, namespace), names in _group_objects(objects).items():
+            self._state.objects += await self._list(kind, namespace, () if "" in names else names)
+        for namespace in _select_namespaces({namespace for namespace, _, _ in devices}):
+            await self._read_cabling(namespace)
 
+        try:
+            await self._read_devices([item for item in devices if all(map(_is_name, item))])
+        except _TooLarge:
+            self._state = replace(self._state, configs=[], devices=[], syncs=[], is_too_large=True)
+        return self._state
+
+    async def _read_devices(self, wanted: _Wanted) -> None:
         by_namespace: dict[str, dict[str, str]] = {}
         for namespace, name, device in wanted:
-            if all(re.fullmatch(patterns.NAME, text) for text in (namespace, name, device)):
-                by_namespace.setdefault(namespace, {})[name] = device
-        if len(by_namespace) > _MAX_NAMESPACES:
-            raise Refused(f"the devices are in over {_MAX_NAMESPACES} namespaces", code=ErrorCode.CHECK_ENDED)
+            by_namespace.setdefault(namespace, {})[name] = device
 
         state = self._state
         has_waves = len(wanted) > 1
@@ -97,29 +111,27 @@ class LiveStateReader:
             if sync and get_str(sync, "spec", "sourceRef", "name") == self._source.name:
                 state.syncs.append(self._encode({**sync, "status": {}}))
 
-        if has_waves and (fleet := await fetch_paced_fleet(self._client, self._config_metadata, warn=self._warn)):
-            state.pace = (fleet.sync, fleet.setting, fleet.size, fleet.policy_limit)
-        return state
+        if has_waves:
+            await self._read_pace()
 
-    async def _read_objects(self, keys: Sequence[tuple[str, str]]) -> None:
-        valid = [key for key in keys if all(re.fullmatch(patterns.NAME, text) for text in key)]
-        for namespace in sorted({namespace for namespace, _ in valid})[:_MAX_NAMESPACES]:
-            names = {name for own, name in valid if own == namespace}
-            for kind in KINDS:
-                if kind.plans_live:
-                    self._state.objects += await self._list(kind.resource, namespace, names)
+    async def _read_pace(self) -> None:
+        fleet = await fetch_paced_fleet(self._client, self._config_metadata, warn=self._warn)
+        if fleet is not None:
+            self._state.pace = (fleet.sync, fleet.setting, fleet.size, fleet.policy_limit)
+        elif self._state.is_partial and await self._denied.describe() is None:
+            raise Unavailable("the devices could not be read for the waves")
 
-    async def _read_samples(self, namespaces: Collection[str]) -> None:
+    async def _read_cabling(self, namespace: str) -> None:
         def keep(device: JsonObject) -> tuple[str, DeviceSample] | None:
-            return (
-                (get_str(device, "metadata", "name"), read_sample(device)) if self._is_visible(device, DEVICE) else None
-            )
+            if not self._is_visible(device, DEVICE):
+                return None
+            return get_str(device, "metadata", "name"), read_sample(device)
 
-        for namespace in sorted(name for name in namespaces if re.fullmatch(patterns.NAME, name))[:_MAX_NAMESPACES]:
-            with suppress(NotFound):  # the kind is not installed
-                page = await self._client.collect(DEVICE.path(namespace), keep=keep)
-                self._state.samples[namespace] = dict(filter(None, page.items))
-                self._state.statuses[namespace] = await fetch_statuses(self._client, namespace, [self._source])
+        with self._denied.record(DEVICE):
+            page = await self._client.collect(DEVICE.path(namespace), keep=keep)
+            self._state.samples[namespace] = dict(filter(None, page.items))
+        with self._denied.record(IOSXE_CONFIG):
+            self._state.statuses[namespace] = await fetch_statuses(self._client, namespace, [self._source])
 
     async def _list(self, resource: Resource, namespace: str, names: Collection[str]) -> list[msgspec.Raw]:
         """Return the visible objects with these names, or all without names. The manager may list them, but not get."""
@@ -139,7 +151,7 @@ class LiveStateReader:
 
         path = resource.path(namespace)
         found: list[msgspec.Raw] = []
-        with suppress(NotFound):  # the kind is not installed
+        with self._denied.record(resource):
             for selector in selectors:
                 page = await self._client.collect(path, keep=keep, field_selector=selector, page_size=CONFIG_PAGE_SIZE)
                 found += (item for item in page.items if item is not None)
@@ -155,13 +167,34 @@ class LiveStateReader:
         data = msgspec.json.encode({**obj, "metadata": _get_metadata(obj), "status": status})
         self._size += len(data)
         if self._size > MAX_STATE_BYTES:
-            raise Refused(f"their objects exceed {MAX_STATE_BYTES // 2**20} MiB", code=ErrorCode.CHECK_ENDED)
+            raise _TooLarge(f"the live objects exceed {MAX_STATE_BYTES // 2**20} MiB; split the pull request")
         return msgspec.Raw(data)
 
     def _warn(self, message: str) -> None:
         # The message may quote the fleet policy, which is not the tenant's.
         log.warning("waves not forecast for a pull request", source=str(self._source), error=message)
         self._state.is_partial = True
+
+
+def _group_objects(wanted: _Wanted) -> dict[tuple[Resource, str], set[str]]:
+    """Return the wanted names by resource and namespace, for the kinds whose plans read their live objects."""
+    kinds = {kind.resource.gvk.kind: kind.resource for kind in KINDS if kind.plans_live}
+    namespaces = _select_namespaces({namespace for kind, namespace, _ in wanted if kind in kinds})
+    groups: dict[tuple[Resource, str], set[str]] = {}
+    for kind, namespace, name in wanted:
+        if kind in kinds and namespace in namespaces and (not name or _is_name(name)):
+            groups.setdefault((kinds[kind], namespace), set()).add(name)
+    return groups
+
+
+def _select_namespaces(names: Collection[str]) -> list[str]:
+    if len(names) > _MAX_NAMESPACES:
+        raise _TooLarge(f"the objects are in over {_MAX_NAMESPACES} namespaces; split the pull request")
+    return sorted(filter(_is_name, names))
+
+
+def _is_name(text: str) -> bool:
+    return re.fullmatch(patterns.NAME, text) is not None
 
 
 def _get_metadata(obj: JsonObject) -> JsonObject:

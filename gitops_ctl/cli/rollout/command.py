@@ -37,7 +37,8 @@ from gitops_ctl.devices.upgrades.explain.spec_blocks import (
     build_recovery,
     build_resume,
 )
-from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents, splice
+from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents
+from gitops_ctl.documents.edit.flow import splice_any_style
 from gitops_ctl.documents.edit.location import DocumentLocation, list_documents, scan_documents
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
@@ -209,7 +210,7 @@ def _edit_control(name: str, target: ClusterTarget, build: Callable[..., JsonObj
     location, live = _load_rollout(name, target)
     declared = get_object(location.obj, "spec")
     block = build(live, declared, reason=reason)
-    changed = splice(location.text, edits) if (edits := _build_field_edits(location, CONTROL, block)) else location.text
+    changed = splice_any_style(location.text, _build_field_edits(location, CONTROL, block)).text
     _require_accepted(location, live, changed)
     return _write(location, changed, f"This {verb} {live.name}, with control revision {get_int(block, 'revision')}.")
 
@@ -234,8 +235,8 @@ def _replace_block(location: DocumentLocation, pointer: str, block: JsonObject) 
     present = location.get_value(pointer)
     if present == block:
         return location.text
-    text = location.text if present is ABSENT else splice(location.text, [YamlEdit(location.index, pointer, "remove")])
-    return splice(text, [YamlEdit(location.index, pointer, "add", after=block)])
+    edits = [YamlEdit(location.index, pointer, "remove"), YamlEdit(location.index, pointer, "add", after=block)]
+    return splice_any_style(location.text, edits).text
 
 
 def _build_field_edits(location: DocumentLocation, pointer: str, desired: Mapping[str, JsonValue]) -> list[YamlEdit]:

@@ -10,21 +10,43 @@ import yaml
 from gitops_ctl.core.bounded_yaml import compose_all
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.documents.dumper import DocumentDumper
-from gitops_ctl.documents.edit.editor import Absent, SpliceRefused, YamlEdit, read_documents, splice
+from gitops_ctl.documents.edit.editor import (
+    Absent,
+    SpliceRefused,
+    SpliceResult,
+    YamlEdit,
+    read_documents,
+    splice,
+    splice_with_notes,
+)
 from gitops_ctl.documents.edit.embedded import YamlLevel, get_column, open_level
 from gitops_ctl.documents.edit.lines import LineChange, read_text
 from gitops_ctl.documents.edit.nodes import YamlNode
 from gitops_ctl.documents.pointer import parse_pointer
 
 
-def splice_annotation(text: bytes, edits: Sequence[YamlEdit]) -> bytes:
-    """Apply edits as `splice` does. A single addition to `metadata` also works if that is in flow style."""
+def splice_any_style(text: bytes, edits: Sequence[YamlEdit]) -> SpliceResult:
+    """Apply edits as `splice_with_notes` does, and also add or remove the fields of a mapping in braces.
+
+    Raises:
+        SpliceRefused: an edit is not possible; none is applied.
+    """
     try:
-        return splice(text, edits)
-    except SpliceRefused:
-        if len(edits) != 1 or edits[0].op != "add" or not edits[0].pointer.startswith("/metadata/"):
+        return splice_with_notes(text, edits)
+    except SpliceRefused as error:
+        if error.reason != "FlowMapping" or any(edit.inner for edit in edits):
             raise
-        return splice_addition(text, edits[0])
+    if len(edits) == 1:
+        (edit,) = edits
+        return SpliceResult(splice_removal(text, edit) if edit.removes else splice_addition(text, edit))
+
+    # Only an edit that is refused for its braces, and has passed the other checks, is made in flow style.
+    notes: tuple[str, ...] = ()
+    for edit in edits:
+        result = splice_any_style(text, [edit])
+        text = result.text
+        notes += result.notes
+    return SpliceResult(text, notes)
 
 
 def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
@@ -130,12 +152,18 @@ def _cut_from_flow(level: YamlLevel, parent: YamlNode, position: int) -> list[Li
     lines = level.text.lines
     head = lines[start.line][: start.column]
     tail = lines[end.line][end.column :]
+    changes = []
     if comma := re.match(r"\s*,(?: *(?=[^\s#]))?", tail):
         tail = tail[comma.end() :]
     elif head.strip():
         head = re.sub(r",\s*$", "", head)
+    elif position:  # the comma ends an earlier line, and JSON allows none before the closing bracket
+        last = parent.children[position - 1][2].end
+        line = lines[last.line]
+        cut = line[: last.column] + re.sub(r"^\s*,", "", line[last.column :])
+        changes.append(LineChange(last.line, last.line + 1, (cut,)))
     is_empty = not head.strip() and tail.strip()[:1] in ("", "#")
-    return [LineChange(start.line, end.line + 1, () if is_empty else (head + tail,))]
+    return [*changes, LineChange(start.line, end.line + 1, () if is_empty else (head + tail,))]
 
 
 def _cut_from_block(level: YamlLevel, parent: YamlNode, position: int) -> list[LineChange]:

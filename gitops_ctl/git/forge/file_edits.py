@@ -21,8 +21,8 @@ from gitops_ctl.documents.edit.editor import (
     YamlEdit,
     YamlReader,
     is_equivalent,
-    splice_with_notes,
 )
+from gitops_ctl.documents.edit.flow import splice_any_style
 
 FileEdit: TypeAlias = tuple[str, YamlEdit]
 ReadFile: TypeAlias = Callable[[str], tuple[int, bytes] | None]
@@ -129,7 +129,7 @@ def apply_edits(read: ReadFile, edits: Sequence[FileEdit]) -> EditedFiles:
             raise SpliceRefused("PathAbsent", f"{path}: there is no such file")
         mode, before = file
         try:
-            spliced = splice_with_notes(before, file_edits)
+            spliced = splice_any_style(before, file_edits)
         except SpliceRefused as error:
             # The editor does not know the file name, so add it to the message.
             error.args = (f"{path}: {error.message}", *error.args[1:])

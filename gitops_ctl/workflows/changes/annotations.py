@@ -7,7 +7,7 @@ from typing import NamedTuple
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.documents.edit.flow import splice_annotation
+from gitops_ctl.documents.edit.flow import splice_any_style
 from gitops_ctl.documents.edit.location import build_annotation_edits, list_documents
 
 
@@ -31,5 +31,5 @@ def annotate_configs(annotations: Iterable[ConfigAnnotation], read: Callable[[st
             hint = "commit or discard the edits of this file first"
             raise Refused(f"the file does not declare {config}", code=ErrorCode.USAGE, subject=path, hint=hint)
         if edits := build_annotation_edits(document, name=name, value=value):
-            contents[path] = splice_annotation(text, edits)
+            contents[path] = splice_any_style(text, edits).text
     return contents

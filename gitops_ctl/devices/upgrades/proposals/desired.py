@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
@@ -98,8 +98,7 @@ def proposal_name(rollout: FrozenRollout, purpose: str, location: GitLocation) -
 def desired_proposals(inputs: RolloutProposalInputs, location: GitLocation) -> Iterator[DesiredProposal]:
     """Yield the Proposals that a rollout currently needs."""
     for purpose, pointer, block, text in _desired_blocks(inputs, location):
-        current = get_object(location.spec, pointer)
-        edits = tuple(_build_edits(location, pointer, current, block))
+        edits = tuple(_build_edits(location, pointer, block))
         if edits:
             yield DesiredProposal(
                 namespace=location.namespace,
@@ -176,10 +175,10 @@ def waits_after_canaries(rollout: FrozenRollout) -> bool:
 
 
 def _needs_resume(rollout: FrozenRollout, location: GitLocation) -> bool:
-    """Return True if the pause that Git asks for has begun, and no other control is on its way."""
+    """Return True if the pause after the canaries has begun, and no other control is on its way."""
     live = parse_control(get_object(rollout.obj, "spec"))
     is_settled = live.is_neutral and live == parse_control(location.spec)
-    return get_bool(location.spec, "plan", "pauseAfterCanary") and is_settled and waits_after_canaries(rollout)
+    return is_settled and waits_after_canaries(rollout)
 
 
 def _prepared_blocks(
@@ -226,15 +225,16 @@ def _get_phase(inputs: RolloutProposalInputs) -> str:
     return get_str(inputs.rollout.obj, "status", "phase")
 
 
-def _build_edits(location: GitLocation, key: str, before: JsonObject, after: JsonObject) -> Iterator[YamlEdit]:
-    """Yield the YAML edits that turn `spec.<key>` from `before` into `after`, one for each field that differs.
+def _build_edits(location: GitLocation, key: str, after: JsonObject) -> Iterator[YamlEdit]:
+    """Yield the YAML edits that turn `spec.<key>` into `after`, one for each field that differs.
 
-    If `before` is empty, a single edit adds the whole object.
+    If Git lacks the key, a single edit adds the whole object.
     """
     pointer = f"{location.base}/spec/{key}"
-    if not before:
+    if key not in location.spec:
         yield YamlEdit(document=location.document, pointer=pointer, op="add", after=after)
         return
+    before = get_object(location.spec, key)
     for name in sorted({*before, *after}):
         current = before.get(name)
         desired = after.get(name)

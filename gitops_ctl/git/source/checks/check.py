@@ -65,6 +65,7 @@ from gitops_ctl.git.source.checks.required_approvals import (
     list_requirements,
     verify_incoming,
 )
+from gitops_ctl.git.source.checks.stops import only_stops
 from gitops_ctl.git.source.checks.trial_merge import TrialMerge, write_commit
 from gitops_ctl.jobs.change import ObjectPlan
 from gitops_ctl.sync.render.trees import GitTree
@@ -150,14 +151,21 @@ class _PullCheck:
             diagnostics += trial.list_held()
 
         report = PullReport(conflicts=merged.conflicts, trusted=incoming.signed and not request.is_fork)
+        has_errors = bool(merged.conflicts) or any(item.is_error for item in diagnostics)
+        change = self._build_change(merged, base, head, trial, has_errors=has_errors)
+        touched = [*_list_touched(base, head), *rendered]
+        names = [name for _, name in touched]
+        # A revert that was made at the forge is not trusted, and the live object refuses it all the same.
+        plans = [] if request.is_fork else list(plan_merge(change, names))
+        diagnostics += list_refusals(plans)
+        report = replace(
+            report,
+            wanted_objects=tuple(list_wanted(change, names)),
+            only_stops=only_stops(base, head, names, [file.path for file in changed]),
+        )
         if report.trusted:
-            has_errors = bool(merged.conflicts) or any(item.is_error for item in diagnostics)
-            change = self._build_change(merged, base, head, trial, has_errors=has_errors)
             compared = compare_devices(change)
             diagnostics += compared.problems
-            touched = [*_list_touched(base, head), *rendered]
-            plans = list(plan_merge(change, [name for _, name in touched]))
-            diagnostics += list_refusals(plans)
             report = _add_previews(report, change, compared, plans, touched=touched)
 
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
@@ -366,7 +374,7 @@ def _add_previews(
         device_change_count=len(compared.groups),
         network=compared.network,
         device_notes=tuple(compared.notes),
-        wanted=(*compared.wanted, *list_wanted(change, names)),
+        wanted=tuple(compared.wanted),
         applied=list_applied(change, names),
     )
 

@@ -6,7 +6,7 @@ from typing import Any, Final
 
 import msgspec
 
-from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, OUR_GROUPS
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -14,7 +14,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.source.checks.device_comparison import PullChange
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.plans import list_plans
-from gitops_ctl.jobs.registry import find_kind
+from gitops_ctl.jobs.registry import find_kind, list_readers
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
 
 _MAX_APPLIED: Final = 1000
@@ -57,9 +57,16 @@ def list_applied(change: PullChange, touched: Sequence[ObjectId]) -> tuple[tuple
 
 
 def list_wanted(change: PullChange, touched: Sequence[ObjectId]) -> list[tuple[str, str, str]]:
-    """Return the objects whose live state would add to their plan, as entries of `PullReport.wanted` without a device."""
-    names = (name for name in touched if (kind := find_kind(name.group_kind)) and kind.plans_live)
-    return [(name.namespace or change.namespace, name.name, "") for name in names]
+    """Return the objects whose live state would add to the plans, as `PullReport.wanted_objects`."""
+    wanted = set()
+    for name in touched:
+        namespace = name.namespace or change.namespace
+        if (kind := find_kind(name.group_kind)) and kind.plans_live:
+            wanted.add((name.kind, namespace, name.name))
+        if name.group in OUR_GROUPS:  # an input that serves no other purpose, such as a patch of a cluster
+            readers = (reader for reader in list_readers(name.group_kind) if reader.plans_live)
+            wanted.update((reader.resource.gvk.kind, namespace, "") for reader in readers)
+    return sorted(wanted)
 
 
 def _decode_objects(live_state: str) -> dict[str, dict[Key, JsonObject]]:

@@ -48,8 +48,9 @@ WORST_FIRST: Final = ("error", "failure", "pending", "success")
 def build_check_status(report: PullReport) -> tuple[StatusState, str]:
     """Return the state and description of a pull request's commit status.
 
-    It is `success` only if there is no error, the verifier would accept each merge method in the report, and the pull
-    request adds no outage without its consent. A hold of the base does not count: the way out of it is a merge too.
+    It is `success` only if there is no error, the check has read the live state, the verifier would accept each merge
+    method in the report, and the pull request adds no outage without its consent. A hold of the base does not count:
+    the way out of it is a merge too.
     """
     parts = [pluralize(report.errors, "error"), pluralize(report.warnings, "warning")]
     if report.network and report.network.is_held:
@@ -64,6 +65,9 @@ def build_check_status(report: PullReport) -> tuple[StatusState, str]:
         return "failure", ", ".join(parts)
 
     worst = min(report.merges, key=lambda verdict: WORST_FIRST.index(verdict.state))
+    if report.failed_read and not report.only_stops and worst.state in ("success", "pending"):
+        fix = "; the comment has the command" if report.failed_read.commands else ""
+        return "pending", format_plain(f"not checked: {report.failed_read.message}{fix}")
     if worst.state != "success":
         return worst.state, format_plain(f"{_describe_verdict(worst)}: {worst.message}")
     if report.network and report.network.adds_hold:
@@ -120,6 +124,7 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
             f"{format_code(base_branch)}: {pluralize(report.errors, 'error')}, "
             f"{pluralize(report.warnings, 'warning')}."
         ),
+        *_format_failed_read(report),
         *_format_network(report),
         *_format_recovery(report, command=recover_command),
         *_format_conflicts(report),
@@ -136,6 +141,20 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
         "This comment is informational. Acceptance is decided from the signed commits after the merge.",
     ]
     return _join_within_limit(lines)
+
+
+def _format_failed_read(report: PullReport) -> Iterator[str]:
+    failed = report.failed_read
+    if failed is None:
+        return
+    outcome = "A pause or cancel does not wait for that" if report.only_stops else "It cannot pass until then"
+    yield ""
+    yield f"**The check could not read the cluster**, and tries again: {format_code(failed.message)}. {outcome}."
+    if failed.commands:
+        yield ""
+        yield "An admin gives the manager that right with:"
+        yield ""
+        yield _format_code_block([format_plain(command) for command in failed.commands], language="sh")
 
 
 def _format_network(report: PullReport) -> Iterator[str]:

@@ -44,7 +44,7 @@ class PullCheckRequest:
         rejected_tip: the tip of the base branch, if that has rejected commits.
         programs, remotes: the manager's renderers by name, and its directory of remote inputs.
         budget: the descriptor of a socket to the manager's memory budget for renders.
-        live_state: the cluster's objects for `PullReport.wanted` of an earlier run, as JSON; empty if unread.
+        live_state: the cluster's objects that an earlier run has asked for, as JSON; empty if unread.
     """
 
     repository: str
@@ -158,6 +158,14 @@ class TouchedObject:
 
 
 @dataclass(frozen=True, slots=True)
+class FailedRead:
+    """Why a check lacks the live state that it needs. `commands` give the manager a missing right."""
+
+    message: str
+    commands: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class PullReport:
     """The result of checking one head.
 
@@ -180,6 +188,9 @@ class PullReport:
         policy_effects: what a change of the trust policy stops; empty unless `trusted`.
         risks: the risks and consents of all plans.
         applied: the id and the file of each added or changed object for which its Sync may lack a right.
+        wanted_objects: the kind, namespace and name of each object that the plans read. No name asks for all.
+        only_stops: the pull request does nothing but pause or cancel.
+        failed_read: set by the manager if the report was made without the live state that it asks for.
     """
 
     findings: tuple[PullDiagnostic, ...] = ()
@@ -216,6 +227,9 @@ class PullReport:
     risks: tuple[str, ...] = ()
     network: NetworkImpact | None = None
     applied: tuple[tuple[tuple[str, str, str, str], str], ...] = ()
+    wanted_objects: tuple[tuple[str, str, str], ...] = ()
+    only_stops: bool = False
+    failed_read: FailedRead | None = None
 
 
 def keep_offered_methods(report: PullReport, offered: Collection[str]) -> PullReport:

@@ -3,7 +3,7 @@
 * The 50 most recently updated pull requests are checked, again when one of the `CheckInputs` changes.
 * A result that is out of date becomes `pending` before any new check starts.
 * The comment is created once and updated at most once a minute, unless it contradicts the status. Proposals
-  get only the status.
+  get only the status, unless the cluster could not be read.
 * A failure that the head causes is reported as a diagnostic. Other failures are retried with backoff.
 * A missing permission is reported once per repository and does not stop other work.
 """
@@ -56,6 +56,7 @@ CHECKS_PER_RECONCILE: Final = 4
 
 OWN_BRANCH_PREFIX: Final = "gitops-ctl/"
 _MAX_RETRY_S: Final = 3600.0
+_MAX_REREAD_S: Final = 300.0
 _POLL_S_PER_PULL: Final = 5.0
 _CHECKING: Final[tuple[StatusState, str]] = ("pending", "checking with the current base and reviews")
 _UNVERIFIED: Final[tuple[StatusState, str]] = ("pending", "waiting until the tip of the base branch is accepted")
@@ -320,11 +321,14 @@ class PullRequestPublisher:
             return
 
         pull.status = build_check_status(report)
-        pull.failures = 0
         pull.counts_reviews = report.by_forge
-        # Keys expire, and the state of the devices changes.
-        pull.check_due_s = self._now_s() + self._deps.intervals.recheck_s
-        if not is_own_proposal(pr):
+        if report.failed_read:
+            self._schedule_retry(pull, cap_s=_MAX_REREAD_S)
+        else:
+            pull.failures = 0
+            # Keys expire, and the state of the devices changes.
+            pull.check_due_s = self._now_s() + self._deps.intervals.recheck_s
+        if not is_own_proposal(pr) or report.failed_read or pull.comment:
             text = format_comment(
                 report, head=pr.head.sha, base_branch=pr.base.branch, recover_command=self._recover_command
             )
@@ -332,10 +336,13 @@ class PullRequestPublisher:
 
     def _postpone(self, pr: PullRequest, pull: TrackedPull, message: str) -> None:
         pull.status = ("pending", "the check could not run, and is tried again; the manager's log has the cause")
-        pull.failures += 1
-        wait_s = compute_backoff_s(pull.failures, first_s=self._deps.intervals.poll_s, cap_s=_MAX_RETRY_S)
-        pull.check_due_s = self._now_s() + wait_s
+        self._schedule_retry(pull, cap_s=_MAX_RETRY_S)
         log.info("pull request not checked", source=str(self._revision.source), number=pr.number, error=message)
+
+    def _schedule_retry(self, pull: TrackedPull, *, cap_s: float) -> None:
+        pull.failures += 1
+        wait_s = compute_backoff_s(pull.failures, first_s=self._deps.intervals.poll_s, cap_s=cap_s)
+        pull.check_due_s = self._now_s() + wait_s
 
     async def _publish(self, pr: PullRequest, pull: TrackedPull) -> None:
         """Post a pull request's status and comment if they changed.

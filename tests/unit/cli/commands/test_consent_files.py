@@ -131,10 +131,10 @@ def test_a_repository_that_git_cannot_read_is_reported_and_is_no_bug(capsys: pyt
 def test_what_another_user_writes_meanwhile_is_not_lost(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    file, splice = Path("north.yaml"), prepare_change.splice_annotation
+    file, splice = Path("north.yaml"), prepare_change.splice_any_style
     file.write_text(CLUSTER)
     monkeypatch.setattr(
-        prepare_change, "splice_annotation", lambda *given: file.write_text(f"{CLUSTER}# mine\n") and splice(*given)
+        prepare_change, "splice_any_style", lambda *given: file.write_text(f"{CLUSTER}# mine\n") and splice(*given)
     )
     assert run(SWITCH) == 1
     assert "another process changed the file" in capsys.readouterr().err

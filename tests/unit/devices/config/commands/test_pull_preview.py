@@ -18,6 +18,7 @@ from gitops_ctl.api.names import (
     SYSTEM_NAMESPACE,
 )
 from gitops_ctl.app.checks import live_state, pull_request
+from gitops_ctl.app.checks.access import DeniedReads
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.app.checks.live_state import LiveStateReader
 from gitops_ctl.cli.main import run
@@ -268,5 +269,6 @@ async def test_the_check_gets_the_config_of_a_network_controller_only_from_its_o
         return SimpleNamespace(items=[keep(config)] if path.endswith("/net/networkcontrollerconfigs") else [])
 
     client = SimpleNamespace(collect=collect, find=AsyncMock(return_value=None))
-    state = await LiveStateReader(client, NamespacedName("demo", "network")).read([("net", "campus", "")])
+    reader = LiveStateReader(client, NamespacedName("demo", "network"), DeniedReads(client))
+    state = await reader.read([], [("NetworkControllerConfig", "net", "campus")])
     assert (len(state.objects), state.configs, state.devices) == (count, [], [])

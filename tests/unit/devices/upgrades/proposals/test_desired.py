@@ -1,5 +1,6 @@
 """The blocks that a rollout proposes, and their descriptions."""
 
+import json
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
@@ -369,15 +370,45 @@ def test_the_proposal_after_the_canaries_shows_the_reload_its_findings_and_the_h
 @pytest.mark.parametrize(
     ("live", "declared"),
     [
-        ({}, SPEC),
         ({}, {**PAUSING, "control": {"revision": 1}}),
         ({}, {**PAUSING, "control": {"revision": 1, "cancel": True}}),
         ({"control": {"revision": 1, "pause": True}}, {**PAUSING, "control": {"revision": 1, "pause": True}}),
     ],
-    ids=["not asked for", "continued", "cancelled", "paused by a person"],
+    ids=["continued", "cancelled", "paused by a person"],
 )
 def test_no_proposal_continues_a_rollout_that_git_steers_otherwise(live: Any, declared: Any) -> None:
     assert desired(seen(build_paused_rollout(**live)), place(declared)) == {}
+
+
+def test_a_rollout_that_pauses_by_default_gets_its_proposal_to_resume() -> None:
+    assert after(seen(build_paused_rollout()), SPEC, "rollout-resume")["control"] == {"revision": 1}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "spec:\n  control: {revision: 2, reason: ticket 7}  # kept\n",
+        "spec:\n  control: {reason: ticket 7, pause: false, revision: 2}\n",
+        "spec: {plan: {}, control: {revision: 2, reason: ticket 7}}\n",
+        '{"spec": {"control": {\n  "revision": 2,\n  "reason": "ticket 7"\n}}}\n',
+    ],
+)
+@pytest.mark.parametrize(
+    ("live", "purpose", "control"),
+    [
+        ({"revision": 2, "reason": "ticket 7"}, "rollout-resume", {"revision": 3}),
+        ({"revision": 3, "cancel": True}, "rollout-control", {"revision": 3, "cancel": True}),
+    ],
+)
+def test_a_control_in_braces_is_edited(text, live, purpose, control) -> None:
+    load = json.loads if text.startswith("{") else yaml.safe_load
+    proposal = desired(seen(build_paused_rollout(control=live)), place(load(text)["spec"]))[purpose]
+
+    edited = apply_edits(lambda _path: (0o100644, text.encode()), proposal.changes).files[FILE]
+
+    assert load(edited[1])["spec"]["control"] == control
+    assert (b"# kept" in edited[1]) == ("# kept" in text)
+    assert not apply_edits(lambda _path: edited, proposal.changes).changed
 
 
 def test_the_hint_for_an_approval_by_hand_accepts_all_that_the_pull_request_does() -> None:

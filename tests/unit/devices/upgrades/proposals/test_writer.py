@@ -118,7 +118,7 @@ def test_a_pause_after_the_canaries_is_ended_by_a_proposal_that_shows_them() -> 
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
         await harness.fleet("access-1", "access-2")
-        harness.git.tree["spec"]["plan"]["pauseAfterCanary"] = True
+        del harness.git.tree["spec"]["plan"]["pauseAfterCanary"]
         await harness.request()
         await harness.reaches("AwaitingApproval")
         await harness.approve()

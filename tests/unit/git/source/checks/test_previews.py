@@ -97,15 +97,15 @@ def test_a_plan_that_cannot_be_foreseen_says_why(harness: CheckHarness) -> None:
     assert "cannot be previewed from the documents: there are several fleet policies" in report.risks[-1]
 
 
-def test_a_fork_and_an_unsigned_head_are_not_planned_at_all(
+def test_a_fork_is_not_planned_at_all_and_an_unsigned_head_shows_no_plan(
     harness: CheckHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def never(*_: object) -> None:
-        raise AssertionError("nothing of an untrusted head is planned")
+        raise AssertionError("nothing of a fork is planned")
 
+    unsigned = check_pull(harness.order(harness.head({SPRING: intent()})))
     monkeypatch.setattr(RolloutDescription, "plan_change", never)
     forked = touching(harness, {SPRING: intent()}, is_fork=True)
-    unsigned = check_pull(harness.order(harness.head({SPRING: intent()})))
     for report in (forked, unsigned):
         assert (report.plans, report.plan_count, report.devices) == ((), 0, ())
 
@@ -203,7 +203,10 @@ def test_a_pull_request_that_deletes_a_floor_leads_with_that_and_folds_the_names
     assert "Roof" in report.risks[0]
     assert visible.index("### Risks") < visible.index("### The plan") < visible.index("### Required approvals")
     assert ("NetworkControllerConfig" in visible, "NetworkControllerConfig" in folded) == (False, True)
-    assert (report.needs[-1].rule in visible, report.wanted) == (False, (("team-a", "campus", ""),))
+    assert (report.needs[-1].rule in visible, report.wanted_objects) == (
+        False,
+        (("NetworkControllerConfig", "team-a", "campus"),),
+    )
 
 
 def test_a_pull_request_names_the_risks_of_talos_maintenance_and_of_a_deleted_object(tmp_path: Path) -> None:

@@ -16,7 +16,7 @@ from gitops_ctl.git.forge.errors import ForbiddenOrMissing, RepositoryUnavailabl
 from gitops_ctl.git.forge.marker import Marker, format_marker
 from gitops_ctl.git.source.checks.fetch_head import get_head_ref
 from gitops_ctl.git.source.checks.messages import MARKER
-from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport
+from gitops_ctl.git.source.checks.model import FailedRead, MergeVerdict, PullCheckRequest, PullReport
 from gitops_ctl.git.source.checks.publisher import CHECKS_PER_RECONCILE, MAX_PULLS
 from gitops_ctl.git.source.checks.sandbox import CheckSandbox
 from gitops_ctl.git.source.verify import has_commits
@@ -465,3 +465,23 @@ async def test_pull_requests_of_another_repository_are_not_inspected(harness: Ch
     assert reason == "RepositoryUnavailable"
     assert "repository 7" in note
     assert 1 not in harness.forge.comments
+
+
+@pytest.mark.parametrize(
+    "proposal", [{}, {"branch": "gitops-ctl/approval", "body": MARK}], ids=["person", "controller"]
+)
+async def test_a_check_that_could_not_read_is_repeated_until_it_can(harness: ChecksHarness, proposal) -> None:
+    assert isinstance(harness.check, DirectCheck)
+    seen = PullReport(merges=(MergeVerdict("merge", "success"),))
+    harness.check.answer = replace(seen, failed_read=FailedRead("no right", ("kubectl create clusterrole",)))
+    head = harness.pull(1, GOOD, **proposal)
+    for _ in range(8):
+        await harness.tell()
+        harness.passes(301)
+    assert (checks(harness), harness.status_of(head)[0]) == (8, "pending")
+    assert "kubectl create clusterrole" in str(harness.forge.comments)
+
+    harness.check.answer = seen
+    await harness.tell()
+    assert harness.status_of(head)[0] == "success"
+    assert "kubectl" not in str(harness.forge.comments)
