@@ -157,6 +157,10 @@ class Model(BaseModel):
         )
         return obj
 
+    def to_digested(self) -> dict[str, JsonValue]:
+        """Return the JSON form of which `digest_spec` makes its digest."""
+        return self.to_dict()
+
 
 class StrictModel(Model):
     """Base class of documents that exist only in Git. Unknown fields are an error."""
@@ -198,7 +202,7 @@ def digest_spec(model: type[K], obj: JsonObject) -> str:
     Defaults are filled in, so a document in Git and the live object that was applied from it have the same digest.
     """
     spec = parse_or_none(model, get_object(obj, "spec"))
-    return digest(spec.to_dict()) if spec is not None else ""
+    return digest(spec.to_digested()) if spec is not None else ""
 
 
 def _encode_without_nulls(obj: JsonObject) -> bytes:

@@ -74,7 +74,13 @@ def a_config(name, vlans, *, inline=None, annotations=None, **spec):
         "apiVersion": "config.cisco.vk/v1alpha1",
         "kind": "IOSXEConfig",
         "metadata": {"name": name, "namespace": NAMESPACE, **({"annotations": annotations} if annotations else {})},
-        "spec": {"deviceRef": {"name": name}, "driftPolicy": "revert", "source": {"inline": inline}, **spec},
+        "spec": {
+            "deviceRef": {"name": name},
+            "driftPolicy": "revert",
+            "checks": {"mode": "report"},
+            "source": {"inline": inline},
+            **spec,
+        },
     }
 
 

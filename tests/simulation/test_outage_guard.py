@@ -1,14 +1,21 @@
 """The hold of an outage and its consent, with the real commands, manager and worker. The switches tell what was written."""
 
+import json
 import re
 
 import pytest
 import yaml
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_TAKES_OVER
+from gitops_ctl.devices.model.names import POLICY_KEY
+from gitops_ctl.devices.model.policy.evaluate import get_protection, parse_policy
+from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.campus.guarded_site import ADD, CAMERAS, CONSENT, CUT, GuardedSite
 from tests.support.devices.campus.network import SWITCHES, build_trunk_xml
 from tests.support.devices.campus.system import open_campus_system
+from tests.support.devices.model.objects import SITE
+from tests.support.devices.model.policies import protection
+from tests.support.simulation.loop import LoopClock
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
@@ -62,6 +69,22 @@ def test_an_outage_is_shown_held_and_released_by_one_consent(site):
     assert site.is_cut
     assert site.list_with_server("192.0.2.201") == {"access-3"}
     site.run("status")
+
+
+@pytest.mark.parametrize("checks", [None, {"settleSeconds": 10}], ids=["no checks", "no mode"])
+def test_an_outage_is_held_without_a_check_mode(site, checks):
+    file = site.system.checkout / "clusters/network/configs/dist-1.yaml"
+    config = yaml.safe_load(file.read_text())
+    config["spec"] = {name: value for name, value in (config["spec"] | {"checks": checks}).items() if value is not None}
+    file.write_text(yaml.safe_dump(config))
+    site.run("commit", "--yes")
+    site.run("follow")
+    assert site.read_statuses()["dist-1"]["grant"].get("defaultCheckMode") == (checks and True)
+
+    site.edit("dist-1", CUT)
+    assert site.read_plan()["held"]
+    site.run("commit", "--yes")
+    assert (site.list_held(), site.is_cut) == ({"dist-1"}, False)
 
 
 def test_commit_asks_for_the_consent_which_then_counts_once(site):
@@ -170,7 +193,28 @@ def is_moved(site):
     return site.system.network.read("access-2").ports["1/0/8"].access_vlan == 71
 
 
-def test_a_port_moves_after_the_switches_that_it_relies_on(site):
+def protect_core(site):
+    file = site.system.checkout / "clusters/network/inventory/core.yaml"
+    file.write_text(file.read_text().replace("  labels:\n", f"  labels:\n    {SITE}: plant-1\n"))
+    site.run("commit", "--yes")
+
+    async def edit_policy():
+        async with direct_client(site.system.api, component="admin", clock=LoopClock()) as client:
+            maps = (await client.list_all("/api/v1/configmaps")).items
+            (found,) = (item for item in maps if POLICY_KEY in item.get("data", {}))
+            policy = json.loads(found["data"][POLICY_KEY]) | {"disruptionProtections": [protection()]}
+            assert get_protection(parse_policy(json.dumps(policy)), {SITE: "plant-1"})
+            path = "/api/v1/namespaces/{namespace}/configmaps/{name}".format_map(found["metadata"])
+            await client.patch_merge(path, {"data": {POLICY_KEY: json.dumps(policy)}})
+
+    site.system.loop.run_until_complete(edit_policy())
+    site.system.wait(60)
+
+
+@pytest.mark.parametrize("is_protected", [False, True])
+def test_a_port_moves_after_the_switches_that_it_relies_on(site, is_protected):
+    if is_protected:
+        protect_core(site)
     move_camera(site)
     plan = site.read_plan()
     assert [(wait["device"], wait["after"]) for wait in plan["waits"]] == [("access-2", ["core", "dist-1"])]

@@ -107,7 +107,9 @@ async def declare_config(made: BenchEnvironment, namespace: str, name: str) -> N
     inline = {"vlan": {"vlans": vlans}, "interfaces": {"ethernets": ports}}
     spec = {"deviceRef": {"name": name}, "source": {"inline": inline}, "driftPolicy": "revert"}
     tree: Any = {"apiVersion": "config.cisco.vk/v1alpha1", "kind": "IOSXEConfig", "metadata": {"name": name}}
-    await made.client.create(configs, {**tree, "spec": {**spec, "driftDetectInterval": "1h"}})
+    await made.client.create(
+        configs, {**tree, "spec": {**spec, "driftDetectInterval": "1h", "checks": {"mode": "report"}}}
+    )
     grant: Any = {"status": {"grant": {"generation": 1, "state": "Granted"}}}
     await made.client.patch_merge(f"{configs}/{name}", grant, subresource="status")
 

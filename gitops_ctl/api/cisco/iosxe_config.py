@@ -20,6 +20,7 @@ from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.api.custom_kind import AGE, Column, CustomKind
 from gitops_ctl.api.fields import ATOMIC, IMMUTABLE, DataKey, DnsName, KeyedList, ObjectMeta, ShortText, SyncInterval
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
+from gitops_ctl.core.json_value import JsonValue
 
 MAX_CLI_BLOCK_LENGTH: Final = 60_000
 """The limit of the device's `config-ios-cli-rpc`."""
@@ -154,6 +155,12 @@ class IOSXEConfigSpec(Model):
             "deviceRef.replacement cannot change in place",
         ),
     )
+
+    def to_digested(self) -> dict[str, JsonValue]:
+        # Up to 0.6.0, the CRD filled in this mode. Stored objects keep it, and signed consents name that digest.
+        if self.checks is not None and self.checks.mode is None:
+            return self.model_copy(update={"checks": self.checks.model_copy(update={"mode": "report"})}).to_dict()
+        return self.to_dict()
 
 
 class IOSXEConfig(Model):

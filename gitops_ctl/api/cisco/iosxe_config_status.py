@@ -199,6 +199,8 @@ class Grant(Model):
     """Secrets that the spec in Git references; the worker is given access to these."""
     allow_unconfirmed_writes: bool = False
     """The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster."""
+    default_check_mode: bool | None = None
+    """Git has `checks` without a mode, which means `undo`. An object that 0.6.0 stored has `report` there."""
     sibling_keys: Annotated[tuple[ShortText, ...], Field(max_length=256)] | None = None
     """Top-level keys that Git gives to other objects of the device. This one leaves them instead of removing them."""
     outage_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None

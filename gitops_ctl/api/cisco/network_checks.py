@@ -68,8 +68,8 @@ class ChangeGroup(Model):
 class NetworkChecks(Model):
     """How the device's neighbors and interfaces are compared before and after a write."""
 
-    mode: CheckMode = "report"
-    """`undo` takes back a change that loses something, `report` only reports the loss, `skip` reads nothing.
+    mode: CheckMode | None = None
+    """`undo`, or no value, takes back a change that loses something. `report` only reports the loss, `skip` reads nothing.
 
     `undo-fleet` also takes back a confirmed change if its commit then breaks the network at another device.
     """
@@ -82,6 +82,11 @@ class NetworkChecks(Model):
     expect: Annotated[tuple[Expectation, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
     """What must be up after a write, even if it was not before."""
     group: ChangeGroup | None = None
+
+
+def is_undoing(mode: str | None) -> bool:
+    """Return True if a value of `checks.mode`, or the lack of one, takes back a change that loses something."""
+    return mode not in ("report", "skip")
 
 
 class UndoStatus(Model):

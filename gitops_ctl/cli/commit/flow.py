@@ -175,7 +175,7 @@ def preview_change(
 ) -> ChangePreview | None:
     """Do what `commit_change` does before it asks. Return the preview, or None if there is nothing to commit."""
     open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=None)
-    choose = partial(choose_removal, choice=deleted_values, may_ask=False)
+    choose = partial(choose_removal, choice=deleted_values or "leave", may_ask=False)
     with _open_previewed(checkout, open_draft, {}, target, choose) as previewed:
         if previewed is None:
             return None

@@ -100,7 +100,7 @@ class _ResolveRequest:
 @click.option(
     "--checks",
     type=click.Choice(["undo", "undo-fleet", "report", "skip"]),
-    help="What happens if a change loses a neighbor; set in every file. Default: that of the existing files, or report.",
+    help="What happens if a change loses a neighbor; set in every file. Default: that of the existing files, or undo.",
 )
 @click.option(
     "--outages",

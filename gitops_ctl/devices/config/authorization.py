@@ -260,6 +260,7 @@ def _describe_document(document: Document, revision: AcceptedRevision, spec_dige
         allowed_halt=allowed_halt,
         source=revision.source,
         blob=document.blob,
+        has_default_check_mode=config.spec.checks is not None and config.spec.checks.mode is None,
         holds_outages=is_guarded(document.tree),
         spec_digest=spec_digest,
         has_window_consent=is_window_signed and get_str(document.tree, *_WINDOW_CONSENT) == spec_digest,

@@ -22,7 +22,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Outcome,
     PublishedPlan,
 )
-from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus
+from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus, is_undoing
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
@@ -120,7 +120,7 @@ def _read_spec(config: IOSXEConfig) -> ConfigState:
         content=_digest_content(get_json(spec)),
         hostname=read_hostname(inline),
         group=parse_or_none(ChangeGroup, get_json(checks.group)),
-        is_checked=checks.mode in ("undo", "undo-fleet"),
+        is_checked=is_undoing(checks.mode),
     )
 
 

@@ -72,7 +72,7 @@ class ConfigState:
         failed_write: the last write, of whichever generation, if it failed or rolled back.
         failed_commits: of all writes in the history that failed or rolled back.
         changed_at: when the current generation was written, if `checks.mode` is `undo-fleet` and it has no group.
-        is_checked: `checks.mode` is `undo` or `undo-fleet`.
+        is_checked: its `checks.mode` takes back a change that loses something.
         applied_commit: of the last spec that the device has had.
         missed_specs: how many specs in a row were replaced before they had an outcome.
         lacks_timer: the device was read and offers no confirmed commit.
@@ -218,6 +218,7 @@ class DeclaredConfig:
         device, drift_policy, keys, secrets: of the declared spec.
         device_access: the `access` of each CiscoDevice in Git that may be its device; empty if Git does not decide.
         source, blob: the GitSource that declares it, and the blob of `file` there; unset if the spec is invalid.
+        has_default_check_mode: it has `checks`, but no mode there.
         holds_outages: its write waits for a consent if it would cause an outage.
         spec_digest: of the declared spec, as a consent to ignore the windows names it.
         has_window_consent: it has such a consent, signed. Unlike `ignores_window`, the spec need not be live yet.
@@ -243,6 +244,7 @@ class DeclaredConfig:
     predates_restore: bool = False
     source: NamespacedName | None = None
     blob: str = ""
+    has_default_check_mode: bool = False
     holds_outages: bool = False
     spec_digest: str = ""
     has_window_consent: bool = False

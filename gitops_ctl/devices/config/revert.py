@@ -133,16 +133,17 @@ def _log_failure() -> Iterator[None]:
 def _find_harmful(configs: Collection[CachedConfig]) -> dict[str, tuple[Halt, CachedConfig]]:
     """Return, for each commit that is halted for breaking the network, its `Halt` and a configuration that has it.
 
-    Only configurations whose `checks.mode` is `undo` or `undo-fleet` count. The one on which it failed is preferred.
+    Only configurations whose `checks.mode` undoes a change count. The one on which it failed is preferred.
     """
     # Unlike the planner, this passes no new failures: a revert is proposed once the grants have the halt.
     halts = CommitHalts([config.state for config in configs], ()).find_harmful()
 
     found: dict[str, tuple[Halt, CachedConfig]] = {}
     for config in configs:
-        if config.state.grant is None or not config.state.is_checked:
+        grant = config.state.grant
+        if grant is None or not (config.state.is_checked or grant.default_check_mode):
             continue
-        halt = halts.get(config.state.grant.commit or "")
+        halt = halts.get(grant.commit or "")
         if halt is not None and (halt.commit not in found or halt.config == str(config.state.key)):
             found[halt.commit] = halt, config
     return found

@@ -353,8 +353,9 @@ def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, o
     # A new device joins the namespace, the Secret and the checks of the others, so that no option has to be repeated.
     namespace = _find_shared_value(get_str(obj, "metadata", "namespace") for _, obj in target.own.values())
     secret_name = _find_shared_value(_find_secret_name(obj) for _, obj in target.own.values())
-    check_mode = _find_shared_value(get_str(obj, "spec", "checks", "mode") for _, obj in target.own.values())
-    # One exception must not switch the guard of new devices off.
+    # One exception must not switch the check or the guard of new devices off.
+    modes = {get_str(obj, "spec", "checks", "mode") for _, obj in target.own.values()}
+    check_mode = modes.pop() if len(modes) == 1 else ""
     is_unguarded = {get_str(obj, "spec", "checks", "outages") for _, obj in target.own.values()} == {"report"}
     outages = "report" if is_unguarded else ""
     shared = ExportOptions(

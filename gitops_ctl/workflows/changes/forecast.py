@@ -12,6 +12,7 @@ from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
+from gitops_ctl.api.cisco.network_checks import is_undoing
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
@@ -407,7 +408,7 @@ def _estimate_write_s(change: PendingChange, spec: DeclaredSpec, live: JsonObjec
     The check waits for the timers of the device's protocols. That time comes from `spec`, or else from the last check
     in the status of `live`, or else is a default.
     """
-    if change.is_harmless or spec.settings.get("checks.mode") not in ("undo", "undo-fleet"):
+    if change.is_harmless or not is_undoing(spec.settings.get("checks.mode")):
         return _WRITE_S
     declared = int(spec.settings.get("checks.settleSeconds", 0))
     last_check = view_as(IOSXEConfig, live).status.network_check

@@ -82,8 +82,8 @@ class NetworkReport:
             yield f"Consent given: this change accepts the outage of {format_list(consented)}."
         if any(item.level is Level.OUTAGE and item.name not in guarded for item in self.consequences):
             yield (
-                "Not held: an outage waits for a consent only on an enforced switch with `checks.mode: undo`. "
-                "After `onboard`, `commit --enforce` makes it one."
+                "Not held: an outage waits for a consent only on an enforced switch, and not if its `checks` say "
+                "`report` or `skip`. After `onboard`, `commit --enforce` enforces a switch."
             )
 
     def _describe_inherited(self) -> Iterator[str]:

@@ -7,19 +7,16 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec import structs
 
 from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
-from gitops_ctl.core.errors import Forbidden, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
-from gitops_ctl.core.system.imports import DeferredLogger
 from gitops_ctl.devices.config.cached import read_state
-from gitops_ctl.devices.config.explain.waves import fetch_policy
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import WriteWindow
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE, allow_missing
 from gitops_ctl.devices.config.outages.consent import get_consent
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
-from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
@@ -29,11 +26,9 @@ if TYPE_CHECKING:
 
 _MAX_SINGLE_READS: Final = 10
 
-log = DeferredLogger(__name__)
-
 
 class _LiveSwitch(NamedTuple):
-    """A configuration's status before its Sync and the fleet policy are known."""
+    """A configuration's status before its Sync is known."""
 
     name: str
     device: str
@@ -42,7 +37,7 @@ class _LiveSwitch(NamedTuple):
 
 
 def read_live_status(config: JsonObject) -> SwitchStatus:
-    """Return the status of a live configuration, without what its Sync and the fleet policy add."""
+    """Return the status of a live configuration, without what its Sync adds."""
     state = read_state(config)
     is_held = state.grant is not None and bool(state.grant.outage_commits)
     return structs.replace(read_status(state), void_consent=get_consent(config) if is_held else "")
@@ -101,18 +96,17 @@ async def _list_switches(
 
 
 async def _add_limits(client: "KubeClient", namespace: str, switches: list[_LiveSwitch]) -> dict[str, SwitchStatus]:
-    """Return the statuses with the pauses and windows of their Syncs, and the protections of the fleet policy."""
+    """Return the statuses with the pauses and windows of their Syncs."""
     syncs = await _fetch_syncs(client, {switch.sync.namespace for switch in switches if switch.sync})
     now = client.clock.wall()
     holds = {key: SyncHolds.from_sync(sync) for key, sync in syncs.items()}
     closed = {
         key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()
     }
-    policy = await _fetch_readable_policy(client)
 
-    # The labels and the Sync of a CiscoDevice seldom matter, and a fleet has many.
+    # The Sync of a CiscoDevice seldom matters, and a fleet has many.
     devices: dict[str, JsonObject] = {}
-    if (policy and policy.protections) or any(hold != SyncHolds() for hold in holds.values()):
+    if any(hold != SyncHolds() for hold in holds.values()):
         listed = await client.collect(DEVICE.path(namespace), keep=lambda device: device, metadata_only=True)
         devices = {get_str(device, "metadata", "name"): device for device in listed.items}
 
@@ -123,8 +117,7 @@ async def _add_limits(client: "KubeClient", namespace: str, switches: list[_Live
         for owner in (get_owning_sync(device), sync):
             if owner in holds and (hold := holds[owner].find(NamespacedName(namespace, device_name), now)):
                 window = WriteWindow(hold.message, hold_reason=hold.reason)
-        is_protected = bool(policy and device and get_protection(policy, get_str_map(device, "metadata", "labels")))
-        statuses[name] = structs.replace(add_window(status, window), is_protected=is_protected)
+        statuses[name] = add_window(status, window)
     return statuses
 
 
@@ -134,11 +127,3 @@ async def _fetch_syncs(client: "KubeClient", namespaces: Iterable[str]) -> Mappi
         with suppress(Forbidden, NotFound):  # the preview warns of that for the devices that it shows
             syncs += (await client.collect(SYNC.path(namespace), keep=lambda sync: sync)).items
     return {NamespacedName.from_object(sync): sync for sync in syncs}
-
-
-async def _fetch_readable_policy(client: "KubeClient") -> FleetPolicy | None:
-    try:
-        return await fetch_policy(client)
-    except (Forbidden, Refused) as error:
-        log.debug("the order of writes is forecast without the fleet policy", error=error.message)
-        return None

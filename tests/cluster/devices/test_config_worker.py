@@ -37,6 +37,7 @@ SPEC = {
         }
     },
     "driftPolicy": "revert",
+    "checks": {"mode": "report"},
     "secretRefs": [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "backup"}],
 }
 VLAN_BY_HAND = '<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan"><id>10</id><name>by-hand</name></vlan-list></vlan>'

@@ -38,7 +38,7 @@ class CampusSteps:
 
     async def configure(self) -> None:
         self._demo.repository.copy(_DATA)
-        self.resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert")
+        self.resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert", "--checks", "report")
         await self._demo.commit("Configure the access switches", author=NETWORK)
         await self.wait_until_in_sync()
         self._show_configs()

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
+from gitops_ctl.api.cisco.network_checks import is_undoing
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -34,7 +35,7 @@ class WriteTerms(NamedTuple):
 def is_guarded(config: JsonObject) -> bool:
     """Return True if a configuration is written, and its write waits for a consent if it would cause an outage."""
     is_enforced = get_str(config, "spec", "driftPolicy") == "revert"
-    is_checked = get_str(config, "spec", "checks", "mode") in ("undo", "undo-fleet")
+    is_checked = is_undoing(get_str(config, "spec", "checks", "mode"))
     return is_enforced and is_checked and get_str(config, "spec", "checks", "outages") != "report"
 
 

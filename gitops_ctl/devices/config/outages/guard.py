@@ -2,7 +2,7 @@
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import NamedTuple, TypeAlias
@@ -11,7 +11,7 @@ import structlog
 from msgspec import structs
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -21,10 +21,9 @@ from gitops_ctl.devices.config.outages.files import ConfigVersion, FileCache, Ne
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
 from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages
-from gitops_ctl.devices.config.plan.order import WriteWait
+from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling
-from gitops_ctl.devices.model.policy.evaluate import get_protection
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
@@ -75,6 +74,7 @@ class _Memory:
 
     inputs: _Inputs | None = None
     holds: Mapping[str, OutageHold] = field(default_factory=dict)
+    mutual: Sequence[MutualWrites] = ()
     cache: FileCache = field(default_factory=FileCache)
 
 
@@ -117,19 +117,22 @@ class OutageGuard:
                 samples={key.name: item.sample for key, item in fleet.devices.items() if key.namespace == namespace},
                 graph=graph,
             )
-            held = await self._answer(self._memories[source, namespace], inputs, revision)
+            memory = self._memories[source, namespace]
+            await self._answer(memory, inputs, revision)
+            held = {**dict(hold_until_planned(memory.mutual, behind)), **memory.holds}
             holds |= {NamespacedName(namespace, name): hold for name, hold in held.items()}
         return holds
 
-    async def _answer(self, memory: _Memory, inputs: _Inputs, revision: AcceptedRevision) -> Mapping[str, OutageHold]:
-        """Return the held configurations. Writes that were all found free stay so while they are carried out."""
+    async def _answer(self, memory: _Memory, inputs: _Inputs, revision: AcceptedRevision) -> None:
+        """Put the answer into `memory`. Writes that were all found free stay so while they are carried out."""
         earlier = memory.inputs
         if inputs != earlier and (earlier is None or memory.holds or not inputs.is_rest_of(earlier)):
-            memory.holds = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
+            memory.holds, memory.mutual = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
             memory.inputs = inputs
-        return memory.holds
 
-    def _judge(self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision) -> dict[str, OutageHold]:
+    def _judge(
+        self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision
+    ) -> tuple[dict[str, OutageHold], Sequence[MutualWrites]]:
         behind = {item.version: item for item in inputs.behind}
         with self._open_store(revision) as store:
             files = NetworkFiles(store, self._documents, cache)
@@ -149,7 +152,7 @@ class OutageGuard:
         for version in judgement.unjudged:
             log.warning("write not judged for outages: its earlier spec is not in Git", file=version.path)
         cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
-        return holds
+        return holds, judgement.order.mutual
 
 
 def _may_lack_spec(config: ConfigState, declared: DeclaredConfig) -> bool:
@@ -158,19 +161,31 @@ def _may_lack_spec(config: ConfigState, declared: DeclaredConfig) -> bool:
     return not has_spec and bool(config.base_commit)
 
 
+def hold_until_planned(
+    mutual: Sequence[MutualWrites], behind: Sequence[tuple[ConfigState, DeclaredConfig]]
+) -> Iterator[tuple[str, OutageHold]]:
+    """Yield the configurations that rely on each other, while one of them has no plan. That may show an obstacle."""
+    for circle in mutual:
+        members = [(config, declared) for config, declared in behind if declared.device in circle.devices]
+        unplanned = {declared.device for config, declared in members if declared.is_outdated or config.is_unplanned}
+        for config, declared in members:
+            if others := sort_names(unplanned - {declared.device}):
+                message = f"waiting for the plan of {format_list(others)}, because the writes rely on each other"
+                yield config.key.name, OutageHold(message, reason=GrantReason.OTHER_WRITE_FIRST)
+
+
 def _get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion:
     return ConfigVersion(declared.file, declared.blob, config.key.name, declared.device)
 
 
 def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredConfig) -> _BehindConfig:
     device = fleet.get_device(config)
-    is_protected = fleet.policy is not None and bool(get_protection(fleet.policy, device.labels))
     status = add_window(read_status(config), fleet.windows.get(config.key, WriteWindow()))
     if device.is_upgrading:
         status = structs.replace(status, delay="a software rollout holds it")
     return _BehindConfig(
         version=_get_version(config, declared),
-        status=structs.replace(status, is_protected=is_protected),
+        status=status,
         commit=declared.commit or "",
         is_enforced=declared.drift_policy == "revert",
         is_consent_signed=declared.has_outage_consent,

@@ -248,7 +248,6 @@ def _build_due_writes(
         stalled={new.device for _, new in writes if history.has_failed(new)},
         obstructed=obstructed,
         delayed=set(obstructed) - {new.device for _, new in writes if question.statuses[new.name].obstacle},
-        protected={new.device for _, new in writes if question.statuses[new.name].is_protected},
         groups={write.new.device: group for write in writes if (group := files.compare(write).group)},
         terms=join_terms(_list_terms(files, question, writes)),
         cabling=question.read_cabling(),

@@ -28,7 +28,6 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
         delay: the same for a cause that may pass by itself, such as a lock or an upgrade.
         closed_window: why its window is closed.
         void_consent: a consent to outages with which the controller still holds it. The manager knows that from Git.
-        is_protected: the fleet policy wants its device written last.
     """
 
     base: str
@@ -37,7 +36,6 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
     delay: str = ""
     closed_window: str = ""
     void_consent: str = ""
-    is_protected: bool = False
 
 
 def read_status(config: ConfigState) -> SwitchStatus:

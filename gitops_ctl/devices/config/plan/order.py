@@ -74,10 +74,10 @@ def _split(due: DueWrites, free: Collection[str]) -> list[_Part]:
     cables = Counter(end for cable in due.cabling.cables for end in (cable.device, cable.peer))
     counts = {key: max(cables[device] for device in unit) for key, unit in units.items()}
     distinct = sorted(set(counts.values()))
-    parts: dict[tuple[int, bool, bool], set[str]] = defaultdict(set)
+    parts: dict[tuple[int, bool], set[str]] = defaultdict(set)
     for key, unit in units.items():
         tier = distinct.index(counts[key]) * MAX_PARTS // len(distinct)
-        parts[tier, not unit.isdisjoint(due.obstructed), not unit.isdisjoint(due.protected)] |= unit
+        parts[tier, not unit.isdisjoint(due.obstructed)] |= unit
     return list(map(frozenset, parts.values()))
 
 
@@ -159,18 +159,12 @@ class _Reliance:
             first |= self._reached[own] - circle
             first |= {part for part in circle - {own} if self._list_obstructed([part])}
 
-        first = {part for part in first if not self._is_overruled(device, part)}
         if not first:
             return None
         behind = first.union(*(self._reached[part] for part in first)) - {own}
         obstructed = self._list_obstructed(behind)
         is_blocked = not obstructed.issubset(self._due.delayed)
         return WriteWait(sort_names(_unite(first)), sort_names(obstructed), is_blocked, self._outages[device][0])
-
-    def _is_overruled(self, device: str, part: _Part) -> bool:
-        """Return True if the fleet policy wants a part written after the device, and nothing keeps it from following."""
-        is_later = device not in self._due.protected and not part.isdisjoint(self._due.protected)
-        return is_later and not self._list_obstructed([part, *self._reached[part]])
 
     def list_mutual(self) -> Iterator[MutualWrites]:
         circles = {frozenset(self._find_circle(part)) for part in self._parts} - {frozenset()}

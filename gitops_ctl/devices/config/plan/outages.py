@@ -27,7 +27,6 @@ class DueWrites:
         stalled: those of them whose write has failed or is halted.
         obstructed: those of them that cannot be written for now, as in a pause.
         delayed: those of the obstructed ones that may go on without a person, as when their window opens.
-        protected: those of them that the fleet policy wants written last.
         groups: for each member of a `checks.group`, the name of that group.
         terms: of those whose write may make something worse.
         list_commits: returns the commits that a device lacks.
@@ -41,7 +40,6 @@ class DueWrites:
     stalled: Collection[str] = ()
     obstructed: Collection[str] = ()
     delayed: Collection[str] = ()
-    protected: Collection[str] = ()
     groups: Mapping[str, str] = field(default_factory=dict)
     terms: Mapping[str, WriteTerms]
     cabling: NetworkCabling

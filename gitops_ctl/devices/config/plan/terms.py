@@ -63,6 +63,7 @@ class GrantBuilder:
             consents=declaration.consents,
             secrets=declaration.secrets,
             allow_unconfirmed_writes=self._fleet.get_device(config).allows_unconfirmed_writes,
+            default_check_mode=declaration.has_default_check_mode or None,
             sibling_keys=self._claims.list_sibling_keys(config) or None,
             outage_commits=(hold.commits[:MAX_EARLIER_COMMITS] or None) if hold else None,
             waits_behind=(hold.is_behind or None) if hold else None,

@@ -76,7 +76,7 @@ class RoutersScenario:
 
     async def add_link(self) -> None:
         self._write("network/data/link.nac.yaml", _LINK)
-        self._resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert")
+        self._resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert", "--checks", "report")
         await self._demo.commit("Address the link to the edge", author=NETWORK)
         await self._wait_until("InSync", "both devices are in sync")
 

@@ -56,7 +56,7 @@ async def configure_and_rotate(demo):
     await store_values(demo, FORMER)
     demo.repository.copy("network")
     demo.repository.write(DATA_FILE, DATA)
-    scenario.resolve("--namespace", NAMESPACE, "--drift-policy", "revert")
+    scenario.resolve("--namespace", NAMESPACE, "--drift-policy", "revert", "--checks", "report")
     await demo.commit("Configure the access switches", author=NETWORK)
     await scenario.wait_until_in_sync()
     assert all(value.encode() in etree.tostring(switch.read()) for value in FORMER.values())

@@ -137,15 +137,14 @@ class CampusTeam:
     def _enforce(self, before: _Before) -> None:
         """Nothing is owned yet, so the team chooses whether the values that it has deleted leave the switches."""
         self._is_enforcing = True
-        choice = self._draw.choice(("remove", "remove", "leave", ""))
-        options = ("--deleted-values", choice) if choice else ()
-        preview = self._commit_edits(self._draw.choices(FIRST_EDITS, k=2), "--enforce", *options)
+        choice = self._draw.choice(("remove", "remove", "leave", "leave"))
+        preview = self._commit_edits(self._draw.choices(FIRST_EDITS, k=2), "--enforce", "--deleted-values", choice)
         followed = self._run_successfully("follow")
 
         require(Rule.PREVIEW_IS_EXACT, choice != "remove" or not list_staying(preview.text), preview.text)
         self._judge_green(before, followed, is_healthy=True)
         self._judge_preview(before, preview)
-        self.counts[f"deleted values: {choice or 'no answer'}"] += 1
+        self.counts[f"deleted values: {choice}"] += 1
 
     def make_random_change(self) -> None:
         self.logins.change_sometimes()

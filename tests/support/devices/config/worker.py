@@ -361,8 +361,9 @@ class ConfigRig:
     # Git and the manager
 
     async def declare(self, inline, *, name=DEVICE, grant=True, **spec):
-        """Create or replace an IOSXEConfig, and grant its generation."""
+        """Create or replace an IOSXEConfig, and grant its generation. It is confirmed at once, unless `checks` is given."""
         spec = {"deviceRef": {"name": DEVICE}, "source": {"inline": inline}, "driftPolicy": "revert", **spec}
+        spec = {name: value for name, value in {"checks": {"mode": "report"}, **spec}.items() if value is not None}
         spec |= {"driver": self.driver.upper()} if self.kind == "DeviceConfig" else {}
         obj = _build("config.cisco.vk/v1alpha1", self.kind, name, spec=spec)
         await self.admin.apply(f"{self.configs}/{name}", obj, manager="git", force=True)

@@ -88,6 +88,8 @@ class WriteGuard:
         store = self._store
         impact = self._device.driver.assess_impact(planned.changes)
         settings = store.spec.checks or NetworkChecks()
+        if store.status.grant and store.status.grant.default_check_mode:
+            settings = settings.model_copy(update={"mode": None})
         if self._write.group and settings.mode != "skip":
             # The other end can break what this part of the change leaves alone.
             settings = settings.model_copy(update={"mode": "undo"})

@@ -212,6 +212,14 @@ def test_the_check_mode_is_set_beside_the_expectations_and_a_new_device_gets_tha
     assert checks == [{"mode": "undo"}, {"ignore": ["Gi1/0/1"], "mode": "undo"}, {"mode": "undo"}]
 
 
+def test_a_new_device_does_not_get_the_check_mode_of_one_exception(resolved):
+    resolved.edit("site/sw2.yaml", "  modelSource:", "  checks: {mode: skip}\n  modelSource:")
+    resolved.edit(DEVICES, "    - name: sw2", "    - name: sw2\n    - name: sw3")
+    resolved.resolve()
+    checks = [yaml.safe_load(text)["spec"].get("checks") for _, text in sorted(resolved.read_files("site").items())]
+    assert checks == [None, {"mode": "skip"}, None]
+
+
 def test_a_group_lasts_until_the_data_of_its_member_changes(resolved):
     def read_groups():
         specs = (yaml.safe_load(text)["spec"] for _, text in sorted(resolved.read_files("site").items()))

@@ -32,8 +32,18 @@ def list_signs(done):
     return {line.split()[0] for line in preview.splitlines() if VLAN in line}
 
 
-def test_yes_alone_leaves_them_and_says_so(edited):
-    done = edited.commit("--enforce")
+@pytest.mark.quick
+@pytest.mark.parametrize("options", [("--yes",), ()])
+def test_without_an_answer_they_are_listed_and_nothing_is_committed(edited, options):
+    head = edited.git("rev-parse", "HEAD")
+    done = edited.checkout.run("commit", "--enforce", *options)
+    assert (done.code, VLAN in done.out, "--deleted-values" in done.err) == (1, True, True)
+    assert edited.git("rev-parse", "HEAD") == head
+
+
+def test_the_choice_to_leave_them_is_shown(edited):
+    assert list_signs(edited.checkout.run("plan", "--enforce")) == {"="}
+    done = edited.commit("--enforce", "--deleted-values", "leave")
     assert (list_signs(done), LEFT_NOTE in done.out, read_removals(edited)) == ({"="}, True, [])
 
 
@@ -65,7 +75,7 @@ def test_a_deletion_of_an_earlier_commit_is_asked_about_for_each_device_when_it_
     edited.checkout.edit(DEVICES, "- name: sw2", "- name: sw2\n    - name: sw3")
     edited.commit()
 
-    assert list_signs(edited.commit("--enforce", "sw1")) == {"="}
+    assert list_signs(edited.commit("--enforce", "sw1", "--deleted-values", "leave")) == {"="}
     assert list_signs(edited.commit("--enforce", "--deleted-values", "remove")) == {"-"}
     assert [read_removals(edited, name) for name in ("sw1", "sw2", "sw3")] == [[], [DELETED], []]
 

@@ -1,8 +1,11 @@
 """Which writes wait for other writes, so that no outage comes between them."""
 
+from types import SimpleNamespace
+
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
-from gitops_ctl.devices.config.model import OutageHold
-from gitops_ctl.devices.config.plan.order import MAX_PARTS, plan_order
+from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
+from gitops_ctl.devices.config.outages.guard import hold_until_planned
+from gitops_ctl.devices.config.plan.order import MAX_PARTS, MutualWrites, plan_order
 from tests.support.devices.config.fleet import Fleet, key
 from tests.support.devices.consequences.campus import (
     TE,
@@ -64,11 +67,6 @@ def test_one_of_two_gateways_is_enough():
     assert list_waits(commit, campus=campus, obstructed=["dist-1", "dist-2"]) == {"acc-1": ["dist-1", "dist-2"]}
 
 
-def test_the_fleet_policy_keeps_a_protected_switch_last_unless_it_cannot_follow():
-    assert list_waits(GATEWAY, MOVE, protected=["dist-1"]) == {}
-    assert list_waits(GATEWAY, MOVE, protected=["dist-1"], obstructed=["dist-1"]) == {"access-1": ["dist-1"]}
-
-
 def test_an_unguarded_write_and_the_members_of_a_group_wait_for_nobody():
     assert list_waits(GATEWAY, MOVE, unguarded=["access-1"]) == {}
     assert list_waits(GATEWAY, MOVE, groups={"dist-1": "both", "access-1": "both"}) == {}
@@ -109,3 +107,19 @@ def test_a_write_that_waits_for_another_gets_no_slot_and_leaves_the_canary_to_it
 def test_the_forecast_puts_a_write_after_those_that_it_relies_on():
     changes = [PendingChange(key(name), True, after=frozenset({key("c")} - {key(name)})) for name in "abc"]
     assert PacedFleet(key("main"), 4, 3).forecast(changes) == [[key("c")], [key("a"), key("b")]]
+
+
+def test_two_ends_that_rely_on_each_other_wait_until_each_has_a_plan():
+    def list_held(*, planned, outdated=""):
+        behind = [
+            (
+                SimpleNamespace(key=key(name), is_unplanned=name not in planned),
+                DeclaredConfig(device=name, is_outdated=name in outdated),
+            )
+            for name in "abc"
+        ]
+        return {name: hold.reason for name, hold in hold_until_planned([MutualWrites(["a", "b"], [])], behind)}
+
+    assert list_held(planned="a") == {"a": "OtherWriteFirst"}
+    assert list_held(planned="ab", outdated="a") == {"b": "OtherWriteFirst"}
+    assert list_held(planned="ab") == {}

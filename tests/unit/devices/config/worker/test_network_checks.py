@@ -240,7 +240,23 @@ def test_an_unchecked_change_that_no_timer_undoes_is_saved_on_request(tmp_path):
     run_with_worker(tmp_path, scenario, capabilities=WRITABLE_RUNNING)
 
 
-def test_an_object_without_checks_is_written_at_once_and_reports_the_loss_at_its_next_comparison(tmp_path):
+@pytest.mark.parametrize(
+    ("checks", "grant"),
+    [(None, True), ({"ignore": ["Loopback9"]}, True), ({"mode": "report"}, {"defaultCheckMode": True})],
+    ids=["no checks", "no mode", "the mode that 0.6.0 filled in"],
+)
+def test_without_a_mode_a_change_that_loses_a_neighbor_is_undone(tmp_path, checks, grant):
+    async def scenario(rig):
+        await connect_peer(rig)
+        before = rig.read_xml()
+        await rig.declare(WRONG_AS, checks=checks, grant=grant)
+        status = await rig.wait_for_reason("NetworkDegraded", within_s=900)
+        assert (get_result(status)[0], rig.read_xml()) == ("RolledBack", before)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_the_mode_report_writes_at_once_and_reports_the_loss_at_the_next_comparison(tmp_path):
     async def scenario(rig):
         await connect_peer(rig, mode="report")
         await rig.declare(WRONG_AS)
