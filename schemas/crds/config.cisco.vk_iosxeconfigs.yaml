@@ -200,18 +200,17 @@ spec:
                 description: How the device's neighbors and interfaces are compared before and after a write.
                 properties:
                   mode:
-                    default: report
-                    description: '`undo` takes back a change that loses something, `report` only reports the loss, `skip`
-                      reads nothing.
-
-
-                      `undo-fleet` also takes back a confirmed change if its commit then breaks the network at another device.'
                     enum:
                     - undo
                     - undo-fleet
                     - report
                     - skip
                     type: string
+                    description: '`undo`, or no value, takes back a change that loses something. `report` only reports the
+                      loss, `skip` reads nothing.
+
+
+                      `undo-fleet` also takes back a confirmed change if its commit then breaks the network at another device.'
                   outages:
                     enum:
                     - hold
@@ -1162,6 +1161,10 @@ spec:
                   allowUnconfirmedWrites:
                     description: The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster.
                     type: boolean
+                  defaultCheckMode:
+                    type: boolean
+                    description: Git has `checks` without a mode, which means `undo`. An object that 0.6.0 stored has `report`
+                      there.
                   siblingKeys:
                     items:
                       maxLength: 256
