@@ -194,8 +194,10 @@ def is_moved(site):
 
 
 def protect_core(site):
-    file = site.system.checkout / "clusters/network/inventory/core.yaml"
-    file.write_text(file.read_text().replace("  labels:\n", f"  labels:\n    {SITE}: plant-1\n"))
+    for name in SWITCHES:
+        file = site.system.checkout / f"clusters/network/inventory/{name}.yaml"
+        label = f"{SITE}: plant-{1 if name == 'core' else 2}"
+        file.write_text(file.read_text().replace("  labels:\n", f"  labels:\n    {label}\n"))
     site.run("commit", "--yes")
 
     async def edit_policy():
@@ -203,6 +205,7 @@ def protect_core(site):
             maps = (await client.list_all("/api/v1/configmaps")).items
             (found,) = (item for item in maps if POLICY_KEY in item.get("data", {}))
             policy = json.loads(found["data"][POLICY_KEY]) | {"disruptionProtections": [protection()]}
+            policy["requiredTopologyKeys"].append(SITE)
             assert get_protection(parse_policy(json.dumps(policy)), {SITE: "plant-1"})
             path = "/api/v1/namespaces/{namespace}/configmaps/{name}".format_map(found["metadata"])
             await client.patch_merge(path, {"data": {POLICY_KEY: json.dumps(policy)}})
