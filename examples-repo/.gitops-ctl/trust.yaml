@@ -1,21 +1,24 @@
 # Who may change what in this repository. Each commit is verified against the policy in its parent.
-# The keys are placeholders without private keys. `gitops-ctl demo` generates new ones; replace them with yours.
+# The keys are placeholders without private keys. `gitops-ctl lab site` generates new ones; replace them with yours.
 apiVersion: gitops-ctl.dev/v1alpha1
 kind: TrustPolicy
 people:
   - name: network-author
     kubernetesUser: network-author@example.net
     emails: [network-author@example.net]
+    forgeAccounts: [network-author]
     keys:
       - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIH71WeozNUVHkwUbLGtNDBcf2YN/FFMBSytXywwepe2S"
   - name: platform-author
     kubernetesUser: platform-author@example.net
     emails: [platform-author@example.net]
+    forgeAccounts: [platform-author]
     keys:
       - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFVXaa2ylhL9nMqDMgmo/eJQNewJ2J6rEZNuj9AgYAG7"
   - name: change-approver
     kubernetesUser: change-approver@example.net
     emails: [change-approver@example.net]
+    forgeAccounts: [change-approver]
     keys:
       - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOmwEqY34WxcWQr9v5YuCFRTpe6XmofXxDnM67szR4L4"
   - name: policy-admin-a
@@ -32,6 +35,11 @@ proposers:
     keys:
       - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJJBKBqIuiEbuG0SVvpfxWQ2Fnr7yJLRcJSJjjzFstkn"
     paths: ["clusters/**", "network/**", "values/**"]
+# The forge signs its merges. A pull request of the controller needs the approval of someone who may make that change.
+merges:
+  forgeKeys:
+    - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINHXzX/6Uextt/opF08k5qElJhf0xpdo3slD8W1myeOC"
+  allowVerbs: [approve, activate, consent]
 roles:
   network: [network-author]
   platform: [platform-author]
@@ -46,7 +54,7 @@ rules:
   # Lets the approver set the target mode along with the consent. Otherwise a platform author sets it separately.
   - {paths: ["clusters/north/cluster.yaml"], verbs: [edit], roles: [platform, approver]}
   - {paths: ["network/**", "catalyst-center/**", "clusters/campus/configs/**", "clusters/controllers/configs/**", "clusters/lab/config/**", "clusters/lab/devices/**"], verbs: [edit, delete], roles: [network]}
-  - {paths: ["clusters/**", "values/**", "README.md"], verbs: [edit, delete], roles: [platform]}
+  - {paths: ["clusters/**", "values/**", "topology/**", "README.md"], verbs: [edit, delete], roles: [platform]}
   # Who may resume or cancel a running migration, or break its lock.
   - {kinds: [TalosCluster.ichor.maesh.dev], verbs: [control], roles: [platform]}
   # A Helm Job that deploys Cilium administers its cluster, so an approver chooses its image, chart and values.

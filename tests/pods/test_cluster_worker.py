@@ -58,8 +58,12 @@ async def declare(repository: Repository, machines: TalosMachines) -> None:
     ]
     await repository.init(NAMESPACE, "--path clusters")
     files = {
-        CLUSTER_FILE: read_example(CLUSTER_FILE).replace("        name: network\n", "        name: main\n"),
-        "clusters/north/machines.yaml": yaml.safe_dump_all(documents),
+        CLUSTER_FILE: read_example(CLUSTER_FILE)
+        .replace("        name: network\n", "        name: main\n")
+        .replace("namespace: campus", f"namespace: {NAMESPACE}"),
+        "clusters/north/machines.yaml": yaml.safe_dump_all(documents).replace(
+            "namespace: campus", f"namespace: {NAMESPACE}"
+        ),
         **{name: read_example(name) for name in (VALUES_FILE, "values/.gitops-ctlignore")},
     }
     commit = await repository.push(files)

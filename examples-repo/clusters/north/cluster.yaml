@@ -4,7 +4,7 @@ apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosCluster
 metadata:
   name: north
-  namespace: network
+  namespace: campus
 spec:
   talosconfigSecretRef:
     name: north-talosconfig

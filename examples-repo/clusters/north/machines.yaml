@@ -2,7 +2,7 @@ apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosMachine
 metadata:
   name: north-cp-1
-  namespace: network
+  namespace: campus
 spec:
   clusterRef:
     name: north
@@ -13,7 +13,7 @@ apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosMachine
 metadata:
   name: north-cp-2
-  namespace: network
+  namespace: campus
 spec:
   clusterRef:
     name: north
@@ -24,7 +24,7 @@ apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosMachine
 metadata:
   name: north-cp-3
-  namespace: network
+  namespace: campus
 spec:
   clusterRef:
     name: north
@@ -35,7 +35,7 @@ apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosMachine
 metadata:
   name: north-w-1
-  namespace: network
+  namespace: campus
 spec:
   clusterRef:
     name: north
@@ -46,7 +46,7 @@ apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosMachine
 metadata:
   name: north-w-2
-  namespace: network
+  namespace: campus
 spec:
   clusterRef:
     name: north

@@ -66,7 +66,7 @@ class DemoEnvironment:
     write_line: Callable[[str], None]
     clock: Clock = field(default_factory=SystemClock)
 
-    async def start_cluster(
+    async def start_cluster(  # noqa: PLR0913 - one parameter per option
         self,
         name: str,
         options: ControlPlaneOptions,
@@ -75,10 +75,12 @@ class DemoEnvironment:
         forge: bool = False,
         devices: str = "",
         controllers: str = "",
+        image_source_ca: str = "",
     ) -> DemoCluster:
         """Start a Kubernetes control plane in the subdirectory `name`, which runs until the demo ends.
 
-        The keyword arguments are the options of `gitops-ctl up` with the same names.
+        The keyword arguments are the options of `gitops-ctl up` with the same names. With `image_source_ca`, images
+        may come from this machine.
         """
         directory = SystemDirectory(self.home / name)
         self.stack.push_async_callback(stop_supervisor, directory)
@@ -91,6 +93,8 @@ class DemoEnvironment:
             forge=forge,
             devices=devices,
             controllers=controllers,
+            image_source_ca=image_source_ca,
+            image_source_allow=("127.0.0.0/8",) if image_source_ca else (),
             owner=os.getpid(),
         )
         with open_progress(sys.stderr) as progress:

@@ -9,7 +9,7 @@ from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_str
 from gitops_ctl.lab.demo.driver import DemoDriver, poll_until, require
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
-from gitops_ctl.lab.demo.repository import DemoRepository, Team
+from gitops_ctl.lab.demo.repository import PLATFORM, DemoRepository, Team
 from gitops_ctl.lab.git.checkout import DemoCheckout, DemoSigner
 from gitops_ctl.lab.git.server import GitLogin
 from gitops_ctl.server.forge.gitea import BOT, DOMAIN, OWNER, GiteaDirectory
@@ -34,27 +34,30 @@ class DemoForgeRepository(DemoRepository):
             url=f"{self._forge_url}/{self._project}.git",
             reader=GitLogin(BOT, self._directory.token(BOT)),
             proposer_key=DemoSigner(BOT, self._directory.bot_key).public_key,
+            forge_key=DemoSigner("forge", self._directory.instance_key).public_key,
         )
+
+    async def call_forge(self, method: str, path: str = "", payload: JsonObject | None = None) -> JsonObject:
+        """Send a request to Gitea's API as the repository's owner. `path` is below that of the repository."""
+        return await self._api.call(method, f"/repos/{self._project}{path}", payload)
 
     async def get_pull_request(self, proposal: JsonObject) -> JsonObject:
         """Return the pull request of a Proposal from the forge API."""
-        return await self._api.call("GET", f"/repos/{self._project}/pulls/{get_int(proposal, 'status', 'number')}")
+        return await self.call_forge("GET", f"/pulls/{get_int(proposal, 'status', 'number')}")
 
-    async def publish(self, message: str, cluster: DemoCluster) -> None:
+    async def publish(self, message: str, cluster: DemoCluster, *, author: str = PLATFORM) -> None:
         """Create the repository on Gitea, commit and push the checkout, and create its GitSource and Sync in `cluster`.
 
         Returns once Gitea has registered the push. The controller's bot account may push, and a pushed merge closes its
         pull request.
         """
-        api = self._api
-        path = f"/repos/{self._project}"
-        await api.call("POST", "/user/repos", {"name": self.team.name, "default_branch": "main"})
-        await api.call("PATCH", path, {"allow_manual_merge": True, "autodetect_manual_merge": True})
-        await api.call("PUT", f"{path}/collaborators/{BOT}", {"permission": "write"})
-        await super().publish(message, cluster)
+        await self._api.call("POST", "/user/repos", {"name": self.team.name, "default_branch": "main"})
+        await self.call_forge("PATCH", "", {"allow_manual_merge": True, "autodetect_manual_merge": True})
+        await self.call_forge("PUT", f"/collaborators/{BOT}", {"permission": "write"})
+        await super().publish(message, cluster, author=author)
 
         async def takes_pull_requests() -> bool:
-            return not (await api.call("GET", path)).get("empty")
+            return not (await self.call_forge("GET")).get("empty")
 
         is_noticed = await poll_until(takes_pull_requests, clock=cluster.client.clock)
         require(is_noticed, "Gitea did not register the first push")

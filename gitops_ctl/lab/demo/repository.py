@@ -2,7 +2,7 @@
 
 import shutil
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.api.names import MANAGER_ACCOUNT, POLICY_PATH, SYSTEM_NAMESPACE
@@ -36,6 +36,7 @@ class Team:
         rbac_rules: rules for the Sync's ServiceAccount by namespace; the key "" holds cluster-wide rules.
         watch_rules: rules that let the manager watch additional kinds for drift.
         interval: polling interval of the GitSource.
+        further_members: by role, the people who get it in addition to those of the example's trust policy.
     """
 
     namespace: str
@@ -44,6 +45,7 @@ class Team:
     rbac_rules: Mapping[str, Sequence[JsonObject]]
     watch_rules: Sequence[JsonObject] = ()
     interval: str = "5s"
+    further_members: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
 
 def build_apply_rule(group: str, *plurals: str, also: Sequence[str] = (), names: Sequence[str] = ()) -> JsonObject:
@@ -63,16 +65,19 @@ def build_watch_rule(group: str, *plurals: str) -> JsonObject:
 class DemoRepository:
     """A demo's Git checkout. Its first commit is the example trust policy, with a new key for each person."""
 
-    def __init__(self, team: Team, git: DemoCheckout, *, url: str, reader: GitLogin, proposer_key: str = "") -> None:
+    def __init__(
+        self, team: Team, git: DemoCheckout, *, url: str, reader: GitLogin, proposer_key: str = "", forge_key: str = ""
+    ) -> None:
         """Start the checkout, and commit the trust policy as its root.
 
-        `reader` is the controller's login, and `proposer_key` the public key that signs its pull requests.
+        `reader` is the controller's login. `proposer_key` and `forge_key` are the public keys that sign its pull
+        requests, and the forge's merges.
         """
         self.team = team
         self.git = git
         self.url = url
         git.start(url)
-        policy = _render_policy(git, proposer_key)
+        policy = _render_policy(git, team, proposer_key=proposer_key, forge_key=forge_key)
         self.write(POLICY_PATH, policy)
         self.tenant = Tenant(
             namespace=team.namespace,
@@ -109,9 +114,9 @@ class DemoRepository:
             text = text.replace(old, new)
         self.write(file, text)
 
-    async def publish(self, message: str, cluster: DemoCluster) -> None:
-        """Commit and push as the platform author, then create the GitSource, the Sync and their RBAC in `cluster`."""
-        self.git.commit(message, author=PLATFORM)
+    async def publish(self, message: str, cluster: DemoCluster, *, author: str = PLATFORM) -> None:
+        """Commit and push as `author`, then create the GitSource, the Sync and their RBAC in `cluster`."""
+        self.git.commit(message, author=author)
         self.git.push()
         await cluster.apply(self._build_objects(), manager=TENANT_MANAGER)
 
@@ -152,7 +157,7 @@ def load_example_documents(file: str) -> list[JsonObject]:
     return [document.tree for document in load(read_example(file).encode(), file=file).documents]
 
 
-def _render_policy(git: DemoCheckout, proposer_key: str) -> str:
+def _render_policy(git: DemoCheckout, team: Team, *, proposer_key: str, forge_key: str) -> str:
     text = read_example(POLICY_PATH)
     (policy,) = load_example_documents(POLICY_PATH)
     signers = [(item, git.person(get_str(item, "name")).public_key) for item in get_objects(policy, "people")]
@@ -160,4 +165,8 @@ def _render_policy(git: DemoCheckout, proposer_key: str) -> str:
     for signer, public_key in signers:
         for key in get_objects(signer, "keys"):
             text = text.replace(get_str(key, "ssh"), public_key)
+    if forge_key:
+        text = text.replace(get_str(get_objects(policy, "merges", "forgeKeys")[0], "ssh"), forge_key)
+    for role, newcomers in team.further_members.items():
+        text = text.replace(f"\n  {role}: [", f"\n  {role}: [{', '.join(newcomers)}, ")
     return text

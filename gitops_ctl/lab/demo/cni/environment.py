@@ -77,7 +77,7 @@ async def start_cni(env: DemoEnvironment, *, separate: bool, helm_account: str =
     repository = await create_forge_repository(env, management, TEAM)
     write_cluster(repository, machines.addresses)
     await repository.publish("Add the cluster north", management)
-    await _start_worker(env, management, target, talosconfig=machines.talosconfig(), helm_account=helm_account)
+    await start_worker(env, management, target, talosconfig=machines.talosconfig(), helm_account=helm_account)
     env.write_line(f"control plane: {management}")
     if separate:
         env.write_line(f"cluster {CLUSTER}: {target}")
@@ -97,17 +97,23 @@ def build_machines() -> list[MachineSpec]:
     ]
 
 
-async def _start_worker(
-    env: DemoEnvironment, management: DemoCluster, target: DemoCluster, *, talosconfig: bytes, helm_account: str
+async def start_worker(
+    env: DemoEnvironment,
+    management: DemoCluster,
+    target: DemoCluster,
+    *,
+    talosconfig: bytes,
+    helm_account: str = "",
+    namespace: str = NAMESPACE,
 ) -> None:
     """Start the cluster worker process, with RBAC in both clusters, credential files, and a forwarded port to probe."""
     listed: JsonObject = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {"name": ADMISSION, "namespace": SYSTEM_NAMESPACE},
-        "data": {"workers": get_worker_user(NAMESPACE)},
+        "data": {"workers": get_worker_user(namespace)},
     }
-    await management.apply((*build_worker_objects(NAMESPACE), listed))
+    await management.apply((*build_worker_objects(namespace), listed))
     await target.apply(build_worker_rbac(_TARGET_USER, helm_account=helm_account))
     forwarder = Forwarder(target.state.url.removeprefix("https://"))
     await forwarder.start()
@@ -121,7 +127,7 @@ async def _start_worker(
         build_worker_process(
             management.directory,
             url=management.state.url,
-            namespace=NAMESPACE,
+            namespace=namespace,
             credentials=mounted,
             clock=env.clock,
             probe_port=forwarder.port,

@@ -5,7 +5,13 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.lab.demo.repository import DemoRepository, Team, build_apply_rule, load_example_documents
+from gitops_ctl.lab.demo.repository import (
+    DEVICE_NAMESPACE,
+    DemoRepository,
+    Team,
+    build_apply_rule,
+    load_example_documents,
+)
 from gitops_ctl.lab.simulators.talos_machines import Role
 
 NAMESPACE: Final = "network"
@@ -47,6 +53,8 @@ def _parse_machine(obj: JsonObject) -> ExampleMachine:
 def write_cluster(repository: DemoRepository, addresses: Mapping[str, str]) -> None:
     """Copy the example's Talos cluster and Cilium values into the checkout. `addresses` replaces each machine's."""
     repository.copy(DIRECTORY, "values")
+    for file in (CLUSTER_FILE, _MACHINES_FILE):
+        repository.replace(file, {f"namespace: {DEVICE_NAMESPACE}\n": f"namespace: {repository.team.namespace}\n"})
     moved = {
         f"address: {machine.address}\n": f"address: {addresses[machine.name]}\n" for machine in list_example_machines()
     }

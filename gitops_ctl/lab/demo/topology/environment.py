@@ -9,6 +9,7 @@ import sys
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
+from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.names import PRODUCT_MANAGER
@@ -134,12 +135,8 @@ async def start_topology(env: DemoEnvironment) -> TopologyDriver:
         nfd = await find_nfd(progress=progress)
         kueue = await find_kueue(progress=progress)
     cluster = await env.start_cluster("system", ControlPlaneOptions(nodes=len(NODES), node_names=NODES, durable=False))
-    await _install_crds(cluster)
+    await start_queues(env, cluster, nfd=nfd, kueue=kueue)
     await _start_manager(env, cluster)
-    logs = cluster.directory.logs
-    await env.spawn(build_nfd_process(nfd, kubeconfig=cluster.kubeconfig, node=NODES[0], log=logs / "nfd-master.log"))
-    await env.spawn(build_kueue_process(kueue, kubeconfig=cluster.kubeconfig, log=logs / "kueue.log"))
-    await _describe_nodes(cluster.client)
     repository = create_plain_repository(env, TEAM, name=TEAM.name)
     write_hall(repository)
     await repository.publish("Add the Nodes and queues of hall 7", cluster)
@@ -149,6 +146,15 @@ async def start_topology(env: DemoEnvironment) -> TopologyDriver:
     env.write_line("manager: runs with its own ServiceAccount and the chart's RBAC")
     env.write_line(f"Git server: {repository.url}")
     return TopologyDriver(env, cluster, repository)
+
+
+async def start_queues(env: DemoEnvironment, cluster: DemoCluster, *, nfd: Path, kueue: Path) -> None:
+    """Install and start Node Feature Discovery and Kueue, and give the example's Nodes their CPUs and GPUs."""
+    await _install_crds(cluster)
+    logs = cluster.directory.logs
+    await env.spawn(build_nfd_process(nfd, kubeconfig=cluster.kubeconfig, node=NODES[0], log=logs / "nfd-master.log"))
+    await env.spawn(build_kueue_process(kueue, kubeconfig=cluster.kubeconfig, log=logs / "kueue.log"))
+    await _describe_nodes(cluster.client)
 
 
 async def _start_manager(env: DemoEnvironment, cluster: DemoCluster) -> None:
