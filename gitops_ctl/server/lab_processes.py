@@ -12,20 +12,22 @@ from gitops_ctl.server.state import SystemDirectory, default_directory, find_loc
 from gitops_ctl.server.supervisor import stop_process
 from gitops_ctl.server.system import take_down
 
-LabKind: TypeAlias = Literal["example", "rehearsal", "recording", "backups", "controller"]
-LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording", "backups", "controller")
+LabKind: TypeAlias = Literal["example", "rehearsal", "recording", "backups", "controller", "site"]
+LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example", "recording", "backups", "controller", "site")
 
 
 class LabProcesses:
     """The paths of one lab of simulated switches or a network controller, and a lookup of their server process.
 
-    `system` is the directory of the local system that a lab of the kind `rehearsal` also runs.
+    `system` is the directory of the local system that a lab of the kind `rehearsal` or `site` also runs. The process
+    that runs the other parts of a site holds `site_lock`.
     """
 
     def __init__(self, kind: LabKind) -> None:
         self.kind = kind
         self.path = get_state_home() / "lab" / kind
         self.lock = self.path / "lock"
+        self.site_lock = self.path / "site.lock"
         self.known_hosts = self.path / "known_hosts"
         self.tls = self.path / "tls"
         self.ca = self.tls / "ca.crt"
@@ -42,13 +44,15 @@ async def stop_lab(lab: LabProcesses) -> bool:
     """Stop a lab's simulated switches and its local system, and return False if neither was running.
 
     The system's data is deleted: the switches forget their configuration, so what it recorded about them would be
-    wrong. The Git checkout of a rehearsal is kept.
+    wrong. The Git checkout of a rehearsal or a site is kept.
     """
+    if site := find_lock_holder(lab.site_lock):
+        await stop_process(site, subject=str(lab.path))
     was_up = lab.system.is_ours() and await take_down(lab.system, purge=True)
     shutil.rmtree(lab.system.path, ignore_errors=True)
     if pid := lab.find_server():
         await stop_process(pid, subject=str(lab.log))
-    return was_up or bool(pid)
+    return was_up or bool(pid or site)
 
 
 async def stop_labs() -> list[str]:

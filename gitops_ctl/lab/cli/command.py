@@ -2,6 +2,7 @@
 
 import secrets
 import shlex
+import shutil
 from pathlib import Path
 
 import click
@@ -26,12 +27,13 @@ from gitops_ctl.lab.cli.backups import connect_twin, describe_twins, load_twins
 from gitops_ctl.lab.cli.controller_command import controller
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration
+from gitops_ctl.lab.cli.site_command import site
 from gitops_ctl.lab.devices.control import start_switches
 from gitops_ctl.lab.devices.example import EXAMPLE_CABLES, EXAMPLE_PASSWORD, EXAMPLE_VERSION, build_example_switches
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.recorded import DEVICE_NAME, require_servable
-from gitops_ctl.server.lab_processes import LAB_KINDS, stop_lab
+from gitops_ctl.server.lab_processes import LAB_KINDS, LabKind, stop_lab
 from gitops_ctl.workflows.onboarding.repository import open_draft, read_contents
 from gitops_ctl.workflows.twins.cabling.records import Cable
 from gitops_ctl.workflows.twins.cabling.report import describe_cabling
@@ -41,7 +43,9 @@ class _LabGroup(DefaultGroup):
     default = "start"
 
 
-@click.group(cls=_LabGroup, commands=[controller, failures.configure, failures.down, failures.up, failures.replace])
+@click.group(
+    cls=_LabGroup, commands=[controller, site, failures.configure, failures.down, failures.up, failures.replace]
+)
 def lab() -> None:
     """Start simulated switches or a controller here, to try things without hardware. `lab` alone is `lab start`."""
 
@@ -249,10 +253,16 @@ def show(name: str, output: str) -> None:
 
 @lab.command()
 @click.argument("kind", type=click.Choice(LAB_KINDS), required=False)
-def stop(kind: str | None) -> None:
+@click.option("--purge", is_flag=True, help="Also delete the files of the named lab, with its checkout.")
+def stop(kind: LabKind | None, purge: bool) -> None:
     """Stop one lab, or by default all. Their switches and the controller forget their configuration.
 
-    The checkout of a rehearsal is kept, with its commits.
+    The checkout of a rehearsal or a site is kept, with its commits.
     """
+    if purge and kind is None:
+        raise click.UsageError("--purge needs the name of a lab, as in `gitops-ctl lab stop site --purge`")
     stopped = [name for name in LAB_KINDS if kind in (None, name) and run_async(stop_lab(LabDirectory(name)))]
     echo(f"stopped the {' and the '.join(stopped)}" if stopped else "no such lab was running", err=True)
+    if kind and purge and (path := LabDirectory(kind).path).exists():
+        shutil.rmtree(path)
+        echo(f"removed {path}", err=True)
