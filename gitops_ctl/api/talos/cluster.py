@@ -80,7 +80,7 @@ class ValuesLocator(Model):
 
 
 class DeniedVersion(Model):
-    """A version range with which a kube-proxy migration must not start."""
+    """A version range with which kube-proxy must not be removed."""
 
     component: Literal["cilium", "talos", "kubernetes"]
     """Component that the range applies to."""
@@ -122,7 +122,7 @@ class ClusterCni(Model):
     )
     """kube-proxy image, used if the machine configuration names none. `{version}` is the Kubernetes version."""
     denied_versions: Annotated[tuple[DeniedVersion, ...], Field(max_length=64)] = ()
-    """Component versions with which a migration must not start."""
+    """Component versions that stop a migration to `replaced`. They never stop the way back."""
     ignored_features: Annotated[
         tuple[Annotated[str, Field(min_length=1, max_length=128)], ...], Field(max_length=32)
     ] = ()

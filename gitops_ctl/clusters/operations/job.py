@@ -2,14 +2,16 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD
 from gitops_ctl.clusters.operations.decode import parse_observation
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import NOT_READ
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import IN_PROGRESS
 from gitops_ctl.clusters.operations.maintenance.config_patches import get_target_cluster, parse_config_patch
 from gitops_ctl.clusters.operations.maintenance.preview import plan_machines, plan_patches
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
-from gitops_ctl.clusters.operations.messages import describe_duplicate_files, describe_left_out
+from gitops_ctl.clusters.operations.messages import NO_MACHINE_READ, describe_duplicate_files, describe_left_out
 from gitops_ctl.clusters.operations.model import MachinePhase, Mode
 from gitops_ctl.clusters.operations.summary import (
     PROBE_STEP,
@@ -40,6 +42,9 @@ from gitops_ctl.jobs.description import (
 )
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube import resources
+
+_UNSEEN: Final = ("", NOT_OBSERVED, NO_MACHINE_READ, NOT_READ)
+"""The reasons of a cluster of which too little is known, and which may stay so."""
 
 
 class ClusterDescription(KindDescription):
@@ -122,7 +127,7 @@ class ClusterDescription(KindDescription):
         return super().list_findings(obj, live)
 
     def is_under_way(self, row: JsonObject) -> bool:
-        return get_str(row, "ready") == "Unknown" and get_str(row, "reason") not in ("", NOT_OBSERVED)
+        return get_str(row, "ready") == "Unknown" and get_str(row, "reason") not in _UNSEEN
 
 
 class OperationDescription(KindDescription):

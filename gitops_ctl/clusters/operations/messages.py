@@ -40,6 +40,7 @@ DEFAULT_PORT: Final = 7445
 
 RULES_REMAIN: Final = "the old kube-proxy rules stay on each node until it reboots"
 CLEANUP_PENDING: Final = "CleanupPending"
+NO_MACHINE_READ: Final = "NoMachineRead"
 NOT_VERIFIED: Final = "ProbeNotPossible"
 NOT_REACHABLE: Final = "ServiceNotReachable"
 NOT_READY: Final = "NewSideNotReady"
@@ -54,14 +55,12 @@ class ValuesStatus:
         location: repository, file and path, or a general description if the values were not found.
         problem: why they were not found or cannot be changed; empty otherwise.
         url, proposal_phase: the URL of the pull request, and the phase of its Proposal.
-        has_other_mode: the values in Git are known to have the mode that the migration leaves.
     """
 
     location: str
     problem: str = ""
     url: str = ""
     proposal_phase: str = ""
-    has_other_mode: bool = False
 
 
 def describe_awaiting(

@@ -1,7 +1,7 @@
 """Build the Proposals with which an operation requests changes in Git.
 
-A proposal takes effect only when a user merges it and the CNI owner's tool deploys it. The operation observes the live
-cluster, never whether a pull request was merged.
+A proposal takes effect only when a user merges it and the CNI owner's tool deploys it. The operation compares the values
+in Git with the live cluster, and never asks whether a pull request was merged.
 """
 
 from datetime import datetime
@@ -9,8 +9,9 @@ from datetime import datetime
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_API_VERSION
 from gitops_ctl.clusters.operations.authorization import CONSENT
 from gitops_ctl.clusters.operations.kube_proxy.announcement import describe_migration
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import WAY_BACK
 from gitops_ctl.clusters.operations.messages import describe_host_ports
-from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Phase
+from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.operations.status import cluster_reference, operation_reference
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.edit.editor import YamlEdit
@@ -47,10 +48,14 @@ def build_values_proposal(
     )
     if host_ports := describe_host_ports(operation.observed):
         summary += f"\nNote: {host_ports}."
+    warning = ""
+    if operation.target is Mode.REPLACED:
+        warning = (
+            f"A revert of this change is not the way back, since it leaves the cluster without Services; {WAY_BACK}.\n"
+        )
     reason = (
         f"The kube-proxy migration of cluster {cluster.key.name} to {operation.target} is waiting for this "
-        f"change.\n{rationale}\nIt takes effect once it is merged and deployed. The migration observes the live "
-        f"cluster, so a manual change also ends the wait.\n{summary}"
+        f"change.\n{warning}{rationale}\nThe migration goes on once Git has the value and it is deployed.\n{summary}"
     )
     desired = DesiredProposal(
         namespace=cluster.key.namespace,

@@ -15,6 +15,8 @@ import structlog
 
 from gitops_ctl.api.names import FIELD_MANAGER_CNI
 from gitops_ctl.clusters.operations.decode import parse_cluster, parse_machine, parse_operation
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import NO_GIT_MODE, GitMode, describe_unlocated
+from gitops_ctl.clusters.operations.kube_proxy.plan.reliance import needs_replacement
 from gitops_ctl.clusters.operations.maintenance.config_patches import add_config_patches
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRequest
 from gitops_ctl.clusters.operations.messages import ValuesStatus
@@ -31,18 +33,17 @@ from gitops_ctl.clusters.operations.model import (
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem
 from gitops_ctl.clusters.operations.plan.operation import ClusterDecision, ClusterPlanInputs, plan
 from gitops_ctl.clusters.operations.plan.pending import build_machine_report
-from gitops_ctl.clusters.operations.plan.reversal import detect_reversal
-from gitops_ctl.clusters.operations.plan.step import Reversal
+from gitops_ctl.clusters.operations.plan.start import list_open_migrations
 from gitops_ctl.clusters.operations.proposals import (
     build_pull_request_status,
     cleanup_name,
     values_name,
 )
+from gitops_ctl.clusters.operations.readiness import list_cluster_conditions
 from gitops_ctl.clusters.operations.status import (
     build_cluster_status,
     build_operation,
     build_operation_status,
-    build_ready_condition,
     strip_worker_fields,
 )
 from gitops_ctl.core.clock import Clock
@@ -61,7 +62,7 @@ CACHE_RETRY_S: Final = 2.0
 """Requeue delay while the machine or operation cache is incomplete."""
 
 VALUES_RETRY_S: Final = 10.0
-"""Requeue delay while Cilium's values must change. Their source accepts no revision, so a commit there is no event."""
+"""Requeue delay while Cilium's values count. A commit of theirs that no source accepts is no event."""
 
 MAX_WRITES: Final = 16
 """Limit on writes per reconcile; more than any path through the planner needs before it has to wait."""
@@ -78,7 +79,9 @@ class AuthorizationSource(Protocol):
 
 
 class ProposalSource(Protocol):
-    """Provides the location of the Cilium values and the desired proposals; implemented by `ValuesLookup`."""
+    """Provides the mode and location of the Cilium values and the desired proposals; implemented by `ValuesLookup`."""
+
+    async def read_mode(self, cluster: Cluster) -> GitMode: ...
 
     async def locate_values(
         self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
@@ -182,6 +185,7 @@ class TalosClusterReconciler:
             authorization=authorization,
             now=self._deps.clock.wall(),
             location=await self._locate_values(cluster, parsed),
+            git=await self._read_git_mode(cluster, parsed),
         )
         return _Snapshot(obj, operations, machines, inputs)
 
@@ -205,6 +209,11 @@ class TalosClusterReconciler:
         self._created[key] -= set(cached)
         return operations
 
+    async def _read_git_mode(self, cluster: Cluster, operations: tuple[ClusterOperation, ...]) -> GitMode:
+        if not (list_open_migrations(operations) or needs_replacement(cluster, operations)):
+            return NO_GIT_MODE
+        return describe_unlocated(cluster) or await self._deps.proposals.read_mode(cluster)
+
     async def _locate_values(self, cluster: Cluster, operations: tuple[ClusterOperation, ...]) -> ValuesStatus:
         """Return where Cilium's Helm values are in Git, and the URL of the pull request that changes them.
 
@@ -213,7 +222,7 @@ class TalosClusterReconciler:
         if cluster.helm is not None:
             return UNKNOWN_LOCATION  # nobody is asked to change them
         for operation in operations:
-            if operation.observed is not None and _needs_values(operation, operations):
+            if operation.observed is not None and operation.state.phase is Phase.AWAITING:
                 location = await self._deps.proposals.locate_values(cluster, operation, operation.observed)
                 stored = self._deps.caches.proposal(NamespacedName(cluster.key.namespace, values_name(operation)))
                 status = get_object(stored or {}, "status")
@@ -274,17 +283,10 @@ class TalosClusterReconciler:
         self, snapshot: _Snapshot, record: ClusterRecord, *, problem: ClusterProblem | None
     ) -> JsonObject:
         cluster = replace(snapshot.inputs.cluster, record=record)
-        lock = record.lock
-        running = next(
-            (operation for operation in snapshot.inputs.operations if lock is not None and operation.uid == lock.uid),
-            None,
-        )
         generation = get_int(snapshot.obj, "metadata", "generation")
-        ready = build_ready_condition(
-            cluster, problem=problem, running=running, authorization=snapshot.inputs.authorization
-        )
+        desired = list_cluster_conditions(replace(snapshot.inputs, cluster=cluster), problem=problem)
         conditions = merge_conditions(
-            get_object(snapshot.obj, "status"), desired=[ready], generation=generation, now=snapshot.now
+            get_object(snapshot.obj, "status"), desired=desired, generation=generation, now=snapshot.now
         )
         return {**build_cluster_status(record), "observedGeneration": generation, "conditions": conditions}
 
@@ -385,20 +387,12 @@ class TalosClusterReconciler:
                 await self._deps.client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_CNI)
 
 
-def _needs_values(operation: ClusterOperation, operations: tuple[ClusterOperation, ...]) -> bool:
-    """Return True if the operation's step decides from Cilium's values in Git."""
-    if operation.state.phase is Phase.PREFLIGHT:
-        return detect_reversal(operation, operations) is Reversal.AFTER_VALUES
-    return operation.state.phase is Phase.AWAITING
-
-
 def _compute_delay_s(snapshot: _Snapshot, decision: ClusterDecision) -> float | None:
     """Return the seconds until the next timer expires, or until Cilium's values are looked at again."""
     delays = []
     if decision.requeue_at is not None:
         delays.append(max(0.0, (decision.requeue_at - snapshot.now).total_seconds()))
-    location = snapshot.inputs.location
-    if snapshot.inputs.cluster.handover == "git" and (location.problem or location.has_other_mode):
+    if snapshot.inputs.git.source:
         delays.append(VALUES_RETRY_S)
     return min(delays, default=None)
 

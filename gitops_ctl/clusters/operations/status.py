@@ -12,16 +12,11 @@ from msgspec import to_builtins
 
 from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, ICHOR_API_VERSION
 from gitops_ctl.api.talos.kinds import WORKER_FIELDS
-from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
-from gitops_ctl.clusters.operations.maintenance.left_behind import describe_left_behind
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRecord, MaintenanceRequest
-from gitops_ctl.clusters.operations.maintenance.start import check_completed
-from gitops_ctl.clusters.operations.messages import CLEANUP_PENDING, describe_prepared
 from gitops_ctl.clusters.operations.model import (
     KIND,
     KINDS,
     Cluster,
-    ClusterAuthorization,
     ClusterOperation,
     ClusterRecord,
     ConsentCommit,
@@ -30,8 +25,6 @@ from gitops_ctl.clusters.operations.model import (
     Phase,
     WorkerRequest,
 )
-from gitops_ctl.clusters.operations.observed import ClusterProblem
-from gitops_ctl.clusters.operations.plan.start import check_helm_authorized
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, Status, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -132,63 +125,6 @@ def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
     if lock is not None and lock.kind in KINDS:
         status["lock"] = to_builtins(lock)
     return status
-
-
-def build_ready_condition(
-    cluster: Cluster,
-    *,
-    problem: ClusterProblem | None,
-    running: ClusterOperation | None,
-    authorization: ClusterAuthorization,
-) -> Condition:
-    """Return a TalosCluster's Ready condition.
-
-    It reports the first that applies: `problem`, drift, the `running` operation, a machine that is still prepared for a
-    reboot, an unfinished maintenance request, or a Helm release that is not up to date. With none of these, it is True.
-    """
-    drift = cluster.record.drift
-    if problem is not None:
-        return Condition("Ready", "False", problem.reason, problem.message)
-    if drift is not None:
-        return Condition("Ready", "False", drift.reason, drift.message)
-    if running is not None:
-        return _build_running_condition(cluster, running)
-    if cluster.prepared:
-        is_stuck = any(entry.problem for entry in cluster.prepared)
-        return Condition(
-            "Ready", "False" if is_stuck else "Unknown", CLEANUP_PENDING, describe_prepared(cluster.prepared)
-        )
-    if (open_request := check_completed(cluster, authorization)) is not None:
-        return Condition("Ready", "False", open_request.reason, open_request.message)
-    ready = Condition("Ready", "True", "Observed", describe_left_behind(cluster))
-    return _build_helm_condition(cluster, authorization) or ready
-
-
-def _build_running_condition(cluster: Cluster, running: ClusterOperation) -> Condition:
-    request = running.maintenance
-    is_paused = running.state.phase is Phase.PAUSED
-    activity = f"migrating to {running.target}" if request is None else f"applying spec.{request.field}"
-    message = f"TalosOperation {running.key.name} is {activity}"
-    if is_paused:
-        message += f"; it is paused ({running.state.status.reason}) and holds the lock until resume or breakLock"
-    if stuck := [entry for entry in cluster.prepared if entry.problem]:
-        message += f"; {describe_prepared(stuck)}"
-
-    if request is not None:
-        return Condition("Ready", "False" if is_paused else "Unknown", "MaintenanceRunning", message)
-    return Condition("Ready", "True", "SwitchRunning", message)
-
-
-def _build_helm_condition(cluster: Cluster, authorization: ClusterAuthorization) -> Condition | None:
-    """Return the Ready condition of a cluster whose Helm release is not up to date, or None."""
-    if (unauthorized := check_helm_authorized(cluster, authorization)) is not None:
-        return Condition("Ready", "False", unauthorized.reason, unauthorized.message)
-    report = cluster.helm_report
-    if cluster.helm is not None and report is None:
-        return Condition("Ready", "Unknown", "HelmJobPending", "waiting for the cluster worker to deploy spec.cni.helm")
-    if report is not None and report.reason != APPLIED:
-        return Condition("Ready", _status(report.reason in IN_PROGRESS), report.reason, report.message)
-    return None
 
 
 def operation_name(

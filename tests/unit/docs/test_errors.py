@@ -78,6 +78,7 @@ OURS = {
     "Fighting",
     "HiddenInGit",
     "SwitchInProgress",
+    "ReplacementOffInGit",
     "KueueVersionUnsupported",
     "PhysicalIdentityInvalid",
     "FleetPolicyInvalid",

@@ -6,11 +6,14 @@ configuration and only serves proposals, from its last observed tip. This module
 
 import asyncio
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.api.names import GROUP, ICHOR_GROUP, VERSION
 from gitops_ctl.clusters.operations.authorization import CONSENT
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import GitMode
+from gitops_ctl.clusters.operations.kube_proxy.plan.mode import is_configured_for
+from gitops_ctl.clusters.operations.kube_proxy.values.files import read_files
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
     DesiredValues,
     RepositoryOrigin,
@@ -19,27 +22,25 @@ from gitops_ctl.clusters.operations.kube_proxy.values.locate import (
     ValuesRefused,
     plan_values,
 )
+from gitops_ctl.clusters.operations.kube_proxy.values.read_mode import read_git_mode
 from gitops_ctl.clusters.operations.messages import ValuesStatus, needs_roll_out, prism_port
-from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Phase
+from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.operations.observed import ClusterObservation
 from gitops_ctl.clusters.operations.proposals import build_cleanup_proposal, build_values_proposal, needs_cleanup
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.clones.cache import CloneCache, CloneLease, get_source_tenant
-from gitops_ctl.core.repository.tree import TreeLimits, walk_tree
+from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.documents.edit.editor import SpliceRefused, read_documents, read_value
 from gitops_ctl.git.forge.proposal_request import build_proposal
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
-MAX_BYTES: Final = 2**20
-"""Larger files are not searched for values."""
-
-LIMITS: Final = TreeLimits(entries=100_000, bytes=256 * 2**20)
-_REGULAR: Final = frozenset({0o100644, 0o100755, 0o100664})
 _UNKNOWN_LOCATION: Final = "the Application's or release's Helm values in Git"
+_KNOWN_MODES: Final = 1000
 _NAMESPACES: Final = f"/apis/{GROUP}/{VERSION}/namespaces"
 
 Files = Mapping[str, bytes]
@@ -67,6 +68,39 @@ class ValuesLookup:
         self._revisions = revisions
         self._clones = clones
         self._searches: dict[str, tuple[object, _SearchResult]] = {}
+        self._modes: LruCache[tuple[str, ValuesLocator, RepositoryOrigin], GitMode] = LruCache(_KNOWN_MODES)
+
+    async def read_mode(self, cluster: Cluster) -> GitMode:
+        """Return the mode that the values at the cluster's `spec.cni.values` ask for."""
+        namespace = cluster.key.namespace
+        name = get_str(cluster.locator or EMPTY, "sourceRef", "name")
+        source = await self._client.find(f"{_NAMESPACES}/{namespace}/gitsources/{name}")
+        if source is None:
+            detail = f"GitSource {name} does not exist; create it, or correct spec.cni.values"
+            return GitMode(detail=detail, is_pending=True, source=name)
+
+        try:
+            commit, open_snapshot = self._resolve_revision(namespace, source)
+            found = await self._read_mode_at(cluster, source, commit, open_snapshot)
+
+            # Flux and Argo CD also deploy a commit that the trust policy rejects.
+            tip = get_str(source, "status", "observed", "revision") or commit
+            at_tip = await self._read_mode_at(cluster, source, tip, open_snapshot)
+        except GitopsError as error:
+            return GitMode(detail=f"GitSource {name}: {error.message}", is_pending=True, source=name)
+        return replace(at_tip if at_tip.contradicts(Mode.REPLACED) else found, source=name)
+
+    async def _read_mode_at(
+        self, cluster: Cluster, source: JsonObject, commit: str, open_snapshot: OpenSnapshot
+    ) -> GitMode:
+        locator = ValuesLocator.from_json(cluster.locator or EMPTY)
+        origin = _origin(source)
+        found = self._modes.get((commit, locator, origin))
+        if found is None:
+            files = await asyncio.to_thread(self._read_files, open_snapshot, commit)
+            found = await asyncio.to_thread(read_git_mode, files, locator=locator, origin=origin)
+            self._modes.put((commit, locator, origin), found)
+        return found
 
     async def locate_values(
         self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
@@ -145,16 +179,7 @@ class ValuesLookup:
         source = await self._client.find(f"{_NAMESPACES}/{cluster.key.namespace}/gitsources/{name}")
         if source is None:
             return _SearchResult(ValuesStatus(_UNKNOWN_LOCATION, f"GitSource {name} does not exist"))
-        desired = DesiredValues(
-            target=operation.target.value,
-            kube_prism_port=prism_port(observed),
-            roll_out_pods=needs_roll_out(observed.cilium),
-            chart_version=(observed.cilium.version or None) if observed.cilium is not None else None,
-            live_host=observed.cilium.api_host if observed.cilium is not None else None,
-            ignored_features=cluster.ignored_features,
-            live_signs=observed.survey.evidence if observed.survey is not None else None,
-            live_conflicts=observed.cilium.possible_conflicts if observed.cilium is not None else (),
-        )
+        desired = _build_desired(cluster, operation.target, observed)
         commit, open_snapshot = self._resolve_revision(cluster.key.namespace, source)
         cache_key = (commit, locator, desired, _origin(source))
         known = self._searches.get(operation.uid)
@@ -185,8 +210,7 @@ class ValuesLookup:
             text = "; ".join((f"{error.reason}: {error.message}", error.manual_steps, *error.findings))
             more = "; ".join(error.candidates)
             problem = f"{text}; found: {more}" if more else text
-            status = ValuesStatus(_UNKNOWN_LOCATION, problem, has_other_mode=error.changes_mode)
-            return _SearchResult(status, source=name)
+            return _SearchResult(ValuesStatus(_UNKNOWN_LOCATION, problem), source=name)
         except GitopsError as error:
             # The clone may just not be ready yet: after a restart, or while it is being replaced.
             return _SearchResult(
@@ -195,7 +219,7 @@ class ValuesLookup:
         location = plan.location
         inside = f"{location.file} {location.pointer}".rstrip() if location is not None else plan.manual_steps
         place = f"{parse_url(url, allow_file=True).display}, {inside}"
-        return _SearchResult(ValuesStatus(place, has_other_mode=plan.changes_mode), plan, name)
+        return _SearchResult(ValuesStatus(place), plan, name)
 
     def _resolve_revision(self, namespace: str, source: JsonObject) -> tuple[str, OpenSnapshot]:
         """Return the commit of a GitSource in which to search, and a function that opens its clone.
@@ -220,11 +244,8 @@ class ValuesLookup:
 
     @staticmethod
     def _read_files(open_snapshot: OpenSnapshot, commit: str) -> Files:
-        """Return the content, by path, of a commit's regular files of at most `MAX_BYTES`."""
         with open_snapshot() as clone, clone.open() as store:
-            entries = walk_tree(store, store.links(commit).tree, limits=LIMITS)
-            desired = [entry for entry in entries if entry.mode in _REGULAR and store.size(entry.id) <= MAX_BYTES]
-            return {entry.path: store.blob(entry.id) for entry in desired}
+            return read_files(store, commit)
 
     @staticmethod
     def _read_file(open_snapshot: OpenSnapshot, commit: str, path: str) -> bytes:
@@ -249,6 +270,27 @@ class ValuesLookup:
                 "the inline-manifest entry of the user-owned TalosConfigPatch", "none of them mentions Cilium"
             )
         return ValuesStatus(f"the inline-manifest entry of TalosConfigPatch {', '.join(names)}")
+
+
+def _build_desired(cluster: Cluster, target: Mode, observed: ClusterObservation) -> DesiredValues:
+    cilium = observed.cilium
+    desired = DesiredValues(
+        target=target.value,
+        kube_prism_port=prism_port(observed),
+        roll_out_pods=needs_roll_out(cilium),
+        chart_version=(cilium.version or None) if cilium is not None else None,
+        live_host=cilium.api_host if cilium is not None else None,
+        ignored_features=cluster.ignored_features,
+        live_signs=observed.survey.evidence if observed.survey is not None else None,
+        live_conflicts=cilium.possible_conflicts if cilium is not None else (),
+    )
+    if target is Mode.ENABLED or not is_configured_for(cilium, target):
+        return desired
+
+    # Someone has tried the values by hand. The next deployment drops those that Git lacks, so all stay in the proposal.
+    has_prism = all(machine.prism_healthy for machine in observed.machines.values() if machine.reachable)
+    live_host = None if has_prism else desired.live_host
+    return replace(desired, roll_out_pods=True, live_host=live_host, is_tried_by_hand=True)
 
 
 def _origin(source: JsonObject) -> RepositoryOrigin:

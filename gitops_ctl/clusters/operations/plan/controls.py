@@ -146,7 +146,9 @@ def finish_migration(inputs: StepInputs, passed: StepOutcome) -> OperationState:
     message = messages.describe_success(inputs.target, note=passed.note, is_verified=is_verified)
     observed = inputs.operation.observed
     left_out = messages.describe_left_out(inputs.held_workers, observed.survey if observed is not None else None)
-    status = StatusMessage(passed.status.reason or "Succeeded", message + left_out)
+    status = StatusMessage(
+        passed.status.reason or "Succeeded", "; ".join(filter(None, (message + left_out, inputs.git.note)))
+    )
     return finish(inputs.state, Phase.SUCCEEDED, status)
 
 

@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.clusters.operations import messages
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import NO_GIT_MODE, GitMode
 from gitops_ctl.clusters.operations.kube_proxy.plan.drift import detect_drift
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import compute_baseline
 from gitops_ctl.clusters.operations.maintenance.left_out import list_left_out, update_patched_machines
@@ -107,6 +108,7 @@ class ClusterPlanInputs:
     authorization: ClusterAuthorization
     now: datetime
     location: ValuesStatus = DEFAULT_LOCATION
+    git: GitMode = NO_GIT_MODE
 
 
 @dataclass(frozen=True, slots=True)
@@ -584,6 +586,7 @@ def _build_step_inputs(inputs: ClusterPlanInputs, operation: ClusterOperation) -
         inputs.location,
         unverified=list_unverified(inputs.operations),
         reversal=detect_reversal(operation, inputs.operations),
+        git=inputs.git,
     )
 
 

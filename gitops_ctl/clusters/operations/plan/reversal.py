@@ -47,10 +47,11 @@ def detect_reversal(operation: ClusterOperation, operations: Sequence[ClusterOpe
         return Reversal.NONE
     if previous.target is operation.target or previous.state.phase is Phase.SUCCEEDED:
         return Reversal.NONE
-    return Reversal.AFTER_VALUES if _has_asked_for_values(previous) else Reversal.BEFORE_VALUES
+    return Reversal.AFTER_VALUES if has_asked_for_values(previous) else Reversal.BEFORE_VALUES
 
 
-def _has_asked_for_values(migration: ClusterOperation) -> bool:
+def has_asked_for_values(migration: ClusterOperation) -> bool:
+    """Return True if a migration has reached the step in which Cilium is changed."""
     names = [step.name for step in list_steps(migration)]
     first = next(index for index, name in enumerate(names) if name.endswith(AWAIT_CNI))
     return migration.state.step in names[first:]

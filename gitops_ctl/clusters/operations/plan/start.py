@@ -154,6 +154,11 @@ def is_mode_reached(cluster: Cluster, operations: Sequence[ClusterOperation]) ->
     return last is not None and last.state.phase is Phase.SUCCEEDED and last.target is cluster.record.mode
 
 
+def list_open_migrations(operations: Sequence[ClusterOperation]) -> list[ClusterOperation]:
+    """Return the migrations that wait for their start, run or are paused."""
+    return [operation for operation in _list_migrations(operations) if not operation.is_finished]
+
+
 def _list_migrations(operations: Sequence[ClusterOperation]) -> list[ClusterOperation]:
     return [operation for operation in operations if operation.maintenance is None]
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final
 
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import NO_GIT_MODE, GitMode
 from gitops_ctl.clusters.operations.messages import ValuesStatus
 from gitops_ctl.clusters.operations.model import (
     Action,
@@ -110,6 +111,7 @@ class StepInputs:
         machines: the cluster's machines, control planes first, each group sorted by name.
         location: where the Cilium values must be changed.
         unverified: the machines that the previous operation changed, and did not see stay healthy before it ended.
+        git: the mode of Cilium's values in Git.
     """
 
     cluster: Cluster
@@ -120,6 +122,7 @@ class StepInputs:
     location: ValuesStatus = DEFAULT_LOCATION
     unverified: frozenset[str] = frozenset()
     reversal: Reversal = Reversal.NONE
+    git: GitMode = NO_GIT_MODE
 
     @property
     def state(self) -> OperationState:
@@ -133,11 +136,6 @@ class StepInputs:
     def held_workers(self) -> tuple[str, ...]:
         """The names of the worker machines that are on hold."""
         return tuple(machine.name for machine in self.machines if machine.is_held_worker)
-
-    @property
-    def has_opposite_values(self) -> bool:
-        """True if Git still has the values of the migration that this one takes back. They may be deployed any time."""
-        return self.reversal is Reversal.AFTER_VALUES and self.location.has_other_mode
 
     def is_claimed(self, request: WorkerRequest) -> bool:
         """Return True if the worker has started the request and has not reported its result yet."""

@@ -99,6 +99,7 @@ class RequestingProposals(FakeProposals):
         in_git = replace(cluster, handover="git", locator={"sourceRef": {"name": "values"}})
         for each in (in_git, replace(cluster, handover="disabled")):
             await self.real.locate_values(each, operation, observed)
+        await self.real.read_mode(in_git)
         return await super().locate_values(cluster, operation, observed)
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD, ICHOR_API_VERSION
 from gitops_ctl.clusters.operations.decode import parse_cluster, parse_machine, parse_operation
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import NO_GIT_MODE, GitMode
 from gitops_ctl.clusters.operations.model import (
     ClusterAuthorization,
     ClusterOperation,
@@ -35,6 +36,7 @@ class PlanHarness:
     authority: ClusterAuthorization
     operations: dict[str, Tree] = field(default_factory=dict)
     now: datetime = BEGIN
+    git: GitMode = NO_GIT_MODE
     last: ClusterDecision = field(default_factory=ClusterDecision)
     seen: list[tuple[str, str]] = field(default_factory=list)
     _uids: Any = field(default_factory=lambda: itertools.count(1))
@@ -62,7 +64,9 @@ class PlanHarness:
             map(parse_machine, self.machines.values()), key=lambda item: (item.role != "controlplane", item.name)
         )
         result = tuple(one for obj in self.operations.values() if (one := parse_operation(obj)) is not None)
-        return ClusterPlanInputs(parse_cluster(self.cluster), tuple(machines), result, self.authority, self.now)
+        return ClusterPlanInputs(
+            parse_cluster(self.cluster), tuple(machines), result, self.authority, self.now, git=self.git
+        )
 
     def round(self) -> bool:
         """One decision, carried out; whether it changed anything."""

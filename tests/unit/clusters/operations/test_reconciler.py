@@ -14,6 +14,7 @@ from gitops_ctl.clusters.operations.reconciler import (
     TalosClusterReconciler,
 )
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -238,4 +239,4 @@ async def test_a_value_that_is_not_from_git_is_reported_once(harness: Reconciler
     await harness.controller.reconcile(KEY)
     assert [(kind, reason) for kind, reason, _ in harness.told] == [("Warning", "NotFromGit")]
     [cluster] = harness.all("talosclusters")
-    assert [item["reason"] for item in cluster["status"]["conditions"]] == ["NotFromGit"]
+    assert get_ready_condition(cluster)["reason"] == "NotFromGit"

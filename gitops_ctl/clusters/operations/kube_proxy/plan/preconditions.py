@@ -12,6 +12,7 @@ from gitops_ctl.clusters.operations.kube_proxy.conflicts import FoundConflict, f
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import is_configured_for, is_proxy_gone
 from gitops_ctl.clusters.operations.model import Cluster, Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedCilium, ObservedMachine
+from gitops_ctl.clusters.operations.plan.versions import is_in_range, parse_version
 from gitops_ctl.core.conditions import format_list
 
 UNKNOWN: Final = "PreconditionsUnknown"
@@ -51,6 +52,8 @@ def check_preconditions(
         if machine.reachable and machine.problem is None and machine.name not in held:
             problems += [problem for port in sorted(ports) for problem in check_kube_prism(machine, port=int(port))]
     problems += map(_to_problem, find_live_conflicts(cluster, observed))
+    version = cilium.version or (cluster.helm.version if cluster.helm is not None else "")
+    problems += _check_denied_versions(cluster, observed, cilium=version)
     return problems
 
 
@@ -63,6 +66,8 @@ def check_before_change(cluster: Cluster, observed: ClusterObservation) -> Itera
     yield from _check_containers(observed, cilium)
 
     helm = cluster.helm
+    yield from _check_denied_versions(cluster, observed, cilium=helm.version if helm is not None else cilium.version)
+
     is_change_due = not is_configured_for(cilium, Mode.REPLACED)
     tolerated = _list_accepted_routes(cluster)
     if helm is not None or (is_change_due and not cilium.service_host):
@@ -81,6 +86,27 @@ def check_before_change(cluster: Cluster, observed: ClusterObservation) -> Itera
     # Nobody reviews the change that a Helm Job makes, so its values must have the user's choice.
     if helm is not None and is_change_due:
         yield from map(_to_problem, find_precautions(possible, ignored=cluster.ignored_features, found=conflicts))
+
+
+def _check_denied_versions(cluster: Cluster, observed: ClusterObservation, *, cilium: str) -> Iterator[ClusterProblem]:
+    """Yield a problem for each Cilium, Kubernetes or Talos version that is in a range of `deniedVersions`.
+
+    A version that cannot be compared with the range is a problem too. `cilium` is the version of Cilium that counts.
+    """
+    talos = [(actual.version, name) for name, actual in sorted(observed.machines.items()) if actual.reachable]
+    versions = {"cilium": [(cilium, "")], "kubernetes": [(observed.kubernetes_version, "")], "talos": talos}
+    for entry in cluster.denied:
+        for text, machine in versions.get(entry.component, []):
+            version = parse_version(text)
+            suffix = f" on {machine}" if machine else ""
+            is_denied = is_in_range(version, entry.versions) if version is not None else None
+            if is_denied is None:
+                yield ClusterProblem(
+                    "VersionDenied",
+                    f"{entry.component} {text or 'of unknown version'}{suffix} cannot be compared with {entry.versions}",
+                )
+            elif is_denied:
+                yield ClusterProblem("VersionDenied", f"{entry.component} {text}{suffix} is denied: {entry.reason}")
 
 
 def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:

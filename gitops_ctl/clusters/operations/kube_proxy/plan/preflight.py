@@ -35,7 +35,7 @@ from gitops_ctl.clusters.operations.plan.checks import (
     check_kube_proxy,
     check_machine,
 )
-from gitops_ctl.clusters.operations.plan.versions import is_in_range, parse_version
+from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 
@@ -67,7 +67,6 @@ def run_preflight_checks(
     else:
         problems += _check_way_back(cluster, observed)
     problems += _check_contract(cluster, machines, observed)
-    problems += check_denied_versions(cluster, observed)
     return list(dict.fromkeys(problems))
 
 
@@ -248,27 +247,3 @@ def _check_contract(
         yield ClusterProblem(
             "ContractMismatch", f"the machines use different forms of configuration: {', '.join(forms)}"
         )
-
-
-def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
-    """Yield a problem for each Cilium, Kubernetes or Talos version that is in a range of `deniedVersions`.
-
-    A version that cannot be compared with the range is a problem too. With a Helm Job, the version that it deploys
-    counts for Cilium.
-    """
-    cilium = observed.cilium.version if observed.cilium is not None else ""
-    cilium = cluster.helm.version if cluster.helm is not None else cilium
-    talos = [(actual.version, name) for name, actual in sorted(observed.machines.items()) if actual.reachable]
-    versions = {"cilium": [(cilium, "")], "kubernetes": [(observed.kubernetes_version, "")], "talos": talos}
-    for entry in cluster.denied:
-        for text, machine in versions.get(entry.component, []):
-            version = parse_version(text)
-            suffix = f" on {machine}" if machine else ""
-            is_denied = is_in_range(version, entry.versions) if version is not None else None
-            if is_denied is None:
-                yield ClusterProblem(
-                    "VersionDenied",
-                    f"{entry.component} {text or 'of unknown version'}{suffix} cannot be compared with {entry.versions}",
-                )
-            elif is_denied:
-                yield ClusterProblem("VersionDenied", f"{entry.component} {text}{suffix} is denied: {entry.reason}")

@@ -1,6 +1,7 @@
 """Read-only steps of a kube-proxy migration: the preflight, and waiting until Cilium is reconfigured and restarted."""
 
 from gitops_ctl.clusters.operations import messages
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import NOT_READ, check_replacement
 from gitops_ctl.clusters.operations.kube_proxy.helm.job import DEADLINE_S
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import NOT_AUTHORIZED, RUNNING
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium, is_configured_for
@@ -69,8 +70,11 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
             return wait_step(message, Timeout("reachable", REACHABLE_S, reason, message), reason=reason)
         return pause_step(reason, message)
 
-    may_finish = not inputs.operation.has_started and not inputs.has_opposite_values
+    may_finish = not inputs.operation.has_started and not inputs.git.contradicts(inputs.target)
     if may_finish and is_done_already(inputs.cluster, inputs.machines, observed, target=inputs.target):
+        if unread := inputs.git.check(inputs.target):
+            timeout = Timeout("values", WORKER_S, unread.reason, unread.message)
+            return wait_step(unread.message, timeout, reason=unread.reason)
         message = messages.NOTHING_TO_DO + messages.describe_left_out(inputs.held_workers, observed.survey)
         if inputs.reversal is Reversal.AFTER_VALUES and inputs.cluster.helm is None:
             message += f"; if you have changed Cilium's values for the migration to {inputs.target.other}, revert that"
@@ -79,11 +83,11 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 
 def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until Cilium's live mode matches the target, whoever changed it and whatever became of the pull request.
+    """Wait until Git and Cilium both have the target mode, whoever changed them and whatever became of the pull request.
 
     On the way back to kube-proxy, pause if an enabled Cilium feature needs the replacement.
     """
-    if is_configured_for(observed.cilium, inputs.target) and not inputs.has_opposite_values:
+    if is_configured_for(observed.cilium, inputs.target) and inputs.git.check(inputs.target) is None:
         return _wait_for_earlier_values(inputs, observed) or pass_step()
 
     # A feature may have been turned on since the preflight, or Cilium may have been removed.
@@ -138,10 +142,13 @@ def _wait_for_earlier_values(inputs: StepInputs, observed: ClusterObservation) -
 
 def _describe_due_change(inputs: StepInputs, observed: ClusterObservation) -> str:
     precautions = find_live_precautions(inputs.cluster, observed) if inputs.target is Mode.REPLACED else ()
+    # Until Cilium has the mode, it goes without saying that Git lacks it too.
+    in_git = inputs.git.check(inputs.target) if is_configured_for(observed.cilium, inputs.target) else None
     parts = (
-        f"Git still has the values of the migration to {inputs.target.other}" if inputs.has_opposite_values else "",
+        in_git.message if in_git is not None else "",
         messages.describe_awaiting(observed, target=inputs.target, location=inputs.location, precautions=precautions),
         messages.describe_host_ports(observed),
+        inputs.git.note,
     )
     return "; ".join(filter(None, parts))
 
@@ -184,6 +191,8 @@ def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOut
     problems = []
     if inputs.target is Mode.REPLACED:
         problems = check_preconditions(inputs.cluster, observed, held=inputs.held_workers)
+        if in_git := check_replacement(inputs.git):  # the pull request may have been reverted since
+            problems.append(in_git)
     if not missing and not problems:
         return None
     if not missing:
@@ -205,5 +214,5 @@ def _wait_for_preconditions(inputs: StepInputs, problems: list[ClusterProblem]) 
         message += "; a change of spec.cni.helm is deployed only after spec.cni.operation.breakLock ends this operation"
 
     # KubePrism recovers after an API server has restarted, and a worker is upgraded soon after the manager.
-    seconds = WORKER_S if reason in (PRISM_NOT_HEALTHY, UNKNOWN) else SETTLE_S
+    seconds = WORKER_S if reason in (PRISM_NOT_HEALTHY, UNKNOWN, NOT_READ) else SETTLE_S
     return wait_step(message, Timeout("preconditions", seconds, reason, message), reason=reason)

@@ -152,13 +152,19 @@ def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
 
 
 def _probe_before_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Return a wait until a probe has passed, or has proved impossible; then None."""
+    """Return a wait until a probe has passed, and then None. Return a pause if nothing can probe."""
     is_removing = inputs.state.request(Action.REMOVE) is not None or _is_absent(observed)
     if is_removing or SERVICE_PROBE in inputs.cluster.ignored_features:
         return None
     service = _get_probe_result(inputs, observed)
-    if service is not None and service.result != "NotAnswered":
+    if service is not None and service.result == "Answered":
         return None
+    if service is not None and service.result == "NotPossible":
+        message = (
+            f"{service.message}; kube-proxy stays in place; let the probe run, or add {SERVICE_PROBE} to "
+            "spec.cni.ignoredFeatures to remove kube-proxy without one"
+        )
+        return pause_step(messages.NOT_VERIFIED, message)
 
     failure = (
         f"the probe of Services fails: {service.message if service is not None else 'no result'}; kube-proxy stays in "

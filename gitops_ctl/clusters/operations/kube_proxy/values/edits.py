@@ -43,6 +43,7 @@ class DesiredValues:
         ignored_features: features that may break, and therefore neither block nor get a value.
         live_signs: the evidence for conflicts in the cluster, by their name; None if not observed.
         live_conflicts: the conflicts that Cilium's live settings allow.
+        is_tried_by_hand: Cilium runs with values that Git lacks, so its live settings are nobody's lasting choice.
         further: the values that prevent conflicts, by dotted name. The planner fills them in.
     """
 
@@ -54,6 +55,7 @@ class DesiredValues:
     ignored_features: tuple[str, ...] = ()
     live_signs: Mapping[str, str] | None = None
     live_conflicts: tuple[str, ...] = ()
+    is_tried_by_hand: bool = False
     further: Mapping[str, JsonScalar] = field(default_factory=dict)
 
     @property

@@ -7,10 +7,16 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import TreeLimits, walk_tree
 from gitops_ctl.documents.edit.editor import EmbeddedLocation, MaybeValue, SpliceRefused, YamlReader
 
 YAML_SUFFIXES: Final = (".yaml", ".yml")
 MAX_BYTES: Final = 2**20
+"""Larger files are not searched for values."""
+
+_LIMITS: Final = TreeLimits(entries=100_000, bytes=256 * 2**20)
+_REGULAR: Final = frozenset({0o100644, 0o100755, 0o100664})
 _KEYWORDS: Final = re.compile(
     rb"cilium|kubeProxyReplacement|configMapGenerator|kube-proxy-replacement|inlineManifests|patches|HelmRelease|argoproj",
     re.IGNORECASE,
@@ -155,6 +161,13 @@ class RepositoryFiles:
         if file not in self._texts:
             self._texts[file] = YamlReader(self._files[file])
         return self._texts[file]
+
+
+def read_files(store: ObjectStore, commit: str) -> dict[str, bytes]:
+    """Return the content, by path, of a commit's regular files of at most `MAX_BYTES`."""
+    entries = walk_tree(store, store.links(commit).tree, limits=_LIMITS)
+    searched = [entry for entry in entries if entry.mode in _REGULAR and store.size(entry.id) <= MAX_BYTES]
+    return {entry.path: store.blob(entry.id) for entry in searched}
 
 
 def resolve_sibling(file: str, path: str) -> str:

@@ -59,6 +59,7 @@ __all__ = [
     "ValuesLocator",
     "ValuesPlan",
     "ValuesRefused",
+    "choose_deployment",
     "plan_values",
 ]
 
@@ -75,7 +76,6 @@ class ValuesPlan:
         manual_steps: the values and their location, as instructions.
         warnings: what the reviewer should know before merging.
         findings: those of the warnings that say what would break, and which generators would undo the migration.
-        changes_mode: the values have the other mode now.
     """
 
     shape: str
@@ -85,7 +85,6 @@ class ValuesPlan:
     manual_steps: str
     warnings: tuple[str, ...] = ()
     findings: tuple[str, ...] = ()
-    changes_mode: bool = False
 
 
 def plan_values(
@@ -107,6 +106,11 @@ def plan_values(
             a feature and no edit prevents that.
     """
     return _Planner(RepositoryFiles(files, origin), locator or ValuesLocator(), desired).plan()
+
+
+def choose_deployment(repository: RepositoryFiles, locator: ValuesLocator) -> CiliumDeployment:
+    """Return the deployment of Cilium whose values `plan_values` would edit, or raise ValuesRefused."""
+    return _Planner(repository, locator, DesiredValues("replaced")).choose()
 
 
 def search(repository: RepositoryFiles) -> ValuesSearch:
@@ -138,7 +142,6 @@ class _Planner:
         self._desired = desired
         self._search = search(repository)
         self._has_host = False
-        self._has_other_mode = False
         self._findings = describe_generators(repository, target=desired.target)
 
     def plan(self) -> ValuesPlan:
@@ -146,12 +149,11 @@ class _Planner:
             return self._plan_deployment(self._require_deployment())
         except ValuesRefused as error:
             error.findings = tuple(self._findings)
-            error.changes_mode = self._has_other_mode
             raise
 
     def _require_deployment(self) -> CiliumDeployment:
         try:
-            return self._choose()
+            return self.choose()
         except ValuesRefused:
             # Whoever edits the values by hand must know what else they need.
             unknown = LayerStack(self._repository, CiliumDeployment("values file", "", "", 0))
@@ -172,8 +174,6 @@ class _Planner:
     def _plan_deployment(self, deployment: CiliumDeployment) -> ValuesPlan:
         layers = LayerStack(self._repository, deployment)
         self._has_host = layers.has_host
-        other_value = self._desired.target != "replaced"
-        self._has_other_mode = not layers.unreadable and is_equivalent(layers.lookup(KEY), other_value)
         features = self._check_features(deployment, layers)
         self._add_needs(deployment, layers)
         if deployment.refusal[0]:
@@ -210,10 +210,10 @@ class _Planner:
             manual_steps,
             tuple(dict.fromkeys(warnings)),
             tuple(self._findings),
-            changes_mode=is_equivalent(layers.lookup(KEY), True) != (self._desired.target == "replaced"),
         )
 
-    def _choose(self) -> CiliumDeployment:
+    def choose(self) -> CiliumDeployment:
+        """Return the one deployment that the locator means, or raise ValuesRefused."""
         direct = self._explicit_file()
         if direct is not None:
             return direct

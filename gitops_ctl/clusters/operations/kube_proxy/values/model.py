@@ -166,7 +166,6 @@ class ValuesRefused(BlockedError):
         manual_steps: which values to set, and where, as far as that is known.
         candidates: the locations that were found.
         findings: what the change would break, and the generators that would undo the migration.
-        changes_mode: the values can be read, and have the other mode now.
     """
 
     code = ErrorCode.VALUES_REFUSED
@@ -179,7 +178,6 @@ class ValuesRefused(BlockedError):
         self.manual_steps = manual_steps
         self.candidates = tuple(candidates)
         self.findings: tuple[str, ...] = ()
-        self.changes_mode = False
 
     @property
     def reason(self) -> str:

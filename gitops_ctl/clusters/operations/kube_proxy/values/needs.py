@@ -95,7 +95,8 @@ def _find_conflicts(
         return found  # whoever turned the replacement on has chosen its values
 
     # The cluster shows a choice in a layer that cannot be read here, such as a Secret.
-    undecided = in_values if desired.live_signs is None else in_values.intersection(desired.live_conflicts)
+    only_git_counts = desired.live_signs is None or desired.is_tried_by_hand
+    undecided = in_values if only_git_counts else in_values.intersection(desired.live_conflicts)
     return (*found, *find_precautions(undecided, ignored=desired.ignored_features, found=found))
 
 

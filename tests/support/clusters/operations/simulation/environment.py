@@ -24,6 +24,7 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.clusters.operations.authorization import CONSENT
 from gitops_ctl.clusters.operations.controller import TalosClusterController, TalosClusterOptions
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import GitMode
 from gitops_ctl.clusters.operations.messages import ValuesStatus
 from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.operations.observed import ClusterObservation
@@ -177,12 +178,14 @@ class FakeProposals:
     def __init__(self, git: Git | None = None) -> None:
         self._git = git or self._git
 
+    async def read_mode(self, cluster: Cluster) -> GitMode:
+        return GitMode(Mode(self._git.values), "cni.yaml", source=SOURCE) if self._git.values else GitMode()
+
     async def locate_values(
         self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
     ) -> ValuesStatus:
         location = "https://git.example.net/network, cni.yaml /kubeProxyReplacement"
-        differs = self._git.values == operation.target.other
-        return ValuesStatus(location, self._git.values_problem, has_other_mode=differs)
+        return ValuesStatus(location, self._git.values_problem)
 
     async def desired_proposal(
         self, cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization

@@ -10,6 +10,7 @@ from msgspec import structs
 
 from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.clusters.operations.decode import parse_cluster, parse_operation
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import WAY_BACK
 from gitops_ctl.clusters.operations.kube_proxy.values_lookup import ValuesLookup
 from gitops_ctl.clusters.operations.model import Cluster, ClusterOperation
 from gitops_ctl.core.clock import SystemClock
@@ -296,3 +297,40 @@ async def test_the_clean_up_finds_the_document_in_its_file(repository: Repositor
     assert await repository.desk.desired_proposal(cluster, operation, harness.authority) is None
     elsewhere = replace(harness.authority, source="unknown")
     assert await repository.desk.desired_proposal(cluster, operation, elsewhere) is None
+
+
+@pytest.mark.quick
+async def test_a_source_that_cannot_be_read_is_not_taken_for_values_that_cannot(repository: Repository) -> None:
+    _, cluster, _ = waiting()
+    assert (await repository.desk.read_mode(cluster)).is_pending
+    await repository.source()
+    await repository.seen(repository.repo.commit({"net/cni.yaml": VALUES}))
+    assert (await repository.desk.read_mode(cluster)).is_pending
+    repository.copied()
+    assert (await repository.desk.read_mode(cluster)).mode == "enabled"
+
+
+async def test_a_commit_that_is_not_accepted_can_only_turn_the_replacement_off(repository: Repository) -> None:
+    await repository.source()
+    _, cluster, _ = waiting()
+    on = VALUES.replace("false", "true")
+    await repository.seen(repository.push({"net/cni.yaml": on}))
+    assert (await repository.desk.read_mode(cluster)).mode == "replaced"
+    await repository.seen(repository.repo.commit({"net/cni.yaml": VALUES}))
+    assert (await repository.desk.read_mode(cluster)).mode == "enabled"
+
+    repository.push({"net/cni.yaml": f"{VALUES}# accepted\n"})
+    await repository.seen(repository.repo.commit({"net/cni.yaml": on}))
+    assert (await repository.desk.read_mode(cluster)).mode == "enabled"
+
+
+async def test_values_that_were_tried_by_hand_stay_in_the_proposal(repository: Repository) -> None:
+    await repository.source()
+    repository.push({"net/cni.yaml": VALUES})
+    harness, cluster, operation = waiting()
+    operation = with_cilium(operation, value="true", service_host="localhost", service_port="7445")
+    obj: Any = await repository.desk.desired_proposal(cluster, operation, harness.authority)
+    pointers = {change["pointer"] for change in obj["spec"]["changes"]}
+    assert pointers >= {"/kubeProxyReplacement", "/k8sServiceHost", "/k8sServicePort", "/rollOutCiliumPods"}
+    [why] = obj["metadata"]["annotations"].values()
+    assert WAY_BACK in why

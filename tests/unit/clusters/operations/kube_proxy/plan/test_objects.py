@@ -112,9 +112,21 @@ def test_a_service_that_does_not_answer_pauses_within_a_minute_and_names_the_way
     assert harness.phase == "Succeeded"
 
 
-def test_a_probe_that_is_not_possible_is_said_and_does_not_fail() -> None:
+def test_without_any_probe_kube_proxy_stays_until_a_commit_accepts_that() -> None:
     harness = removing()
     harness.live.service = harness.live.service_before_removal = "NotPossible"
+    harness.run()
+    assert (harness.paused[0], harness.live.proxy) == ("ProbeNotPossible", True)
+
+    harness.cluster["spec"]["cni"]["ignoredFeatures"] = ["serviceProbe"]
+    harness.steer(resume=1)
+    harness.run()
+    assert (harness.condition("Succeeded")["reason"], harness.live.proxy) == ("ProbeNotPossible", False)
+
+
+def test_a_last_probe_that_is_not_possible_is_said_and_does_not_fail() -> None:
+    harness = removing()
+    harness.live.service = "NotPossible"
     harness.run()
     assert harness.phase == "Succeeded"
     assert harness.condition("Succeeded")["reason"] == "ProbeNotPossible"

@@ -295,3 +295,24 @@ def test_a_refusal_that_cannot_pass_pauses_immediately_whatever_else_is_away() -
     harness.live.machines["node-1"].staged = True
     harness.run()
     assert harness.phase == "Paused"
+
+
+def test_a_denied_version_that_arrives_during_the_wait_keeps_kube_proxy() -> None:
+    harness = make_harness("replaced")
+    denied("cilium", "1.19.x")(harness)
+    harness.run()
+    assert harness.phase == "AwaitingCNIChange"
+
+    harness.live.cilium_version = "1.19.1"
+    harness.live.change_cni("true")
+    harness.run()
+    harness.later(minutes=2)
+    harness.run()
+    assert (harness.paused[0], harness.live.effects) == ("VersionDenied", [])
+
+
+def test_a_denied_version_does_not_block_the_way_back() -> None:
+    harness = make_harness("enabled")
+    denied("cilium", "1.x")(harness)
+    harness.run()
+    assert (harness.step, harness.live.proxy) == ("enabled/5-await-cni", True)

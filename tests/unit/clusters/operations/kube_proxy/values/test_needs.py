@@ -112,7 +112,7 @@ def test_the_running_version_decides_if_git_names_no_release(written: str) -> No
     values = "  values:\n    bpf:\n      masquerade: true\n      datapathMode: netkit\n"
     repository = {"cilium.yaml": (release + values).encode()}
     signs = {"hostRouting": "seen"}
-    assert planned(repository, DesiredValues("replaced", chart_version="1.18.4", live_signs=signs)).changes_mode
+    assert planned(repository, DesiredValues("replaced", chart_version="1.18.4", live_signs=signs)).edits
     error = refused(repository, DesiredValues("replaced", chart_version="1.18.1", live_signs=signs))
     assert error.reason == "ReplacementBreaksFeature"
 
@@ -185,15 +185,6 @@ def test_host_routing_stays_if_the_machines_do_not_forward_dns() -> None:
 def test_a_conflict_that_needs_a_decision_is_refused(values: str) -> None:
     old_release = DesiredValues("replaced", chart_version="1.17.9")
     assert refused(build_repository(values), old_release).reason == "ReplacementBreaksFeature"
-
-
-@pytest.mark.parametrize(("value", "expected"), [("false", True), ("true", False), ("'${MODE}'", False)])
-def test_values_that_cannot_be_edited_still_show_that_they_have_the_other_mode(value: str, expected: bool) -> None:
-    chart = "chart: {spec: {chart: cilium, version: 1.18.3}}"
-    release = (
-        f"kind: HelmRelease\nmetadata: {{name: cilium}}\nspec: {{{chart}, values: {{kubeProxyReplacement: {value}}}}}\n"
-    )
-    assert refused({"cilium.yaml": release.encode()}).changes_mode is expected
 
 
 def test_values_that_already_have_the_replacement_only_get_a_note() -> None:

@@ -1,0 +1,52 @@
+"""Read the `kubeProxyReplacement` that a repository would deploy."""
+
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.clusters.operations.kube_proxy.git_mode import GitMode
+from gitops_ctl.clusters.operations.kube_proxy.values.edits import KEY, LayerStack
+from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles, RepositoryOrigin
+from gitops_ctl.clusters.operations.kube_proxy.values.locate import choose_deployment
+from gitops_ctl.clusters.operations.kube_proxy.values.model import CiliumDeployment, ValuesLocator, ValuesRefused
+from gitops_ctl.clusters.operations.model import Mode
+
+_ON: Final = frozenset({"true", "strict", "yes", "y", "on"})
+"""Helm reads YAML 1.1, and charts before 1.14 say `strict`."""
+
+
+def read_git_mode(
+    files: Mapping[str, bytes], *, locator: ValuesLocator, origin: RepositoryOrigin | None = None
+) -> GitMode:
+    """Return the mode that Cilium's values ask for, or why that is not known. They need not be editable."""
+    repository = RepositoryFiles(files, origin)
+    try:
+        deployment = choose_deployment(repository, locator)
+    except ValuesRefused as error:
+        return GitMode(detail=error.message)
+    if _is_set_elsewhere(deployment):
+        return GitMode(detail=deployment.refusal[1])
+    return _read_layers(deployment, LayerStack(repository, deployment))
+
+
+def _is_set_elsewhere(deployment: CiliumDeployment) -> bool:
+    """Return True if something other than the deployment's layers decides the value."""
+    if deployment.refusal[0] == "PatchedRelease":  # often only for the address of each cluster's API server
+        return any(KEY in name.split(".") for patch in deployment.patched for name in patch)
+    return bool(deployment.refusal[0])
+
+
+def _read_layers(deployment: CiliumDeployment, layers: LayerStack) -> GitMode:
+    setters = layers.setters(KEY)
+    if not setters:
+        if blocked := [message for _, message in map(layers.get_blocker, deployment.layers) if message]:
+            return GitMode(detail=blocked[0])
+        return GitMode(Mode.ENABLED, f"{deployment.title}, which leaves it at the chart's default")
+
+    # A Secret above this layer rarely has the key. If it has, the same value here does no harm.
+    layer = setters[0].layer
+    value = str(setters[0].value).strip().lower()
+    if layer.blocked_reason:  # the file is deployed from a tag, and not as it is here
+        return GitMode(detail=layer.blocked_message)
+    if "$" in value or "{" in value:
+        return GitMode(detail=f"{KEY} in {layer.file} is substituted later")
+    return GitMode(Mode.REPLACED if value in _ON else Mode.ENABLED, layer.file)
