@@ -264,6 +264,9 @@ class ErrorCode(enum.Enum):
     HANDOFF_REJECTED = ErrorSpec(4152, "handoff-rejected", "HandoffRejected", "set the annotation to the device's status.nodeIdentity.nodeUID")
     HANDOFF_BLOCKED = ErrorSpec(4153, "handoff-blocked", "HandoffBlocked", "finish or remove what the message names")
 
+    # 416x: Cilium
+    REPLACEMENT_OFF = ErrorSpec(4160, "replacement-off", "ReplacementOffInGit", "keep kubeProxyReplacement: true until a migration has restored kube-proxy")
+
     # 90xx: gitops-ctl itself and the local system
     INTERNAL = ErrorSpec(9001, "internal", "InternalError", "report it with the log lines of this reconcile")
     USAGE = ErrorSpec(9002, "usage", "Usage", "see --help")

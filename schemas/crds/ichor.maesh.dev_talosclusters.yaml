@@ -298,9 +298,9 @@ spec:
                     pattern: ^[a-z0-9]([-A-Za-z0-9._:/@]|\{version\})*$
                     type: string
                   deniedVersions:
-                    description: Component versions with which a migration must not start.
+                    description: Component versions that stop a migration to `replaced`. They never stop the way back.
                     items:
-                      description: A version range with which a kube-proxy migration must not start.
+                      description: A version range with which kube-proxy must not be removed.
                       properties:
                         component:
                           description: Component that the range applies to.

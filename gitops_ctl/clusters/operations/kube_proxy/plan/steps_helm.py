@@ -7,7 +7,6 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.mode import format_live_valu
 from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import check_before_change
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import (
     FEATURE_NEEDS_REPLACEMENT,
-    check_denied_versions,
     check_features,
 )
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import await_cni, wait_for_helm, wait_if_unreadable
@@ -78,13 +77,11 @@ def _check_result(inputs: StepInputs, receipt: Receipt, cilium: ObservedCilium |
 def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
     """Repeat the checks that may have changed since the preflight. Return None if the Helm Job may start.
 
-    A denied version pauses, and so does whatever the new mode would break. On the way back to kube-proxy, a
-    kube-proxy that is not ready sends the operation one step back.
+    Whatever the new mode would break pauses. On the way back to kube-proxy, a kube-proxy that is not ready sends the
+    operation one step back.
     """
     if inputs.target is Mode.ENABLED and check_kube_proxy(observed.proxy):
         return StepOutcome(StepVerdict.BACK)
-    if denied := next(check_denied_versions(inputs.cluster, observed), None):
-        return pause_step(denied.reason, denied.message)
 
     if inputs.target is Mode.ENABLED:
         problem = check_features(inputs.cluster, observed) or _check_host_ports(inputs, observed)
