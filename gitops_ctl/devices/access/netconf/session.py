@@ -159,6 +159,7 @@ class PinnedSession(SSHSession):
 
     def watch_input(self, wake: Callable[[], None]) -> None:
         """Call `wake` whenever data arrives or the session ends, from any thread."""
+        self._connection.watch_for_silence()
         self._channel.in_buffer.set_event(_InputSignal(wake))
 
     def take_notification(self) -> etree._Element | None:

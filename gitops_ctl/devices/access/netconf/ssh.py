@@ -32,6 +32,9 @@ _FAST_POLL_S: Final = 0.1
 _KEEPALIVE_S: Final = 15
 _SILENCE_S: Final = 120
 """A connection ends after this long without an acknowledgement. It outlasts a spanning tree that converges again."""
+_WATCH_KEEPALIVE_S: Final = 10
+_WATCH_SILENCE_S: Final = 20
+"""The same for a session that waits for notifications. Its end breaks no write, and is how a loss of power is noticed."""
 _TRIES: Final = 4
 """For a connection that the server closes before its first line. No credential has been sent by then."""
 
@@ -101,6 +104,11 @@ class SshConnection:
             # The jump host acknowledges TCP for a device that is gone.
             transport.require_keepalive_replies(_KEEPALIVE_S, _SILENCE_S)
         return transport
+
+    def watch_for_silence(self) -> None:
+        """End the connection soon after the device stops answering, also if something in between acknowledges TCP."""
+        if self._transport is not None:
+            self._transport.require_keepalive_replies(_WATCH_KEEPALIVE_S, _WATCH_SILENCE_S)
 
     def set_polling(self, *, is_slow: bool) -> None:
         """Set how often the SSH threads wake while nothing arrives. Data wakes them at once.

@@ -1,7 +1,7 @@
 """An entry of a device's history, the commit message that stores it, and the answers to queries. No I/O."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
@@ -23,7 +23,7 @@ _TRAILERS: Final = {
 _USER_TRAILER: Final = "Changed-By"
 FIRST_READ: Final = "first read"
 LOSS_TRAILER: Final = "Lost-Before: true\n"
-"""Ends the message of an entry if a repair had to leave out the one before it."""
+"""Ends the message of an entry if the one before it is missing: a repair left it out, or it was not recorded."""
 LOSS_NOTE: Final = "; includes the changes of lost entries"
 DAMAGE_MESSAGE: Final = "a stored entry is damaged, and needs `gitops-ctl nac repair-history`"
 REPAIR_HINT: Final = "run that on the machine of the network worker; on a server, with sudo"
@@ -72,7 +72,7 @@ class HistoryEntry:
     """One recorded configuration of a device. `id` is its Git commit, and `at` the time at which it was read.
 
     `is_first` marks the first read of a worker with a new volume, which may follow the entries of an earlier one.
-    `follows_loss` marks an entry whose predecessor was damaged, so that others may have made some of its changes.
+    `follows_loss` marks an entry whose predecessor is missing, so that others may have made some of its changes.
     """
 
     id: str
@@ -88,6 +88,27 @@ class HistoryEntry:
 
     def describe(self) -> str:
         return self.origin.describe(is_first=self.is_first) + LOSS_NOTE * self.follows_loss
+
+
+@dataclass(frozen=True, slots=True)
+class PastWrite:
+    """A write of the worker that the history may have missed, because it could not record or the worker ended."""
+
+    at: datetime
+    trigger: str
+    commit: str
+    signer: str
+
+    def is_missing_after(self, last: HistoryEntry) -> bool:
+        """Return True if the newest entry of the device does not have this write yet."""
+        is_same = (last.origin.trigger, last.origin.commit) == (self.trigger, self.commit)
+        if not is_same:
+            return self.at >= last.at  # an entry has whole seconds
+        # A commit is written once, but its drift can be repaired and its secrets can change many times.
+        return self.trigger != "Change" and self.at > last.at
+
+    def credit(self, origin: StateOrigin) -> StateOrigin:
+        return replace(origin, trigger=self.trigger, commit=self.commit, signer=self.signer)
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,6 +48,7 @@ from gitops_ctl.devices.config.history.model import (
     HistoryDamaged,
     HistoryEntry,
     HistoryPack,
+    PastWrite,
     StateOrigin,
     format_message,
 )
@@ -90,12 +91,15 @@ class HistoryRepository:
         origin: StateOrigin,
         at: datetime,
         mask_again: Callable[[bytes], bytes] = bytes,
+        past_write: PastWrite | None = None,
     ) -> HistoryEntry | None:
         """Commit a device's configuration to its branch and return the entry, or None if the last one has this content.
 
         The last entry also counts as equal if it is so after `mask_again`, which masks it as `content` was masked. A
         value that has become a secret is no change of the device. One that is no longer masked gives a first read, so
         that a search finds it. A damaged last entry stays in the branch.
+
+        The entry is credited to `past_write` if the branch lacks that. It is then marked, as it may have other changes too.
         """
         with self.open_to_write(device) as files:
             tip = read_tip(files, device)
@@ -115,7 +119,11 @@ class HistoryRepository:
 
             # After damage, only a report of the device shows that this is a change.
             is_first = not tip or is_same or (last is None and not origin.users)
-            message = format_message(device.name, origin, is_first=is_first) + LOSS_TRAILER * outdated.exists()
+            follows_loss = outdated.exists()
+            if past_write and last and not is_same and past_write.is_missing_after(read_commit(files, tip).to_entry()):
+                origin = past_write.credit(origin)
+                follows_loss = True
+            message = format_message(device.name, origin, is_first=is_first) + LOSS_TRAILER * follows_loss
             commit = write_commit(files, EntryCommit(tree, int(at.timestamp()), message), parent=tip)
             files.write_ref(format_ref(device), commit.id)
             outdated.unlink(missing_ok=True)

@@ -25,6 +25,7 @@ from gitops_ctl.devices.config.worker.delays import ReconcileDelays, compute_rou
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.given_specs import GivenSpec
 from gitops_ctl.devices.config.worker.held_repair import is_repair_granted
+from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.pipeline import ConfigPipeline
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
@@ -86,12 +87,14 @@ class ConfigReconciler:
                 stored_check = store.status.last_device_check
 
                 left_s = schedule.due_s - clock.boot_s()
-                if left_s > 0 and await _keeps_waiting(store, schedule):
+                failure = self._take_login_failure(store, schedule)
+                if left_s > 0 and failure is None and await _keeps_waiting(store, schedule):
                     self._note_routine(store, schedule, stored_check)
                     return left_s
 
                 _reset_schedule(schedule)
-                delay_s = await ConfigPipeline(self._deps, store, schedule, self._executor, self._recorder).run()
+                pipeline = ConfigPipeline(self._deps, store, schedule, self._executor, self._recorder)
+                delay_s = await (pipeline.report_error(failure) if failure else pipeline.run())
                 schedule.due_s = clock.boot_s() + (delay_s or 0.0)
 
                 self._note_routine(store, schedule, stored_check)
@@ -136,6 +139,18 @@ class ConfigReconciler:
             pending_check = _carry_over_check(schedule, store) if schedule else None
             schedule = self._schedules[key] = ConfigSchedule(inputs, pending_check=pending_check)
         return schedule
+
+    def _take_login_failure(self, store: ConfigStore, schedule: ConfigSchedule) -> ConfigBlocked | None:
+        """Return why the history has lost a device that was last compared without trouble, once for each loss.
+
+        It goes into the status as it is. One more login would only take time, or count towards locking the account.
+        """
+        failure = self._recorder.get_login_failure(store.spec.device_ref.name) if self._recorder else None
+        is_new = failure is not schedule.login_failure
+        schedule.login_failure = failure
+
+        is_idle = schedule.due_s > 0 and store.status.phase in ("InSync", "Drifted")
+        return failure if is_new and is_idle else None
 
     def _note_routine(self, store: ConfigStore, schedule: ConfigSchedule, stored_check: str | None) -> None:
         """Let the next reconcile wait for a large change, unless it is a retry or has a network check to finish.

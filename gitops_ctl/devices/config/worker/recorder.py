@@ -13,8 +13,8 @@ The read after a write also answers the notification of that write, so the task 
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
-from contextlib import AsyncExitStack, contextmanager
-from dataclasses import dataclass, field, replace
+from contextlib import AsyncExitStack
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Final
@@ -25,6 +25,7 @@ from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.tasks import cancel_tasks
@@ -32,14 +33,23 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile
-from gitops_ctl.devices.config.history.model import HistoryDamaged, HistoryEntry, HistoryGap, StateOrigin, clean_text
+from gitops_ctl.devices.config.history.model import (
+    HistoryDamaged,
+    HistoryEntry,
+    HistoryGap,
+    PastWrite,
+    StateOrigin,
+    clean_text,
+)
 from gitops_ctl.devices.config.history.revealed import reveal_values
-from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.followed_device import FollowedDevice
 from gitops_ctl.devices.config.worker.history_indexer import HistoryIndexer
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
+from gitops_ctl.devices.config.worker.past_writes import describe_write, find_last_write
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
 from gitops_ctl.devices.drivers.base import ChangeSession, digest_payload
 from gitops_ctl.devices.yang.plan.ownership import NodePath
@@ -55,7 +65,6 @@ _PUSH_RETRY_S: Final = 60.0
 _FIRST_PACK_S: Final = 600.0
 _PACK_S: Final = 86400.0
 _CONCURRENT_READS: Final = 8
-_MAX_USERS: Final = 8
 _NOT_STORED: Final = "NotRecorded"
 _MAX_AWAITED_READS: Final = 50
 _CATCH_UP_S: Final = 20.0
@@ -63,79 +72,10 @@ _CATCH_UP_S: Final = 20.0
 _REFRESH_S: Final = 60.0
 
 
-@dataclass(slots=True)
-class _FollowedDevice:
-    """The tasks that record one device's configuration history, and their state.
-
-    Attributes:
-        users: named in the notifications that no read has followed yet.
-        started_at, late_users: the start of the last read, and those of `users` that were named after it.
-        changes: the number of changes that the worker did not make.
-        changed_by: the users of the last such change; None before the first, and after the device was in sync again.
-        write: the worker's own, which no read has followed yet.
-        failures, losses: reads that failed, and subscriptions that ended early, in a row.
-        has_retried: a read was repeated to subscribe, and there has been no subscription since.
-        login_at_s: the earliest time for another login, after one was rejected.
-        poll_at_s: when the task reads again without a notification; 0 if it has to read at once.
-        read_at, digest: the start of the last read that was stored, and the digest of what it returned.
-        problem: the reason and the message of the last read, if it failed.
-        open_reads: the number of reads that have begun and not ended.
-        by_hand: the search for the nodes that were changed by hand; None if the history has grown since.
-    """
-
-    reader: PeriodicTask
-    reading: asyncio.Task[None]
-    listening: asyncio.Task[None] | None = None
-    subscribe_at_s: float = 0.0
-    users: set[str] = field(default_factory=set)
-    started_at: datetime | None = None
-    late_users: set[str] = field(default_factory=set)
-    changes: int = 0
-    changed_by: tuple[str, ...] | None = None
-    write: WriteRecord | None = None
-    failures: int = 0
-    losses: int = 0
-    has_retried: bool = False
-    login_at_s: float = 0.0
-    is_pushed: bool = False
-    poll_at_s: float = 0.0
-    read_at: datetime | None = None
-    digest: str = ""
-    problem: tuple[str, str] | None = None
-    open_reads: int = 0
-    by_hand: asyncio.Task[list[NodePath]] | None = None
-
-    @property
-    def is_behind(self) -> bool:
-        """True if a read is due or under way, and the last one did not fail."""
-        return self.problem is None and bool(self.open_reads or self.users or self.write or not self.poll_at_s)
-
-    def note_user(self, user: str) -> None:
-        for users in (self.users, self.late_users):
-            if len(users) < _MAX_USERS:
-                users.add(user)
-
-    def start_read(self, now: datetime) -> None:
-        self.started_at = now
-        self.late_users = set()
-
-    def request_read(self) -> None:
-        self.poll_at_s = 0.0
-        self.reader.trigger()
-
-    @contextmanager
-    def count_read(self) -> Iterator[None]:
-        self.open_reads += 1
-        try:
-            yield
-        finally:
-            self.open_reads -= 1
-
-
 class HistoryRecorder:
     """Records the configuration history of each device that is passed to `follow`, by polling and by notifications.
 
-    It calls `on_change` with the device's name after a change that the worker did not make.
+    It calls `on_change` with the device's name after a change that the worker did not make, and when it loses a device.
     """
 
     def __init__(
@@ -145,13 +85,15 @@ class HistoryRecorder:
         *,
         on_change: Callable[[str], None],
         fetch_origins: Callable[[str], Awaitable[SecretOrigins]],
+        fetch_configs: Callable[[str], Awaitable[list[JsonObject]]],
     ) -> None:
+        self._fetch_configs = fetch_configs
         self._fetch_origins = fetch_origins
         self._deps = deps
         self._history = history
         self._on_change = on_change
         self._worker = deps.worker
-        self._devices: dict[str, _FollowedDevice] = {}
+        self._devices: dict[str, FollowedDevice] = {}
         self._tasks: set[asyncio.Task[None]] = set()
         self._subscribed: set[str] = set()
         self._reads = asyncio.Semaphore(_CONCURRENT_READS)
@@ -176,7 +118,7 @@ class HistoryRecorder:
         if name not in self._devices:
             reader = PeriodicTask("history", partial(self._read, name), clock=self._worker.clock, subject=name)
             delay_s = self._worker.intervals.spread_s * self._worker.client.draw()
-            self._devices[name] = _FollowedDevice(reader, self._track(asyncio.create_task(reader.run(delay_s=delay_s))))
+            self._devices[name] = FollowedDevice(reader, self._track(asyncio.create_task(reader.run(delay_s=delay_s))))
 
     def unfollow(self, name: str) -> None:
         if (followed := self._devices.pop(name, None)) is not None:
@@ -190,6 +132,10 @@ class HistoryRecorder:
 
     def count_changes(self, name: str) -> int:
         return followed.changes if (followed := self._devices.get(name)) else 0
+
+    def get_login_failure(self, name: str) -> ConfigBlocked | None:
+        """Return why no new login succeeded after the session with a device ended; None once the device answers."""
+        return followed.login_failure if (followed := self._devices.get(name)) else None
 
     def get_last_users(self, name: str) -> tuple[str, ...] | None:
         """Return whom the device named for the last change that the worker did not make; None if none is known."""
@@ -214,6 +160,7 @@ class HistoryRecorder:
         """Note that a device is in sync: forget who changed it last, and read it at once if its last read failed."""
         if (followed := self._devices.get(name)) is not None:
             followed.changed_by = None
+            followed.login_failure = None
             if followed.problem is not None and followed.problem[0] != _NOT_STORED:
                 followed.problem = None
                 self.retry(name)
@@ -221,6 +168,7 @@ class HistoryRecorder:
     def note_write(self, name: str, write: WriteRecord) -> None:
         """Credit the next configuration that is read from the device to this write."""
         if (followed := self._devices.get(name)) is not None:
+            followed.has_missed_write |= followed.write is not None and followed.write.spec_hash != write.spec_hash
             followed.write = write
 
     def note_read_start(self, name: str) -> None:
@@ -322,6 +270,7 @@ class HistoryRecorder:
                 return self._handle_failure(name, followed, error)
 
         followed.failures = 0
+        followed.has_lost_session &= not is_settled
         if not is_settled and not followed.has_retried:
             # The device came back between the two logins. One that never has a second session is asked only once more.
             followed.has_retried = True
@@ -329,12 +278,17 @@ class HistoryRecorder:
             return _RETRY_S
         return interval_s
 
-    def _handle_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> float:
+    def _handle_failure(self, name: str, followed: FollowedDevice, error: Exception) -> float:
         """Record a failed read, and return the seconds until the next one, with backoff.
 
         After a lasting error, such as a rejected login, that is `POLL_S`, and no notification shortens it.
         """
         self._report_failure(name, followed, error)
+        if followed.has_lost_session and isinstance(error, ConfigBlocked) and _is_login_failure(error):
+            followed.has_lost_session = False
+            followed.login_failure = error
+            followed.losses = 0  # the device is away, and is not one that drops its subscriptions
+            self._on_change(name)
         if (
             followed.listening
             and isinstance(error, ConfigBlocked)
@@ -348,7 +302,7 @@ class HistoryRecorder:
         return _back_off(followed.failures)
 
     async def _record(
-        self, device: DeviceAccess, followed: _FollowedDevice, running: RunningConfig | None = None
+        self, device: DeviceAccess, followed: FollowedDevice, running: RunningConfig | None = None
     ) -> None:
         name = device.context.key.name
         write = followed.write
@@ -357,10 +311,11 @@ class HistoryRecorder:
         try:
             if followed.read_at is None:
                 await self._continue_former_name(device)
+            past_write = await self._find_past_write(name, followed, is_in_write=running is not None)
             if running is None:
                 followed.start_read(self._worker.clock.wall())
                 running = await device.read(device.driver.select_all())
-            entry = await self._store(device, followed, running, own)
+            entry = await self._store(device, followed, running, own, past_write)
         except (ConfigBlocked, GitopsError, OSError):
             # Drift is compared at once also while nothing can be stored.
             if not write and followed.users - own:
@@ -371,6 +326,8 @@ class HistoryRecorder:
 
         followed.users = set(followed.late_users)
         followed.write = None
+        followed.has_missed_write = False
+        followed.login_failure = None
         followed.problem = None
         followed.read_at = followed.started_at
         self._worker.count_result("history", True)
@@ -383,6 +340,15 @@ class HistoryRecorder:
         if entry is not None and entry.is_outside_change:
             self._note_change(name, followed, entry.origin.users)
 
+    async def _find_past_write(self, name: str, followed: FollowedDevice, *, is_in_write: bool) -> PastWrite | None:
+        """Return a write that the history may have missed. The first read after a restart asks the status for it."""
+        now = self._worker.clock.wall()
+        if followed.write is not None:
+            return describe_write(followed.write, now) if followed.has_missed_write else None
+        if followed.read_at is not None:
+            return None
+        return find_last_write(await self._fetch_configs(name), unfinished_at=None if is_in_write else now)
+
     async def _mask_unrecorded(self, name: str, users: set[str]) -> tuple[str, ...]:
         """Mask the users of a change that could not be stored. If the Secrets are unknown, name nobody."""
         with log_and_suppress(ConfigBlocked, GitopsError, OSError, action="mask the user names", device=name):
@@ -391,7 +357,7 @@ class HistoryRecorder:
             return _mask_users(users, mask)
         return ()
 
-    def _note_change(self, name: str, followed: _FollowedDevice, users: tuple[str, ...]) -> None:
+    def _note_change(self, name: str, followed: FollowedDevice, users: tuple[str, ...]) -> None:
         followed.changes = followed.changes + 1
         followed.changed_by = users
         self._on_change(name)
@@ -412,7 +378,12 @@ class HistoryRecorder:
             await asyncio.to_thread(self._history.rename, former, key, self._worker.clock.wall())
 
     async def _store(
-        self, device: DeviceAccess, followed: _FollowedDevice, running: RunningConfig, own_users: set[str]
+        self,
+        device: DeviceAccess,
+        followed: FollowedDevice,
+        running: RunningConfig,
+        own_users: set[str],
+        past_write: PastWrite | None,
     ) -> HistoryEntry | None:
         """Add a whole read to the history with secrets masked. Return the new entry; None if it is unchanged or empty.
 
@@ -449,7 +420,8 @@ class HistoryRecorder:
                 return reveal_values(secrets.mask_stored(stored, key=key, origin=origin), content, mask)
 
             masked = replace(origin, users=_mask_users(origin.users, mask))
-            return self._history.append(device.context.key, content, masked, self._worker.clock.wall(), mask_again)
+            now = self._worker.clock.wall()
+            return self._history.append(device.context.key, content, masked, now, mask_again, past_write)
 
         entry = await asyncio.to_thread(store)
         followed.digest = digest
@@ -459,7 +431,7 @@ class HistoryRecorder:
             self._indexer.note_read(device.context.key, is_changed=entry is not None)
         return entry
 
-    async def _subscribe(self, device: DeviceAccess, followed: _FollowedDevice) -> bool:
+    async def _subscribe(self, device: DeviceAccess, followed: FollowedDevice) -> bool:
         """Subscribe to the device's change notifications, if there is room. Return False after a transient error.
 
         This comes before the read, so that no change falls between the two.
@@ -487,12 +459,14 @@ class HistoryRecorder:
                 log.info("no subscription", device=name, error=error.message)
                 if isinstance(error, TransientError):
                     return False
+            except GitopsError as error:
+                raise ConfigBlocked(error.reason, error.message, retry_s=LOGIN_RETRY_S) from None
 
         followed.subscribe_at_s = now_s + POLL_S
         return True
 
     async def _listen(
-        self, device: DeviceAccess, followed: _FollowedDevice, session: ChangeSession, stack: AsyncExitStack
+        self, device: DeviceAccess, followed: FollowedDevice, session: ChangeSession, stack: AsyncExitStack
     ) -> None:
         clock = self._worker.clock
         began_s = clock.boot_s()
@@ -508,6 +482,7 @@ class HistoryRecorder:
                 await device.context.run_until_rotated(receive())
         except GitopsError as error:
             log.info("subscription ended", device=device.context.key.name, error=error.message)
+        followed.has_lost_session = True
         followed.poll_at_s = 0.0
         followed.losses = followed.losses + 1 if clock.boot_s() - began_s < LOGIN_RETRY_S[0] else 1
         await clock.sleep(_back_off(followed.losses))
@@ -542,7 +517,7 @@ class HistoryRecorder:
         self._worker.count_result("history-push", True)
         return 0.0
 
-    def _report_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> None:
+    def _report_failure(self, name: str, followed: FollowedDevice, error: Exception) -> None:
         if isinstance(error, ConfigBlocked):
             followed.problem = error.readiness.reason, error.readiness.message
         else:
@@ -569,6 +544,10 @@ def _is_lasting(error: Exception) -> bool:
     if isinstance(error, ConfigBlocked):
         return error.retry_s == LOGIN_RETRY_S
     return isinstance(error, GitopsError) and not isinstance(error, TransientError)
+
+
+def _is_login_failure(error: ConfigBlocked) -> bool:
+    return error.readiness.reason == TransactionReason.UNREACHABLE or _is_lasting(error)
 
 
 def _back_off(failures: int) -> float:

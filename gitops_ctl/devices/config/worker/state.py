@@ -7,6 +7,7 @@ import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.config.worker.device_access import ChassisCheck
+from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.yang.plan.model import Change, HeldEntry
 from gitops_ctl.devices.yang.tables.branches import BranchCache
@@ -136,11 +137,13 @@ class ConfigSchedule:
         claimed_ownership: the ownership record with the claims that wait for a grant; see `claims`.
         is_spec_kept: the volume has this spec as the one that the device was given.
         failures: the reconciles in a row that were blocked, for the backoff.
+        login_failure: the last one of the history that this schedule has seen.
     """
 
     inputs: ScheduleInputs
     due_s: float = 0.0
     failures: int = 0
+    login_failure: ConfigBlocked | None = None
     awaits_grant: bool = False
     lacks_rollback: bool = False
     opt_in: bool | None = None

@@ -88,7 +88,13 @@ class ConfigWorker:
         )
         self.queue = AsyncQueue(queue, clock=worker.clock)
         self._recorder = (
-            HistoryRecorder(deps, deps.history, on_change=self._check_device, fetch_origins=self.fetch_origins)
+            HistoryRecorder(
+                deps,
+                deps.history,
+                on_change=self._check_device,
+                fetch_origins=self.fetch_origins,
+                fetch_configs=self._fetch_configs,
+            )
             if deps.history
             else None
         )
@@ -164,15 +170,19 @@ class ConfigWorker:
         """Return the values that a device takes or took from Secrets, and their places; raises GitopsError."""
         values: list[str] = []
         places = []
-        await self._informer.wait_until_settled()
-        for key in list(self._informer.cache.by_index(_DEVICE_INDEX, device)):
-            client = self._deps.worker.client
-            kind = self._find_kind(key)
-            obj = self._reader.find_watched(key) or await fetch_config(client, key, kind=kind) or {}
+        for obj in await self._fetch_configs(device):
             if refs := [parse(ConfigSecretRef, get_json(ref)) for ref in view_config(obj).spec.secret_refs]:
                 values += (await read_secret_values(self._deps.worker.secrets, refs)).values.values()
                 places.append(read_places(obj))
         return SecretOrigins(await self._deps.remember_secrets(device, values), places)
+
+    async def _fetch_configs(self, device: str) -> list[JsonObject]:
+        await self._informer.wait_until_settled()
+        client = self._deps.worker.client
+        return [
+            self._reader.find_watched(key) or await fetch_config(client, key, kind=self._find_kind(key)) or {}
+            for key in list(self._informer.cache.by_index(_DEVICE_INDEX, device))
+        ]
 
     async def _list_devices(self) -> set[str]:
         await self._informer.wait_until_settled()

@@ -1,16 +1,20 @@
 """Requests in a session that waits for notifications, over SSH."""
 
 import asyncio
+import threading
 
+import paramiko
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.access.netconf import ssh
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfLimits
 from gitops_ctl.devices.access.netconf.held_sessions import HeldSessions
 from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.ci
 
@@ -68,3 +72,28 @@ async def test_a_dead_session_gives_no_result_and_ends_the_wait_for_notification
         with pytest.raises(Unavailable):
             await waiting
         assert await read_hostname(held, endpoint) is None
+
+
+async def test_a_device_that_stops_answering_keepalives_ends_the_wait_for_notifications(served_switch, monkeypatch):
+    def answer(*_request):
+        keepalives.append(is_silent.is_set())
+        if is_silent.is_set():
+            is_over.wait(60)  # its kernel still acknowledges TCP
+        return False
+
+    keepalives, is_silent, is_over = [], threading.Event(), threading.Event()
+    monkeypatch.setattr(paramiko.ServerInterface, "check_global_request", answer)
+    monkeypatch.setattr(ssh, "_KEEPALIVE_S", 0.5)
+    monkeypatch.setattr(ssh, "_WATCH_KEEPALIVE_S", 0.1)
+    monkeypatch.setattr(ssh, "_WATCH_SILENCE_S", 0.8)
+    async with NetconfClient().session(served_switch[1]) as session, asyncio.timeout(30):
+        device = IosXeSession(session)
+        await device.subscribe()
+        waiting = asyncio.create_task(device.wait_for_change())
+        await until(lambda: len(keepalives), holds=lambda count: count > 10)
+        assert not waiting.done()
+
+        is_silent.set()
+        with pytest.raises(Unavailable):
+            await waiting
+        is_over.set()

@@ -1,0 +1,66 @@
+"""The verdict follows when the worker loses the session that it holds, and cannot log in again. On virtual time."""
+
+from functools import partial
+
+import pytest
+
+from gitops_ctl.core.errors import BlockedError
+from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
+
+pytestmark = pytest.mark.ci
+
+run = partial(run_with_worker, history_sessions=200)
+
+
+async def start(rig, **spec):
+    rig.set_vlan(10, "users-10")
+    await rig.declare(build_vlans(10), driftDetectInterval="2h", **spec)
+    await rig.clock.sleep(30)
+    await rig.wait_for_reason("InSync")
+    rig.points.clear()
+
+
+@pytest.mark.parametrize("policy", ["revert", "report"])
+def test_a_switch_that_loses_power_leaves_green_within_a_minute_each_time(tmp_path, policy):
+    async def scenario(rig):
+        await start(rig, driftPolicy=policy)
+        for _ in range(6):
+            rig.is_away = True
+            rig.switch.end_sessions()
+            status = await rig.wait_for_reason("DeviceUnreachable", within_s=60)
+            assert find_condition(status).status == "False"
+
+            rig.is_away = False
+            await rig.wait_for_reason("InSync")
+            await rig.clock.sleep(30)
+
+    run(tmp_path, scenario)
+
+
+def test_a_switch_that_only_ends_the_session_stays_green_and_gets_no_login_for_the_verdict(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        rig.switch.end_sessions()
+        await rig.clock.sleep(120)
+        assert rig.points.count("before connect") == 2  # the new subscription, and the read for the history
+        assert "before iosxeconfigs" not in rig.points
+
+    run(tmp_path, scenario)
+
+
+def test_a_login_that_is_rejected_then_is_reported_and_not_repeated(tmp_path):
+    error = BlockedError("the login was rejected")
+
+    def reject(point):
+        if point == "before connect":
+            raise error
+
+    async def scenario(rig):
+        await start(rig)
+        rig.on_point = reject
+        rig.switch.end_sessions()
+        await rig.wait_for_reason(error.reason, within_s=60)
+        await rig.clock.sleep(200)
+        assert rig.points.count("before connect") == 1
+
+    run(tmp_path, scenario)
