@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import DeviceSessions
-from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, HistoryPack, StateOrigin
+from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, HistoryPack, PastWrite, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
@@ -89,7 +89,9 @@ class HistoryDependencies:
         netconf: a client for subscriptions to changes, so that they never take the sessions of reads and writes.
     """
 
-    append: Callable[[NamespacedName, bytes, StateOrigin, datetime, Callable[[bytes], bytes]], HistoryEntry | None]
+    append: Callable[
+        [NamespacedName, bytes, StateOrigin, datetime, Callable[[bytes], bytes], PastWrite | None], HistoryEntry | None
+    ]
     push: Callable[[NamespacedName], Awaitable[None]] | None
     netconf: NetconfClient
     max_subscriptions: int

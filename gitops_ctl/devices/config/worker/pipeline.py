@@ -121,7 +121,7 @@ class ConfigPipeline:
                 await prepare_claims(store, planner, self._schedule)
                 raise
         except (UndoImpossible, PlanOutdated, ConfigBlocked, InvalidSpec) as error:
-            return await self._report_error(error)
+            return await self.report_error(error)
 
     async def _compare_and_write(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Compare the device with the spec, and write the difference if the manager's grant permits it."""
@@ -192,7 +192,7 @@ class ConfigPipeline:
         await store.update(store.status.model_copy(update={"ownership": ownership}))
         return True
 
-    async def _report_error(self, error: UndoImpossible | PlanOutdated | ConfigBlocked | InvalidSpec) -> float:
+    async def report_error(self, error: UndoImpossible | PlanOutdated | ConfigBlocked | InvalidSpec) -> float:
         """Store the status of a reconcile that ended early, and return the seconds until the next one."""
         store = self._store
         if isinstance(error, UndoImpossible):
