@@ -10,6 +10,7 @@ import msgspec
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
+from gitops_ctl.app.checks.live_state import JobPlaces
 from gitops_ctl.app.checks.rights_checker import RightsChecker
 from gitops_ctl.app.delivery_monitor import DeliveryMonitor
 from gitops_ctl.app.lifecycle import Runnable
@@ -164,7 +165,9 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         client,
         SharedCaches(sources.informer, syncs.informer, git, clones, revisions),
         events=events,
-        check=RightsChecker(LiveStateChecker(sandbox, client), client, system_namespace),
+        check=RightsChecker(
+            LiveStateChecker(sandbox, client, _locate_jobs(devices, scheduling)), client, system_namespace
+        ),
         http=http,
         options=ChecksOptions(
             allow_file=allow_file,
@@ -200,6 +203,11 @@ def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering, system
         timing=shared.timing,
     )
     return SyncController(shared.client, revisions=shared.revisions, load=CheckedLoader(shared.reader), options=options)
+
+
+def _locate_jobs(devices: ManagedTopologyOptions | None, scheduling: SchedulingOptions | None) -> JobPlaces:
+    policy = NamespacedName(devices.namespace, devices.policy) if devices else None
+    return JobPlaces(policy, scheduling.worker_namespace if scheduling else "")
 
 
 def build_pull_sandbox(options: SchedulingOptions) -> CheckSandbox:

@@ -67,6 +67,7 @@ class ObjectPlan:
         devices: the devices that it touches.
         is_listing: the effects only name documents and their fields. A pull request folds that away.
         refusal: why the live object cannot take the change. No commit is made, and a pull request fails its check.
+        failure: why the change would fail once it is applied. The plan says so too, and a pull request fails its check.
     """
 
     subject: str
@@ -76,6 +77,7 @@ class ObjectPlan:
     devices: tuple[ObjectId, ...] = ()
     is_listing: bool = False
     refusal: Refused | None = None
+    failure: Refused | None = None
 
 
 def plan_documents(change: DeclaredChange, kind: GroupKind) -> Iterator[ObjectPlan]:

@@ -54,7 +54,11 @@ rules:
     verbs: [list, watch]
   - apiGroups: [kueue.x-k8s.io]
     resources: [workloads]
-    # Listed only while a Node waits to leave a flavor in use, to see whether it is idle.
+    # Listed while a Node waits to leave a flavor in use, to see whether it is idle, and for the check of a pull request.
+    verbs: [list]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [localqueues]
+    # The check of a pull request names the waiting Workloads that no flavor would fit.
     verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -11,7 +11,7 @@ import msgspec
 import structlog
 
 from gitops_ctl.app.checks.access import DeniedReads
-from gitops_ctl.app.checks.live_state import LiveStateReader
+from gitops_ctl.app.checks.live_state import JobPlaces, LiveStateReader
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
@@ -40,6 +40,7 @@ class LiveStateChecker:
 
     checker: PullChecker
     client: KubeClient
+    places: JobPlaces = field(default_factory=JobPlaces)
     _wanted: LruCache[tuple[str, ...], _Wanted] = field(default_factory=lambda: LruCache(_KNOWN_HEADS))
 
     async def check(self, request: PullCheckRequest) -> PullReport:
@@ -62,7 +63,7 @@ class LiveStateChecker:
         source = NamespacedName(*request.source)
         denied = DeniedReads(self.client)
         try:
-            state = await LiveStateReader(self.client, source, denied).read(wanted.devices, wanted.objects)
+            state = await LiveStateReader(self.client, source, denied).read(wanted.devices, wanted.objects, self.places)
             failed = await denied.describe()
         except GitopsError as error:
             log.warning("cluster not read for a pull request", source=str(source), error=error.message)

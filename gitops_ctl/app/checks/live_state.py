@@ -1,28 +1,36 @@
 """Read the devices and objects that the check of a pull request names.
 
-The names are untrusted, so the check gets no object that another GitSource has applied.
+The names are untrusted, so the check gets no object that another GitSource has applied. The exception is the forecast
+for racks and queues, which needs all Nodes and queues. It is only for a source whose Sync may apply the change.
 """
 
 import re
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Final, TypeAlias
+from itertools import product
+from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
 import msgspec
 import structlog
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused, Unavailable
+from gitops_ctl.core.errors import Forbidden, Refused, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import fetch_paced_fleet
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.jobs.registry import KINDS
+from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG, SYNC, Resource
+from gitops_ctl.kube.reviews import is_allowed_as
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.workflows.changes.statuses import fetch_statuses
 
@@ -33,8 +41,13 @@ if TYPE_CHECKING:  # the check decodes `LiveState`, and the HTTP client is slow 
 MAX_STATE_BYTES: Final = 64 * 2**20
 _MAX_NAMESPACES: Final = 50
 _MAX_SINGLE_READS: Final = 10
-# `attempt` has the token that confirms a pending commit.
-_PRIVATE_STATUS: Final = ("attempt", "ownership")
+_MAX_ASKED: Final = 50
+# `attempt` has the token that confirms a pending commit. `images` is most of a Node.
+_OMITTED_STATUS: Final = ("attempt", "ownership", "images")
+_SCHEDULING_DOCUMENTS: Final = {
+    resource.gvk.kind: resource
+    for resource in (resources.TOPOLOGY_SOURCE, resources.CLUSTER_QUEUE, resources.CONFIG_MAP)
+}
 _Wanted: TypeAlias = Sequence[tuple[str, str, str]]
 
 log = structlog.get_logger(__name__)
@@ -42,6 +55,13 @@ log = structlog.get_logger(__name__)
 
 class _TooLarge(Refused):
     code = ErrorCode.CHECK_ENDED
+
+
+class JobPlaces(NamedTuple):
+    """The manager's fleet policy, and the namespace of its topology snapshots. A job that is turned off has none."""
+
+    fleet_policy: NamespacedName | None = None
+    snapshots: str = ""
 
 
 @dataclass(slots=True)
@@ -55,6 +75,9 @@ class LiveState:
         samples: by namespace and name, the neighbors of each CiscoDevice.
         statuses: by namespace and name, how far the controller got with each configuration.
         objects: those that the plan of another job reads.
+        fleet_policy: that ConfigMap, for the plan of a new rollout.
+        fleet: the devices of that rollout's namespace; None if some of them are another source's.
+        scheduling: by plural, the objects that the forecast for racks and queues reads.
     """
 
     configs: list[msgspec.Raw] = field(default_factory=list)
@@ -64,6 +87,9 @@ class LiveState:
     is_partial: bool = False
     is_too_large: bool = False
     objects: list[msgspec.Raw] = field(default_factory=list)
+    fleet_policy: list[msgspec.Raw] = field(default_factory=list)
+    fleet: list[msgspec.Raw] | None = None
+    scheduling: dict[str, list[msgspec.Raw]] = field(default_factory=dict)
     samples: dict[str, dict[str, DeviceSample]] = field(default_factory=dict)
     statuses: dict[str, dict[str, SwitchStatus]] = field(default_factory=dict)
 
@@ -80,10 +106,15 @@ class LiveStateReader:
         self._config_metadata: list[JsonObject] = []
         self._syncs: set[NamespacedName] = set()
 
-    async def read(self, devices: _Wanted, objects: _Wanted) -> LiveState:
+    async def read(self, devices: _Wanted, objects: _Wanted, places: JobPlaces) -> LiveState:
         """Read the `wanted` and the `wanted_objects` of a report."""
         for (kind, namespace), names in _group_objects(objects).items():
             self._state.objects += await self._list(kind, namespace, () if "" in names else names)
+        fleets = _select_namespaces({namespace for kind, namespace, _ in objects if kind == DEVICE.gvk.kind})
+        if fleets and places.fleet_policy:
+            await self._read_fleet(fleets, places.fleet_policy)
+        if places.snapshots and await self._may_change_scheduling(objects, places.snapshots):
+            await self._read_scheduling(places.snapshots)
         for namespace in _select_namespaces({namespace for namespace, _, _ in devices}):
             await self._read_cabling(namespace)
 
@@ -92,6 +123,57 @@ class LiveStateReader:
         except _TooLarge:
             self._state = replace(self._state, configs=[], devices=[], syncs=[], is_too_large=True)
         return self._state
+
+    async def _read_fleet(self, namespaces: Sequence[str], policy: NamespacedName) -> None:
+        def keep(device: JsonObject) -> msgspec.Raw | None:
+            return self._encode({**device, "status": {}}) if self._is_visible(device, DEVICE) else None
+
+        devices: list[msgspec.Raw | None] = []
+        with self._denied.record(DEVICE):
+            for namespace in namespaces:
+                devices += (await self._client.collect(DEVICE.path(namespace), keep=keep)).items
+        visible = [device for device in devices if device is not None]
+        if len(visible) == len(devices):
+            self._state.fleet = visible
+
+        with self._denied.record(resources.CONFIG_MAP, policy.namespace):
+            if found := await self._client.find(resources.CONFIG_MAP.path(*policy)):
+                self._state.fleet_policy = [self._encode(found)]
+
+    async def _may_change_scheduling(self, wanted: _Wanted, namespace: str) -> bool:
+        """Return True if a Sync of the source may apply one of the wanted sources, queues and snapshots."""
+        names = [(_SCHEDULING_DOCUMENTS[kind], name) for kind, _, name in wanted if kind in _SCHEDULING_DOCUMENTS]
+        if not names:
+            return False
+        syncs = (await self._client.list_all(SYNC.path(self._source.namespace))).items
+        own = (view_as(Sync, sync).spec for sync in syncs)
+        accounts = {spec.service_account_name for spec in own if spec.source_ref.name == self._source.name}
+
+        names.sort(key=lambda item: item[0].namespaced)  # a ConfigMap may be no snapshot
+        for account, (resource, name) in product(sorted(accounts), names[:_MAX_ASKED]):
+            action = {"group": resource.gvk.group, "resource": resource.plural, "name": name, "verb": "patch"}
+            action["namespace"] = namespace if resource.namespaced else ""
+            user = service_account_username(self._source.namespace, account)
+            with suppress(Forbidden):  # the manager may not act as that account, so the Sync applies nothing
+                if await is_allowed_as(self._client, account=user, action=action):
+                    return True
+        return False
+
+    async def _read_scheduling(self, namespace: str) -> None:
+        collections = (
+            (resources.NODE, ""),
+            (resources.TOPOLOGY_SOURCE, ""),
+            (resources.NODE_FEATURE, namespace),
+            (resources.CONFIG_MAP, namespace),
+            (resources.RESOURCE_FLAVOR, ""),
+            (resources.CLUSTER_QUEUE, ""),
+            (resources.LOCAL_QUEUE, ""),
+            (resources.KUEUE_WORKLOAD, ""),
+        )
+        for resource, scope in collections:
+            objects = self._state.scheduling[resource.plural] = []
+            with self._denied.record(resource, scope):
+                objects += (await self._client.collect(resource.path(scope), keep=self._encode)).items
 
     async def _read_devices(self, wanted: _Wanted) -> None:
         by_namespace: dict[str, dict[str, str]] = {}
@@ -163,7 +245,7 @@ class LiveStateReader:
         return resource is DEVICE and get_str(obj, "metadata", "namespace") == self._source.namespace
 
     def _encode(self, obj: JsonObject) -> msgspec.Raw:
-        status = {key: value for key, value in get_object(obj, "status").items() if key not in _PRIVATE_STATUS}
+        status = {key: value for key, value in get_object(obj, "status").items() if key not in _OMITTED_STATUS}
         data = msgspec.json.encode({**obj, "metadata": _get_metadata(obj), "status": status})
         self._size += len(data)
         if self._size > MAX_STATE_BYTES:

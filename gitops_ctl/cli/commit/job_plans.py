@@ -1,6 +1,7 @@
 """Ask the jobs what a commit does besides configuring switches."""
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
@@ -16,13 +17,21 @@ from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.registry import KINDS, RegisteredKind
 from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import CLUSTER_QUEUE, CONFIG_MAP, NETWORK_CONTROLLER_CONFIG, SYNC, TOPOLOGY_SOURCE
+from gitops_ctl.kube.resources import (
+    CLUSTER_QUEUE,
+    CONFIG_MAP,
+    NETWORK_CONTROLLER_CONFIG,
+    ROLLOUT,
+    SYNC,
+    TOPOLOGY_SOURCE,
+)
 from gitops_ctl.kube.reviews import is_allowed
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
@@ -55,7 +64,7 @@ def plan_jobs(
         else:
             change = _read_controllers(replace(change, live=live), target)
     if not view.error:
-        change = _read_queues(change, target)
+        change = _read_fleet_policy(_read_queues(change, target), target)
 
     plans = list(list_plans(change))
     _require_accepted(plans)
@@ -136,6 +145,21 @@ def _read_controllers(change: DeclaredChange, target: ClusterTarget) -> Declared
     from gitops_ctl.workflows.changes.live_controllers import add_controller_values  # noqa: PLC0415 - loads the adapters
 
     return run_with_client(target, lambda client: add_controller_values(client, change, warn=partial(echo, err=True)))
+
+
+def _read_fleet_policy(change: DeclaredChange, target: ClusterTarget) -> DeclaredChange:
+    """Return `change` with the live fleet policy, if it adds a rollout. Without that, the plan says what it lacks."""
+    if all(old for _, old, _ in change.list_changed(ROLLOUT)):
+        return change
+    from gitops_ctl.devices.upgrades.explain.commit_plan import FLEET, ObservedFleet  # noqa: PLC0415 - loads the planners
+
+    async def read(client: KubeClient) -> JsonObject | None:
+        return await client.find(CONFIG_MAP.path(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME))
+
+    with suppress(GitopsError):
+        if policy := run_with_client(target, read):
+            return replace(change, observed={**change.observed, FLEET: ObservedFleet(policy)})
+    return change
 
 
 def _read_queues(change: DeclaredChange, target: ClusterTarget) -> DeclaredChange:

@@ -294,6 +294,7 @@ def test_the_rights_of_scheduling_are_these():
         ("kueue.x-k8s.io", "clusterqueues/status"): ["patch"],
         ("kueue.x-k8s.io", "admissionchecks"): look,
         ("kueue.x-k8s.io", "workloads"): ["list"],
+        ("kueue.x-k8s.io", "localqueues"): ["list"],
         ("", "configmaps"): ["get", *look],
         ("", "secrets"): ["get", *look],
         ("nfd.k8s-sigs.io", "nodefeatures"): [*look, "create", "update", "delete"],

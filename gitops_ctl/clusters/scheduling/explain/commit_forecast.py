@@ -7,13 +7,15 @@ from fractions import Fraction
 from typing import TYPE_CHECKING
 
 from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, LiveCluster, ProposedDocuments, forecast
-from gitops_ctl.clusters.scheduling.explain.live_cluster import read_live_cluster
+from gitops_ctl.clusters.scheduling.explain.live_cluster import by_name, read_live_cluster
 from gitops_ctl.clusters.scheduling.explain.preview import QueueChange, QueueOutcome
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, is_managed, parse_managed_queues
 from gitops_ctl.clusters.scheduling.queues.plan import pool_nodes
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.kube.quantity import format_quantity
@@ -33,10 +35,17 @@ class CommitForecast:
     options: SchedulingOptions
 
     def list_failures(self, source: str) -> Iterator[str]:
-        """Yield why a TopologySource would stop being Ready."""
+        """Yield why a TopologySource would not be Ready."""
         for change in self.result.sources:
-            if change.name == source and change.fails:
+            if change.name == source and (change.fails or change.is_refused):
                 yield f"It would not be Ready ({change.reason}): {change.message}."
+
+    def find_refusal(self, source: str) -> Refused | None:
+        """Return why the controller would refuse a TopologySource or its whole snapshot, if it would."""
+        for change in self.result.sources:
+            if change.name == source and change.is_refused:
+                return Refused(f"{change.reason}: {change.message}", code=ErrorCode.WOULD_FAIL)
+        return None
 
     def plan_queues(self) -> Iterator[ObjectPlan]:
         """Yield a plan for each managed queue whose Nodes, quota or Workloads the commit changes."""
@@ -52,7 +61,13 @@ class CommitForecast:
             risks = (*_list_losses(before, after), *self._list_risks(name, change))
             consents = tuple(_list_consents(change)) if change else ()
             if effects or risks:
-                yield ObjectPlan(f"Queue {name}", effects, risks, consents)
+                yield ObjectPlan(f"Queue {name}", effects, risks, consents, failure=self._find_queue_refusal(change))
+
+    def _find_queue_refusal(self, change: QueueChange | None) -> Refused | None:
+        """Only an edited queue counts, so that one which is refused already does not stop each other change."""
+        if change is None or change.refusal is None or change.queue not in by_name(self.proposed.queues):
+            return None
+        return Refused(f"{change.refusal.reason}: {change.refusal.message}", code=ErrorCode.WOULD_FAIL)
 
     def _list_pool(self, queue: ManagedQueue | None, nodes: Mapping[str, Labels]) -> frozenset[str]:
         return frozenset(pool_nodes(queue, nodes, options=self.options)) if queue else frozenset()
@@ -95,21 +110,31 @@ async def fetch_forecast(
     Raises:
         GitopsError: the server does not respond, or the user may not read one of the kinds.
     """
+    live = await read_live_cluster(client, options=options, proposed=_list_proposed(change, options).sources)
+    return build_forecast(live, change, now=now, options=options)
 
+
+def build_forecast(
+    live: LiveCluster, change: DeclaredChange, *, now: datetime, options: SchedulingOptions
+) -> CommitForecast:
+    """Forecast the scheduling documents that the commit changes. No I/O."""
+    proposed = _list_proposed(change, options)
+    return CommitForecast(live, proposed, forecast(live, proposed, now=now, options=options), options)
+
+
+def _list_proposed(change: DeclaredChange, options: SchedulingOptions) -> ProposedDocuments:
     def list_new(resource: Resource) -> list[JsonObject]:
         return [new for _, _, new in change.list_changed(resource) if new]
 
     # A snapshot is only read from the worker namespace, so that is the one which its Sync must set.
     named = {name: name.namespace or options.worker_namespace for name in change.list_names(CONFIG_MAP.gvk.group_kind)}
     gone = change.old.keys() - change.new.keys()
-    proposed = ProposedDocuments(
+    return ProposedDocuments(
         sources=tuple(list_new(TOPOLOGY_SOURCE)),
         config_maps={(named[name], name.name): new for name, _, new in change.list_changed(CONFIG_MAP) if new},
         queues=tuple(filter(is_managed, list_new(CLUSTER_QUEUE))),
         removed=frozenset(name._replace(namespace=named.get(name, "")) for name in gone),
     )
-    live = await read_live_cluster(client, options=options, proposed=proposed.sources)
-    return CommitForecast(live, proposed, forecast(live, proposed, now=now, options=options), options)
 
 
 def _list_losses(before: frozenset[str], after: frozenset[str]) -> Iterator[str]:

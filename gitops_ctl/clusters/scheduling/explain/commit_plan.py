@@ -45,7 +45,8 @@ def plan_sources(change: DeclaredChange, forecast: "CommitForecast | None") -> I
             # A source that fails applies nothing, so its Nodes keep their labels.
             risks = tuple(forecast.list_failures(name.name)) or tuple(_list_risks(*nodes))
         consents = tuple(f"It gets the consent {consent}." for consent in list_new_consents(old, new))
-        yield ObjectPlan(f"Topology {name.name}", effects, risks, consents)
+        failure = forecast.find_refusal(name.name) if forecast else None
+        yield ObjectPlan(f"Topology {name.name}", effects, risks, consents, failure=failure)
 
 
 def _list_risks(before: _Nodes | None, after: _Nodes | None) -> Iterator[str]:

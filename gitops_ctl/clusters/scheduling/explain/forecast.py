@@ -134,6 +134,7 @@ class SourceChange:
         revision: the snapshot revision that it would apply; empty if none.
         described: the number of Nodes that it would label.
         fails: it would become not Ready for a new reason.
+        is_refused: its spec or snapshot would be refused, and no consent would change that.
     """
 
     name: str
@@ -143,6 +144,7 @@ class SourceChange:
     revision: str = ""
     described: int = 0
     fails: bool = False
+    is_refused: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,6 +252,7 @@ class _SourceResult:
     message: str = ""
     revision: str = ""
     labels: Mapping[str, Labels] = field(default_factory=dict)
+    is_refused: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -283,14 +286,22 @@ class _SourceEvaluator:
         sources = tuple(map(TopologySource.from_json, self.sources.values()))
         pinned = list_pinned_flavors(parse_managed_queues(self.live.queues), options=self.options)
         cluster = SourceInputs(self.labels, sources, self.live.features, pinned)
-        decision = plan_source(obj, read, cluster, now=self.now, options=self.options).decision
+        plan = plan_source(obj, read, cluster, now=self.now, options=self.options)
+        decision = plan.decision
         if decision is None:
             return _SourceResult(("False", "Terminating"))
         ready = decision.conditions[0]
         valid = decision.conditions[1]
         if isinstance(read, SnapshotFailure) or not decision.succeeded:
             message = valid.message or ready.message
-            return _SourceResult((ready.status, ready.reason), message, labels=_NO_LABELS if decision.removes else kept)
+            # A missing ConfigMap may come from a render or from another repository.
+            is_missing = isinstance(read, SnapshotFailure) and read.reason == "ConfigMapReadFailed"
+            return _SourceResult(
+                (ready.status, ready.reason),
+                message,
+                labels=_NO_LABELS if decision.removes else kept,
+                is_refused=not is_missing and not plan.observation.blocked_drop,
+            )
         # With no existing NodeFeatures, the plan creates everything that the source publishes.
         whole = plan_source(obj, read, replace(cluster, features=()), now=self.now, options=self.options).features
         published = {get_node_name(feature): get_str_map(feature, "spec", "labels") for feature in whole.creates}
@@ -315,7 +326,7 @@ class _SourceEvaluator:
             return _SourceResult(("False", "Terminating"))
         ready = decision.conditions[0]
         valid = decision.conditions[1]
-        return _SourceResult((ready.status, ready.reason), valid.message)
+        return _SourceResult((ready.status, ready.reason), valid.message, is_refused=valid.status == "False")
 
     def _read(self, obj: JsonObject) -> str | SnapshotFailure | None:
         """Return the text of a TopologySource's snapshot after the commit, or why it could not be read.
@@ -477,7 +488,14 @@ def _source_change(obj: JsonObject, change: DocumentChange, evaluated: _SourceRe
     status, reason = evaluated.ready
     fails = status == "False" and evaluated.ready != source.ready
     return SourceChange(
-        source.name, change, reason, evaluated.message, evaluated.revision, len(evaluated.labels), fails
+        source.name,
+        change,
+        reason,
+        evaluated.message,
+        evaluated.revision,
+        len(evaluated.labels),
+        fails,
+        evaluated.is_refused,
     )
 
 

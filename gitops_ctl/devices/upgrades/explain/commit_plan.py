@@ -1,11 +1,12 @@
 """Plan what a commit does to software rollouts, from the documents and the live rollouts."""
 
-from collections.abc import Iterator
-from dataclasses import replace
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Final
+from typing import Final, cast
 
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_fields import get_strings
@@ -13,11 +14,16 @@ from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_objec
 from gitops_ctl.devices.model.names import DEVICE_KIND, GROUP, POLICY_KEY
 from gitops_ctl.devices.upgrades.evaluate.removals import describe_removals
 from gitops_ctl.devices.upgrades.explain.preview import apply_defaults, format_forecast, preview_rollout
-from gitops_ctl.devices.upgrades.explain.preview_inputs import load_from_documents, set_default_namespace
+from gitops_ctl.devices.upgrades.explain.preview_inputs import (
+    PreviewInputs,
+    filter_kind,
+    require_one_policy,
+    set_default_namespace,
+)
 from gitops_ctl.devices.upgrades.explain.refused_edits import list_refused_edits
 from gitops_ctl.devices.upgrades.explain.settings_text import describe_settings
-from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanMembership
-from gitops_ctl.devices.upgrades.plan.frozen import ENDED, is_from_command
+from gitops_ctl.devices.upgrades.plan.forecast import PlanMembership
+from gitops_ctl.devices.upgrades.plan.frozen import ENDED, FrozenRollout, is_from_command, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.outlook_text import describe_untried
 from gitops_ctl.devices.upgrades.plan.spec import parse_plan
 from gitops_ctl.devices.upgrades.validation.holds import hold_hash_mismatch, keep_live_control
@@ -25,24 +31,37 @@ from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
+from gitops_ctl.jobs.state import get_key
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, ROLLOUT
 
+FLEET: Final = ObjectId(GROUP, DEVICE_KIND, "", "")
+"""The key of the `ObservedFleet` in `DeclaredChange.observed`."""
 _APPROVE_HINT: Final = "copy the approval from `gitops-ctl explain rollout`"
+
+
+@dataclass(frozen=True, slots=True)
+class ObservedFleet:
+    """The live fleet policy, and the live devices in the namespaces of new rollouts if all of them are known."""
+
+    policy: JsonObject
+    devices: Sequence[JsonObject] | None = None
 
 
 def plan_rollouts(change: DeclaredChange) -> Iterator[ObjectPlan]:
     """Yield a plan for each changed rollout, with its devices and waves."""
     for name, old, new in change.list_changed(ROLLOUT):
         rollout = set_default_namespace(new or old, change.namespace)
-        documents = (change.read_after if new else change.read_before)(DEVICE, CONFIG_MAP)
+        live = change.live.get_object(ROLLOUT, name.namespace or change.namespace, name.name)
+        frozen = parse_frozen_rollout(live)
         try:
-            plan = _preview(rollout, tuple(documents.values()), change.live.now)
+            plan = _describe_frozen(frozen) if frozen else _preview(rollout, change, is_removed=not new)
         except GitopsError as error:
             plan = ObjectPlan("", risks=(f"The plan cannot be previewed from the documents: {error.message}.",))
+        if live or not new:  # a plan that the cluster has cannot be corrected
+            plan = replace(plan, failure=None)
 
         plan = replace(plan, subject=f"Upgrade {name.name}")
         if new:
-            live = change.live.get_object(ROLLOUT, name.namespace or change.namespace, name.name)
             yield _add_step(plan, old, new, live)
         else:
             yield replace(
@@ -86,23 +105,64 @@ def _is_edited(problem: ObjectDiagnostic, old: JsonObject, new: JsonObject) -> b
     return get_object(old, *block) != get_object(new, *block)
 
 
-def _preview(rollout: JsonObject, documents: tuple[JsonObject, ...], now: datetime) -> ObjectPlan:
-    """Return the devices and the plan of a rollout.
+def _describe_frozen(rollout: FrozenRollout) -> ObjectPlan:
+    """Return the plan that the manager has frozen. Later changes of the devices and the policy do not alter it."""
+    lines = (
+        f"{pluralize(len(rollout.targets), 'device')} to {rollout.plan.target_version} by {rollout.plan.strategy}.",
+        *_format_waves((target.device_name, target.wave) for target in rollout.targets),
+        *describe_untried(rollout.plan),
+        *describe_settings(rollout.plan, count=len(rollout.targets), limit=rollout.at_once),
+        f"Plan hash: {rollout.plan_hash}",
+    )
+    devices = tuple(ObjectId(GROUP, DEVICE_KIND, rollout.namespace, item.device_name) for item in rollout.targets)
+    return ObjectPlan("", lines, devices=devices)
+
+
+def _preview(rollout: JsonObject, change: DeclaredChange, *, is_removed: bool) -> ObjectPlan:
+    """Return the devices and the plan of a rollout that is not frozen yet.
 
     Raises:
         Refused: there is not exactly one fleet policy, or a document violates its schema.
     """
     namespace = get_str(rollout, "metadata", "namespace")
-    named = _preview_named(rollout, now) if is_from_command(rollout) else ObjectPlan("")
+    documents = (change.read_before if is_removed else change.read_after)(DEVICE, CONFIG_MAP).values()
+    fleet = cast("ObservedFleet | None", change.observed.get(FLEET))
+    named = _preview_named(rollout, change.live.now) if is_from_command(rollout) else ObjectPlan("")
+
     # On one server, the fleet policy is usually not in Git.
-    if named.devices and not any(get_str(document, "data", POLICY_KEY) for document in documents):
+    policies = [document for document in documents if get_str(document, "data", POLICY_KEY)]
+    if not policies and fleet:
+        policies = [fleet.policy]
+    if not policies and named.devices:
         return named
 
-    result = preview_rollout(rollout, load_from_documents(documents, namespace=namespace), now=now)
-    selected = tuple(device for device in result.forecast.devices if device.membership is not PlanMembership.OUT)
+    policy = require_one_policy(policies, "commit the fleet policy")
+    live_devices = fleet.devices if fleet else None
+    inputs = PreviewInputs(policy, _merge_devices(documents, live_devices or (), change, namespace), observed=False)
+    result = preview_rollout(rollout, inputs, now=change.live.now)
+
+    selected = [device for device in result.forecast.devices if device.membership is not PlanMembership.OUT]
     lines = [line.strip() for line in format_forecast(result.rollout, result.forecast) if line.strip()]
+    waves = named.effects or _format_waves((device.name, device.wave or 0) for device in selected)
     devices = tuple(ObjectId(GROUP, DEVICE_KIND, namespace, device.name) for device in selected)
-    return ObjectPlan("", (*lines, *(named.effects or _format_waves(selected))), devices=devices)
+    # A device that is not known here may be all that the plan lacks.
+    problem = result.forecast.first_problem if live_devices is not None else None
+    failure = Refused(f"it could not be planned: {problem}", code=ErrorCode.WOULD_FAIL) if problem else None
+    return ObjectPlan("", (*lines, *waves), devices=devices, failure=failure)
+
+
+def _merge_devices(
+    documents: Iterable[JsonObject], live: Iterable[JsonObject], change: DeclaredChange, namespace: str
+) -> tuple[JsonObject, ...]:
+    """Return the devices after the commit. A live one may be rendered, or have labels from elsewhere."""
+
+    def index(objects: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:
+        devices = (set_default_namespace(obj, namespace) for obj in filter_kind(objects, DEVICE_KIND))
+        return {get_key(device): device for device in devices}
+
+    changed = index(change.old.values()) | index(change.new.values())
+    unchanged = {key: device for key, device in index(live).items() if key not in changed}
+    return tuple((index(documents) | unchanged).values())
 
 
 def _preview_named(rollout: JsonObject, now: datetime) -> ObjectPlan:
@@ -145,9 +205,9 @@ def _describe_step(new: JsonObject, stored: JsonObject) -> Iterator[str]:
         yield from describe_removals(get_objects(spec, "approval", "acceptedRemovals"))
 
 
-def _format_waves(devices: tuple[DeviceForecast, ...]) -> Iterator[str]:
+def _format_waves(devices: Iterable[tuple[str, int]]) -> Iterator[str]:
     waves: dict[int, list[str]] = {}
-    for device in devices:
-        waves.setdefault(device.wave or 0, []).append(device.name)
+    for name, wave in devices:
+        waves.setdefault(wave, []).append(name)
     for wave, names in sorted(waves.items()):
         yield f"{f'Wave {wave}' if wave else 'Canaries'}: {format_list(names)}"

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY, DEVICE_KIND, POLICY_KEY
+from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY, POLICY_KEY
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret, list_source_secrets, parse_source_secret
 from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
 
@@ -53,20 +53,6 @@ def parse_secrets(objects: Iterable[JsonObject]) -> Mapping[str, SourceSecret]:
     """Parse each Secret as the Secret of an image source, and return the results by name."""
     read = (parse_source_secret(obj) for obj in objects)
     return {secret.name: secret for secret in read}
-
-
-def load_from_documents(objects: Iterable[JsonObject], *, namespace: str) -> PreviewInputs:
-    """Take the fleet policy and the devices for a rollout's preview from a checkout's documents, without a cluster.
-
-    Args:
-        namespace: the default for devices that have none.
-
-    Raises:
-        Refused: there is not exactly one policy.
-    """
-    documents = tuple(objects)
-    devices = tuple(set_default_namespace(obj, namespace) for obj in filter_kind(documents, DEVICE_KIND))
-    return PreviewInputs(require_one_policy(documents, "commit the fleet policy"), devices, observed=False)
 
 
 def filter_kind(objects: Iterable[JsonObject], kind: str) -> tuple[JsonObject, ...]:

@@ -1,8 +1,8 @@
 """Ask the jobs what the merge of a pull request will do."""
 
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
-from typing import Any, Final
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Final, Protocol
 
 import msgspec
 
@@ -27,25 +27,51 @@ class _LiveState:
     objects: list[dict[str, Any]] = field(default_factory=list)
 
 
-def plan_merge(change: PullChange, touched: Sequence[ObjectId]) -> Iterator[ObjectPlan]:
-    """Yield the plans for the objects that a merge adds, changes or removes."""
+class LiveInputs(Protocol):
+    """Supplies what some plans read besides their own live objects, such as the Nodes."""
+
+    def list_wanted(self, change: DeclaredChange) -> Iterable[tuple[str, str, str]]:
+        """Return further entries of `PullReport.wanted_objects`."""
+
+    def observe(self, change: DeclaredChange, live_state: str) -> Iterable[tuple[ObjectId, object]]:
+        """Return the entries of `DeclaredChange.observed`, from what the manager has read."""
+
+
+_LIVE_INPUTS: Final[dict[str, LiveInputs]] = {}
+
+
+def register_live_inputs(name: str, inputs: LiveInputs) -> None:
+    """Register a supplier of live inputs under `name`."""
+    _LIVE_INPUTS[name] = inputs
+
+
+def _declare_change(change: PullChange, touched: Sequence[ObjectId], live: LiveObjects) -> DeclaredChange:
     base = {name: document.tree for name, document in change.base.by_id.items()}
     head = {name: document.tree for name, document in change.head.by_id.items()}
     old = {name: base[name] for name in touched if name in base}
     new = {name: head[name] for name in touched if name in head}
-    live = LiveObjects(change.now, _decode_objects(change.live_state))
-    yield from list_plans(DeclaredChange(old, new, lambda *_: base, lambda *_: head, change.namespace, live))
+    return DeclaredChange(old, new, lambda *_: base, lambda *_: head, change.namespace, live)
 
-    rendered = [name for name in touched if name not in base and name not in head and find_kind(name.group_kind)]
+
+def plan_merge(change: PullChange, touched: Sequence[ObjectId]) -> Iterator[ObjectPlan]:
+    """Yield the plans for the objects that a merge adds, changes or removes."""
+    declared = _declare_change(change, touched, LiveObjects(change.now, _decode_objects(change.live_state)))
+    if change.live_state and not change.has_errors:  # a forecast needs valid documents
+        observed = (item for inputs in _LIVE_INPUTS.values() for item in inputs.observe(declared, change.live_state))
+        declared = replace(declared, observed=dict(observed))
+    yield from list_plans(declared)
+
+    documents = declared.old.keys() | declared.new.keys()
+    rendered = [name for name in touched if name not in documents and find_kind(name.group_kind)]
     if rendered:
         names = format_list([f"{name.kind} {name.name}" for name in rendered])
         yield ObjectPlan("Rendered objects", risks=(f"Not assessed: what the change of {names} does.",))
 
 
 def list_refusals(plans: Sequence[ObjectPlan]) -> Iterator[Diagnostic]:
-    """Yield an error for each change that its live object cannot take."""
+    """Yield an error for each change that its live object cannot take, or that would fail once it is applied."""
     for plan in plans:
-        if refusal := plan.refusal:
+        if refusal := plan.refusal or plan.failure:
             yield Diagnostic(refusal.code, f"{plan.subject}: {refusal.message}", "", hint=refusal.hint)
 
 
@@ -58,7 +84,8 @@ def list_applied(change: PullChange, touched: Sequence[ObjectId]) -> tuple[tuple
 
 def list_wanted(change: PullChange, touched: Sequence[ObjectId]) -> list[tuple[str, str, str]]:
     """Return the objects whose live state would add to the plans, as `PullReport.wanted_objects`."""
-    wanted = set()
+    declared = _declare_change(change, touched, LiveObjects(change.now))
+    wanted = {item for inputs in _LIVE_INPUTS.values() for item in inputs.list_wanted(declared)}
     for name in touched:
         namespace = name.namespace or change.namespace
         if (kind := find_kind(name.group_kind)) and kind.plans_live:

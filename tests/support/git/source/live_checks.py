@@ -19,7 +19,7 @@ _RULES = [
     {"paths": [POLICY_PATH], "verbs": ["trust"], "roles": ["admin"]},
     {
         "paths": ["clusters/**"],
-        "verbs": ["edit", "delete", "plan", "endpoint", "approve", "control"],
+        "verbs": ["edit", "delete", "plan", "topology", "endpoint", "approve", "control"],
         "roles": ["admin"],
     },
     {"verbs": ["merge"], "roles": ["admin", "author"]},

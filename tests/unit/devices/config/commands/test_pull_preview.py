@@ -20,7 +20,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.app.checks import live_state, pull_request
 from gitops_ctl.app.checks.access import DeniedReads
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
-from gitops_ctl.app.checks.live_state import LiveStateReader
+from gitops_ctl.app.checks.live_state import JobPlaces, LiveStateReader
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
@@ -270,5 +270,5 @@ async def test_the_check_gets_the_config_of_a_network_controller_only_from_its_o
 
     client = SimpleNamespace(collect=collect, find=AsyncMock(return_value=None))
     reader = LiveStateReader(client, NamespacedName("demo", "network"), DeniedReads(client))
-    state = await reader.read([], [("NetworkControllerConfig", "net", "campus")])
+    state = await reader.read([], [("NetworkControllerConfig", "net", "campus")], JobPlaces())
     assert (len(state.objects), state.configs, state.devices) == (count, [], [])

@@ -33,7 +33,7 @@ def test_an_immutable_field_adds_an_error_only_if_the_object_is_live(tmp_path, o
     head = harness.head({FILE: json.dumps(new)}, signer=harness.team["ann"])
 
     first = check_pull(harness.order(head))
-    assert first.wanted_objects == ((old["kind"], old["metadata"]["namespace"], old["metadata"]["name"]),)
+    assert (old["kind"], old["metadata"]["namespace"], old["metadata"]["name"]) in first.wanted_objects
     assert check_pull(harness.order(head, live_state=json.dumps({"objects": [old]}))).errors == first.errors + 1
 
 
