@@ -155,6 +155,7 @@ class ErrorCode(enum.Enum):
     DECRYPTION_FAILED = ErrorSpec(2171, "decryption-failed", "DecryptionFailed", "put the age key of a recipient into the Secret that spec.decryption names")
     SHARD_CHANGED = ErrorSpec(2200, "shard-changed", "ShardChanged", "no action needed: the manager of the new shard continues")
     SOURCE_NOT_FOLLOWED = ErrorSpec(2201, "source-not-followed", "SourceNotFollowed", "make the accepted commit fetchable for every replica of the manager")
+    WOULD_FAIL = ErrorSpec(2210, "would-fail", "WouldFail", "correct what the message names, and push again")
 
     # 219x: the Cilium Helm Job
     RESTORE_UNREVIEWED = ErrorSpec(2180, "restore-unreviewed", "RestoreUnreviewed", "commit mode: report, review the differences, then commit mode: apply")

@@ -73,6 +73,7 @@ OURS = {
     "Conflict",
     "LeadershipLost",
     "CrdForeign",
+    "WouldFail",
     "CrdOutdated",
     "StatusRefused",
     "Fighting",
