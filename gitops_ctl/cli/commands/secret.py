@@ -43,8 +43,9 @@ def secret(*, key: str, value_file: BinaryIO | None, name: str, yes: bool, targe
     Give the password itself, or the value as a configuration shows it, such as `7 0822455D0A16`. It is converted to the
     encryption type that the data declares, or refused. `0 VALUE` says that a value is clear text.
 
-    Enforced devices get it at once, without a commit; only a login waits for a consent. `gitops-ctl follow` shows them
-    one by one, and `status` does not pass until all have it. A KEY in capitals can be stored before the commit that uses it, and is then not converted.
+    Enforced devices get it without a commit: first a canary, then waves, and a login waits for a consent. A failure halts
+    the others until you store another value. `gitops-ctl follow` shows them one by one, and `status` does not pass
+    until all have it. A KEY in capitals can be stored before the commit that uses it, and is then not converted.
 
     The password with which gitops-ctl itself logs in is changed with `gitops-ctl device login`.
     """

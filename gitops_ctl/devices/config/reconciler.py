@@ -185,6 +185,7 @@ class GrantReconciler:
 
         has_closed_window = any(window.closed for window in fleet.windows.values())
         awaits_canary = GrantReason.CANARY_PENDING in (config.grant.reason for config in fleet.configs if config.grant)
+        awaits_canary |= any(config.new_secrets and config.wants_slot for config in fleet.configs)
         if self._has_denials or has_closed_window or awaits_canary or any(map(holds_slot, fleet.configs)):
             return _BUSY_RESYNC_S
         return _RESYNC_S

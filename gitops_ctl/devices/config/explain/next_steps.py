@@ -45,6 +45,8 @@ class DeviceSteps:
         """
         is_new = self.commit not in ("", self._live.status.last_applied_commit)
         steps = [self._build_revert_step(self.commit)] if is_new else []
+        failed = (item.source.rpartition("/")[2] for item in self._live.status.secret_values or () if item.failed)
+        steps += map(self._build_secret_step, failed)
         if has_transcript(self._live):
             steps.append(self._build_step("To see what the device replied:", "transcript", self._device))
         return (*steps, self._build_retry_step("If the cause was outside Git, send the same change again:"))
@@ -56,6 +58,8 @@ class DeviceSteps:
         """
         halt = self._live.grant.halt
         steps = [self._build_revert_step(commit)] if (commit := (halt.commit if halt else "") or self.commit) else []
+        if halt and halt.secret:
+            steps = [self._build_secret_step(halt.secret_key)]
         if halt:
             namespace, _, name = halt.config.partition("/")
             steps.append(build_cluster_step("To see the failure:", "explain", f"device/{name}", namespace=namespace))
@@ -131,6 +135,9 @@ class DeviceSteps:
             return (revert,)
         text = "To accept the outage, sign the consent that this writes:"
         return revert, build_checkout_step(text, "consent", "waiting", "--only", "outage")
+
+    def _build_secret_step(self, key: str) -> NextStep:
+        return self._build_step("To store the previous value, or another:", "secret", key)
 
     def _build_revert_step(self, commit: str) -> NextStep:
         """Return the suggestion to run `git revert` for a commit, and then `gitops-ctl commit` to check and sign that.

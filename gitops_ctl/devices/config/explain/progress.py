@@ -181,6 +181,9 @@ def _assess_secret(live: LiveConfig) -> _Finding | None:
     phase = live.status.phase
     if phase in WRITING_PHASES:
         return _quote_ready(CommitStage.WRITING, ready)
+    if _may_end_failure(live):
+        message = "waiting for the controller to take up the new secret"
+        return _Finding(CommitStage.WAITING, DerivedReason.SECRET_PENDING.value, message)
     if phase == "Failed":
         return _quote_ready(_BY_RESULT.get(live.last_outcome.result, CommitStage.FAILED), ready)
     # A missing or invalid Secret may have been reported before the new value was stored.
@@ -188,6 +191,19 @@ def _assess_secret(live: LiveConfig) -> _Finding | None:
         message = "waiting for the network worker to read the new secret"
         return _Finding(CommitStage.WAITING, DerivedReason.SECRET_PENDING.value, message)
     return _assess_secret_wait(live)
+
+
+def _may_end_failure(live: LiveConfig) -> bool:
+    """Return True if the status tells of the failure or the halt of a value that may no longer be the stored one."""
+    halt = live.grant.halt
+    if halt is not None and halt.secret:
+        return live.has_uncompared_secret or halt.secret not in (live.plan.new_secrets or ())
+
+    has_failed = any(item.failed for item in live.status.secret_values or ()) and not live.status.attempt
+    if has_failed and live.has_uncompared_secret:
+        return True
+    # The worker repeats a halt until it has read the next grant.
+    return live.last_ready.reason == GrantReason.COMMIT_FAILED and live.grant.state != "Halted"
 
 
 def _assess_secret_wait(live: LiveConfig) -> _Finding:

@@ -302,4 +302,5 @@ def _describe_halt(live: LiveConfig) -> str:
     result = "was rolled back" if halt.result == "RolledBack" else "failed"
     cause = ": ".join(dict.fromkeys(filter(None, (halt.reason, halt.harm))))
     effect = "went back too" if live.undo.result == "Undone" else "does not get it"
-    return f"commit {halt.commit[:12]} {result} on {halt.config.rpartition('/')[2]} ({cause}), so this device {effect}"
+    change = f"the new value of {halt.secret_key}" if halt.secret else f"commit {halt.commit[:12]}"
+    return f"{change} {result} on {halt.config.rpartition('/')[2]} ({cause}), so this device {effect}"

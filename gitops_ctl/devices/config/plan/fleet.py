@@ -20,6 +20,7 @@ from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits, restore_failure
 from gitops_ctl.devices.config.plan.groups import ChangeGroups
 from gitops_ctl.devices.config.plan.held_repairs import HeldRepairs
+from gitops_ctl.devices.config.plan.rotations import FleetRotations
 from gitops_ctl.devices.config.plan.rules import GrantRules
 from gitops_ctl.devices.config.plan.slot_queue import SlotQueue
 from gitops_ctl.devices.config.plan.slots import SlotTable
@@ -48,6 +49,10 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     undo = FleetUndo(fleet, configs, commits.halts.find_harmful())
     decided |= undo.decide(decided)
 
+    # A new value of a secret that has failed on one device halts the others.
+    rotations = FleetRotations(fleet, configs)
+    decided |= rotations.decide(decided)
+
     # A member of a group waits until all the others are ready.
     decisions = {config.key: groups.decide(config, decided) for config in changeable}
 
@@ -61,6 +66,7 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
         if _keeps_slot(config, decisions):
             slots.occupy(config)
             commits.note_slot(config)
+            rotations.note_slot(config)
 
     # The free slots go to undos first. Then come canaries, and then repairs and the other changes.
     for config, granted in undo.ready:
@@ -69,8 +75,8 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
         elif slots.take_unplanned(config):
             decisions[config.key] = granted
     queued = [config for config in changeable if decisions[config.key] is None]
-    decisions |= SlotQueue(fleet, commits, groups, slots, decided).admit(queued)
-    decisions.update(held_repairs.admit(slots))
+    decisions |= SlotQueue(fleet, commits, rotations, groups, slots, decided).admit(queued)
+    decisions.update(held_repairs.admit(slots, rotations))
 
     # Add what the worker needs from Git, and keep the grants that differ from the stored ones.
     builder = GrantBuilder(fleet, commits, claims, slots)
@@ -78,7 +84,7 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     for config in changeable:
         decision = decisions[config.key]
         assert decision is not None
-        grant = builder.build(config, decision)
+        grant = builder.build(config, decision, rotations.get_decided_halt(config))
         if grant != config.grant:
             changed[config.key] = grant
     return changed

@@ -101,7 +101,7 @@ class CommitHalts:
         """
         if config.is_settled:
             grant = config.grant
-            if grant is None or grant.halt is None or grant.reason in UNDO_REASONS:
+            if grant is None or grant.halt is None or grant.halt.secret or grant.reason in UNDO_REASONS:
                 return None
             return grant.halt if grant.halt.commit in self._held_commits else None
 
@@ -134,7 +134,7 @@ def _order_by_time(halt: Halt) -> tuple[str, str]:
 def _get_held(config: ConfigState) -> Halt | None:
     """Return the halt in a configuration's `status.grant`, or None if it has succeeded since and needs no undo."""
     grant = config.grant
-    if grant is None or grant.reason in SETTLED_REASONS:
+    if grant is None or grant.reason in SETTLED_REASONS or (grant.halt and grant.halt.secret):
         return None
     if config.is_settled and grant.reason not in UNDO_REASONS:
         return None
@@ -145,7 +145,7 @@ def _get_ended(config: ConfigState) -> Halt | None:
     """Return the halt in an object's grant if the object has since succeeded with the failed change, which ends it."""
     grant = config.current_grant
     outcome = config.outcome
-    if grant is None or grant.halt is None or outcome is None or not config.is_settled:
+    if grant is None or grant.halt is None or grant.halt.secret or outcome is None or not config.is_settled:
         return None
 
     halt = grant.halt
@@ -183,6 +183,11 @@ def _find_interrupted(config: ConfigState, grant: Grant) -> Halt | None:
         return None
     if grant.commit is None or grant.since is None:
         return None
-    reason = GrantReason.WRITE_INTERRUPTED.value
-    failure = Outcome(generation=grant.generation, result="Failed", reason=reason, at=grant.since)
-    return build_halt(config, failure, grant.commit)
+    return build_interruption(config, grant.commit, at=grant.since)
+
+
+def build_interruption(config: ConfigState, commit: str, *, at: str) -> Halt:
+    """Return the halt for a device that stopped answering in a write."""
+    generation = config.grant.generation if config.grant else config.generation
+    failure = Outcome(generation=generation, result="Failed", reason=GrantReason.WRITE_INTERRUPTED.value, at=at)
+    return build_halt(config, failure, commit)

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision, WriteWindow
+from gitops_ctl.devices.config.plan.rotations import FleetRotations
 from gitops_ctl.devices.config.plan.slots import SlotTable
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT, Decisions, FleetState, has_expired
 
@@ -33,12 +34,16 @@ class HeldRepairs:
             if config.grant and not has_expired(config.grant.since, self._fleet.now, START_TIMEOUT):
                 yield config.key, self._grant(config)
 
-    def admit(self, slots: SlotTable) -> Iterator[tuple[NamespacedName, GrantDecision]]:
+    def admit(self, slots: SlotTable, rotations: FleetRotations) -> Iterator[tuple[NamespacedName, GrantDecision]]:
         """Yield new slots. Like an undo, such a repair has no published plan, and so counts as disruptive."""
         for config in self._asking:
             if _has_slot(config) or slots.describe_dead_obstacle(config.device, is_harmless=False):
                 continue
+            # A repair carries the new values of secrets too.
+            if rotations.find_halt(config) or rotations.describe_wait(config, slots):
+                continue
             if slots.take_unplanned(config):
+                rotations.note_slot(config)
                 yield config.key, self._grant(config)
 
     def _grant(self, config: ConfigState) -> GrantDecision:

@@ -81,6 +81,16 @@ def describe_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig, 
     )
 
 
+def describe_secret_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig) -> str:
+    """Return the message for a configuration whose new secret failed elsewhere: that failure, and how to go on."""
+    result = "rolled back" if halt.result == "RolledBack" else "failed"
+    return (
+        f"{halt.config} {result} on the new value of {halt.secret_key} ({halt.reason}); store the previous value or "
+        f"another with `gitops-ctl secret {halt.secret_key} -n {config.key.namespace}`. "
+        f"To write it as it is, {format_consent(halt.digest, config, declaration)}"
+    )
+
+
 def describe_undo(config: ConfigState) -> str:
     """Say why a device did not undo a commit that failed elsewhere; "" if it did, or has reported no undo."""
     if config.undo is None or config.undo.result == "Undone":

@@ -1,7 +1,7 @@
 """Gives the free slots to the configurations that need nothing else, in order. No I/O.
 
-A change waits for the canary of its commit. Repairs and retries need no canary, but take the same slots. The members of
-a group go, and pass the canary, together.
+A change waits for the canary of its commit, and a new value of a secret for its own. Repairs and retries need no canary,
+but take the same slots. The members of a group go, and pass the canary, together.
 """
 
 from collections.abc import Sequence
@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.plan.commits import FleetCommits
 from gitops_ctl.devices.config.plan.groups import ChangeGroups, is_under_way
 from gitops_ctl.devices.config.plan.holders import HolderNames
 from gitops_ctl.devices.config.plan.messages import describe_overdue
+from gitops_ctl.devices.config.plan.rotations import FleetRotations
 from gitops_ctl.devices.config.plan.rules import decide_plan_wait
 from gitops_ctl.devices.config.plan.slots import SlotTable
 from gitops_ctl.devices.config.plan.state import Decisions, FleetState
@@ -24,10 +25,17 @@ class SlotQueue:
     """Orders the configurations that wait for a slot, and admits as many as `slots` has room for."""
 
     def __init__(
-        self, fleet: FleetState, commits: FleetCommits, groups: ChangeGroups, slots: SlotTable, decided: Decisions
+        self,
+        fleet: FleetState,
+        commits: FleetCommits,
+        rotations: FleetRotations,
+        groups: ChangeGroups,
+        slots: SlotTable,
+        decided: Decisions,
     ) -> None:
         self._fleet = fleet
         self._commits = commits
+        self._rotations = rotations
         self._groups = groups
         self._slots = slots
         self._decided = decided
@@ -68,13 +76,17 @@ class SlotQueue:
         is oldest first. One that has had a slot since the waiting changes were queued comes after those changes, so
         neither kind of write can starve the other.
         """
-        changes = sorted((config for config in queued if config.outcome is None), key=self._rank)
-        canaries = sum(not self._commits.is_proven(config) for config in changes)
+        changes = sorted((config for config in queued if _is_new(config)), key=self._rank)
+        canaries = sum(not self._is_proven(config) for config in changes)
         queued_at = min(map(self._get_since, changes[canaries:]), default="")
 
-        repairs = sorted((config for config in queued if config.outcome is not None), key=self._get_since)
+        repairs = sorted((config for config in queued if not _is_new(config)), key=self._get_since)
         early = sum(self._get_since(config) < queued_at for config in repairs)
         return [*changes[:canaries], *repairs[:early], *changes[canaries:], *repairs[early:]]
+
+    def _is_proven(self, config: ConfigState) -> bool:
+        """Return True if neither the commit nor a new secret of a queued write still needs a canary."""
+        return (config.outcome is not None or self._commits.is_proven(config)) and self._rotations.is_proven(config)
 
     def _get_since(self, config: ConfigState) -> str:
         grant = config.current_grant
@@ -84,7 +96,7 @@ class SlotQueue:
 
     def _rank(self, config: ConfigState) -> tuple[object, ...]:
         """Return the sort key of a queued change: those whose commit still needs a canary, then the least critical."""
-        if not self._commits.is_proven(config):
+        if not self._is_proven(config):
             return False, *self._slots.rank(config)
         # If commits come faster than they are rolled out, each would otherwise reach only the same first devices.
         return True, *self._slots.rank(config, missed_specs=config.missed_specs)
@@ -98,6 +110,8 @@ class SlotQueue:
             first = self._names.format(devices.writing) or "it is being chosen"
             message = f"waiting for the first device of this commit to succeed: {first}"
             return GrantDecision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
+        if not is_joining and (wait := self._rotations.describe_wait(config, self._slots)):
+            return GrantDecision("Waiting", GrantReason.CANARY_PENDING, wait + self._overdue_note)
 
         successes = devices.successes if is_proven else None
         if shortage := self._take_slot(config, successes):
@@ -111,12 +125,12 @@ class SlotQueue:
         )
 
     def _admit_again(self, config: ConfigState) -> GrantDecision:
-        """Give a write slot to a repair or a retry, and return the decision.
+        """Give a write slot to a repair, a retry or a new secret, and return the decision.
 
         Without a free slot, the state is Granted too, but with a reason that allows no write. So the worker keeps
         asking.
         """
-        if shortage := self._take_slot(config):
+        if shortage := self._rotations.describe_wait(config, self._slots) or self._take_slot(config):
             reason = GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED
             return GrantDecision("Granted", reason, shortage)
 
@@ -141,6 +155,15 @@ class SlotQueue:
                 elif is_under_way(member):
                     started.append(member)
 
+        successes = min(filter(None, (successes, self._rotations.count_successes(config))), default=successes)
         if shortage := self._slots.take([config, *due], started=started, successes=successes, names=self._names):
             return shortage + self._overdue_note
+
+        for member in (config, *due):
+            self._rotations.note_slot(member)
         return ""
+
+
+def _is_new(config: ConfigState) -> bool:
+    """Return True if a write brings a new spec or a new secret, and False for a repair or a retry."""
+    return config.outcome is None or bool(config.new_secrets)

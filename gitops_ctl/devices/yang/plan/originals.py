@@ -2,7 +2,7 @@
 
 For example, a port has the description "spare", and Git sets "uplink". When Git drops the key, the port gets "spare"
 again. If the device already had the declared value, the value counts as imported. It has no original, and is deleted
-when it leaves Git.
+when it leaves Git. A secret does not come back either; see `earlier_secrets`.
 
 A plan calls `restore_originals` and `collect_originals`. After the write, `collect_side_effects` saves what the device
 dropped by itself, and `release_restored` ends the ownership of what was written back.
@@ -15,6 +15,7 @@ from typing import NamedTuple
 import msgspec
 
 from gitops_ctl.core.unreadable_text import is_unreadable
+from gitops_ctl.devices.yang.plan.earlier_secrets import is_deleted_secret, keep_present_secrets
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.overlay import (
     Trail,
@@ -105,11 +106,12 @@ def restore_originals(
         if _is_excluded(desired, trail):
             waiting.append(original)
             continue
+        is_entry_gone = original.is_entry and record is None
+        if is_entry_gone or is_deleted_secret(original, trail, desired, observed):
+            continue
 
         *parents, node = trail
-        if original.is_entry:
-            if record is None:
-                continue  # the entry is gone from the device
+        if original.is_entry and record is not None:
             # A node that was removed from Git while its entry stayed is not brought back.
             node = _keep_owned(node, record, mask)
 
@@ -216,6 +218,8 @@ def _load_original(original: Original, observed: ConfigNode, present: Trail, mas
     node = _build_node(msgspec.json.decode(text, type=SavedNode), parent)
     if node is None:
         return None
+    if node.keys and len(present) == len(original.path):
+        node = keep_present_secrets(node, present[-1])
     return (*parents, node)
 
 

@@ -93,6 +93,7 @@ def a_full_config() -> dict[str, Any]:
         "reportedLists": ["0f"],
         "undeclaredChanges": 1,
         "heldRepair": 2,
+        "secretValues": [{"source": "enable/secret", "applied": "1", "previous": "0", "stored": "2", "failed": "2"}],
         "unsaved": True,
         "retained": ["/native/vlan"],
         "transactionMode": "ConfirmedCommit",
@@ -112,6 +113,7 @@ def a_full_config() -> dict[str, Any]:
         "cli": [{"name": "banner", "digest": DIGEST, "state": "Sent", "at": MOMENT}],
         "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"])
         | {"harmless": True, "savesStartup": True, "blockers": [{"reason": "SecretMissing", "message": "create it"}]}
+        | {"newSecrets": ["enable/secret@2"]}
         | {"notes": ["extended ACL EDGE is renumbered in 6 steps"]},
         "grant": {
             **verdict,
@@ -124,6 +126,7 @@ def a_full_config() -> dict[str, Any]:
             "needsSlot": True,
             "harmlessOnly": True,
             "singleUse": True,
+            "newSecrets": ["enable/secret@2"],
             "restore": "Released",
             "earlierCommits": ["a" * 40],
             "baseCommit": "b" * 40,
@@ -142,6 +145,7 @@ def a_full_config() -> dict[str, Any]:
                 "reason": "NetworkDegraded",
                 "at": MOMENT,
                 "harm": "BGP: now Idle",
+                "secret": "enable/secret@2",
             },
         },
         "outcome": {

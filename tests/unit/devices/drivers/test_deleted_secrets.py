@@ -1,0 +1,125 @@
+"""A secret that Git has replaced does not come back when the data deletes the new one, for each key of a secret."""
+
+from copy import deepcopy
+
+import pytest
+
+from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.validation.configuration import find_secret_leaves
+from gitops_ctl.devices.drivers.importing import load_importer
+from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.tables.catalog import list_secret_leaves
+from gitops_ctl.devices.yang.tables.engine import validate_and_render
+from gitops_ctl.documents.nac.model import KEPT_SECRET
+from tests.support.devices.config.random_specs import RELEASES, list_rows
+
+OLD, NEW = "0822455D0A16", "0822455D0A17"
+EARLIER_WRITE = Ownership({"hostname": Ownership(key="system")})
+
+
+class Device:
+    """Has whatever was last planned for it."""
+
+    def __init__(self, driver, data):
+        self._driver = driver
+        self._profile = build_profile(driver, RELEASES[driver])
+        self._data = data
+        self._owned = EARLIER_WRITE
+
+    def render(self, data):
+        desired, problems = validate_and_render(data, self._profile)
+        return None if any(problem.severity == "error" for problem in problems) else desired
+
+    def plan(self, data):
+        observed = load_importer(self._driver).parse(build_xml(self.render(self._data), redact=False), self._profile)
+        return compute_plan(self.render(data), observed, self._owned)
+
+    def adopt(self, data):
+        self._owned = self.plan(data).ownership
+
+    def write(self, data):
+        self.adopt(data)
+        self._data = data
+
+
+def list_sent(edit):
+    for child in edit.children:
+        if child.desired is not None and child.operation != "remove":
+            yield child.desired.value
+            yield from list_sent(child)
+
+
+def set_secrets(data, tables, value):
+    data = deepcopy(data)
+    for leaf in list(find_secret_leaves(tables, data)):
+        name = leaf.path.rpartition(".")[2]
+        leaf.parent[name] = value
+        if value is None:
+            del leaf.parent[name]
+    return data
+
+
+def list_rotations(driver, keys):
+    """Yield the data of each row with a secret, as a function of that value. A community names its entry instead."""
+    tables = build_profile(driver).dialect.tables
+    for key in keys or [key for key in tables.keys if list_secret_leaves(tables, key)]:
+        for row in list_rows(driver, key):
+            paths = [leaf.path for leaf in find_secret_leaves(tables, row)]
+            if paths and not any("communit" in path for path in paths):
+                yield paths[0], lambda value, row=row: set_secrets(row, tables, value)
+
+
+@pytest.mark.parametrize(
+    ("driver", "keys"),
+    [
+        ("XE", ["ntp"]),
+        pytest.param("XE", ["aaa", "line"], marks=pytest.mark.ci),
+        pytest.param("XE", [], marks=pytest.mark.slow),
+        pytest.param("XR", [], marks=pytest.mark.slow),
+    ],
+)
+def test_only_a_return_to_on_device_sends_the_earlier_secret(driver, keys):
+    came_back = set()
+    stayed_away = set()
+    tried = 0
+    for path, build in list_rotations(driver, keys):
+        for is_imported in (True, False):
+            device = Device(driver, build(OLD))
+            if not all(device.render(build(value)) for value in (OLD, NEW, KEPT_SECRET)):
+                continue
+            if is_imported:
+                device.adopt(build(KEPT_SECRET))
+            device.write(build(NEW))
+            tried += 1
+
+            deletions = (data for data in (build(None), {}) if device.render(data))
+            if any(OLD in list_sent(device.plan(data).edit) for data in deletions):
+                came_back.add(path)
+            if is_imported and OLD not in list_sent(device.plan(build(KEPT_SECRET)).edit):
+                stayed_away.add(path)
+
+    assert tried
+    assert (came_back, stayed_away) == (set(), set())
+
+
+def test_a_password_that_a_secret_has_displaced_stays_away():
+    def build_user(**values):
+        return {"aaa": {"usernames": [{"name": "guest", "privilege": 1, **values}]}}
+
+    device = Device("XE", build_user(password=OLD, password_encryption="7"))
+    device.adopt(build_user(password=KEPT_SECRET, password_encryption="7"))
+    device.write(build_user(secret="tulip-new", secret_encryption="0"))
+
+    assert OLD not in list_sent(device.plan(build_user()).edit)
+
+
+def test_a_user_that_gets_its_earlier_values_back_keeps_the_new_secret():
+    def build_user(privilege, secret):
+        return {"aaa": {"usernames": [{"name": "guest", "privilege": privilege, "secret": secret}]}}
+
+    device = Device("XE", build_user(1, "tulip-old"))
+    device.write(build_user(2, "tulip-new"))
+
+    assert [(change.operation, change.desired) for change in device.plan({}).changes] == [("update", "1")]
