@@ -597,6 +597,36 @@ spec:
                   type: object
                 maxItems: 10
                 type: array
+              secretValues:
+                items:
+                  description: Which value of one secret the device has. Each value is given by a keyed fingerprint.
+                  properties:
+                    source:
+                      description: The Secret and its key, as `NAME/KEY`.
+                      maxLength: 1024
+                      type: string
+                    applied:
+                      maxLength: 256
+                      type: string
+                      description: The value that the device has.
+                    previous:
+                      maxLength: 256
+                      type: string
+                      description: The value that a write replaced with `applied`. It goes back without a canary.
+                    stored:
+                      maxLength: 256
+                      type: string
+                      description: The value in the Secret, if the device does not have it yet.
+                    failed:
+                      maxLength: 256
+                      type: string
+                      description: The new value with which the last write failed.
+                  required:
+                  - source
+                  type: object
+                maxItems: 256
+                type: array
+                description: For each secret of the spec, which value the device has.
               transactionMode:
                 maxLength: 128
                 type: string
@@ -1031,6 +1061,13 @@ spec:
                   savesStartup:
                     type: boolean
                     description: The write ends with a save of the whole running configuration to the startup configuration.
+                  newSecrets:
+                    items:
+                      maxLength: 1024
+                      type: string
+                    maxItems: 256
+                    type: array
+                    description: The new values of secrets that the write carries, as `NAME/KEY@FINGERPRINT`.
                   blockers:
                     items:
                       description: A reason why a plan cannot be written to the device, even with a grant.
@@ -1240,6 +1277,14 @@ spec:
                     type: boolean
                     description: The slot was given without regard to the neighbors, so the worker asks again if its plan
                       is not `harmless`.
+                  newSecrets:
+                    items:
+                      maxLength: 1024
+                      type: string
+                    maxItems: 256
+                    type: array
+                    description: 'With a slot for a spec that has secrets: the new values that it is for. For any other, the
+                      worker asks again.'
                   singleUse:
                     type: boolean
                     description: The slot ends once the device has this generation, so the worker asks for another before
@@ -1302,6 +1347,10 @@ spec:
                         type: string
                         description: What was lost, if the change broke the network. Such a halt starts the undo on other
                           devices, and the revert.
+                      secret:
+                        maxLength: 1024
+                        type: string
+                        description: 'Set if a new value of a secret failed, and not `commit`: that value, as in `plan.newSecrets`.'
                     required:
                     - digest
                     - commit

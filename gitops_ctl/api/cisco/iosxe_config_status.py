@@ -81,6 +81,26 @@ Reason = Annotated[str, Field(max_length=128)]
 PathText = Annotated[str, Field(max_length=1024)]
 DriftValue = Annotated[str, Field(max_length=MAX_DRIFT_VALUE_LENGTH)]
 CliBlockName = Annotated[str, Field(min_length=1, max_length=253)]
+SecretValueIds = Annotated[tuple[PathText, ...], Field(max_length=MAX_SECRET_REFS)]
+
+
+class SecretValue(Model):
+    """Which value of one secret the device has. Each value is given by a keyed fingerprint."""
+
+    source: PathText
+    """The Secret and its key, as `NAME/KEY`."""
+    applied: ShortText | None = None
+    """The value that the device has."""
+    previous: ShortText | None = None
+    """The value that a write replaced with `applied`. It goes back without a canary."""
+    stored: ShortText | None = None
+    """The value in the Secret, if the device does not have it yet."""
+    failed: ShortText | None = None
+    """The new value with which the last write failed."""
+
+    def identify(self, fingerprint: str) -> str:
+        """Return the id by which plans, grants and halts name a value of this secret."""
+        return f"{self.source}@{fingerprint}"
 
 
 class ChangeCounts(Model):
@@ -131,6 +151,8 @@ class PublishedPlan(Model):
     """The changes cannot disturb traffic, so they may be written at the same time as those of a neighbor."""
     saves_startup: bool | None = None
     """The write ends with a save of the whole running configuration to the startup configuration."""
+    new_secrets: SecretValueIds | None = None
+    """The new values of secrets that the write carries, as `NAME/KEY@FINGERPRINT`."""
     blockers: Annotated[tuple[PlanBlocker, ...], Field(max_length=MAX_BLOCKERS)] | None = None
     """The first 10 things that keep this plan from being written, such as a missing Secret."""
     notes: Annotated[tuple[LongText, ...], Field(max_length=MAX_PLAN_NOTES)] | None = None
@@ -167,6 +189,13 @@ class Halt(Model):
     """Digest of the configuration, CLI blocks and Secret references that failed, if they are known."""
     harm: ShortText | None = None
     """What was lost, if the change broke the network. Such a halt starts the undo on other devices, and the revert."""
+    secret: PathText | None = None
+    """Set if a new value of a secret failed, and not `commit`: that value, as in `plan.newSecrets`."""
+
+    @property
+    def secret_key(self) -> str:
+        """The key of the secret whose new value failed; "" if a commit failed."""
+        return (self.secret or "").rpartition("@")[0].rpartition("/")[2]
 
 
 class Grant(Model):
@@ -215,6 +244,8 @@ class Grant(Model):
     """The device is not counted in the budgets, so the worker asks for a slot before it changes the device."""
     harmless_only: bool | None = None
     """The slot was given without regard to the neighbors, so the worker asks again if its plan is not `harmless`."""
+    new_secrets: SecretValueIds | None = None
+    """With a slot for a spec that has secrets: the new values that it is for. For any other, the worker asks again."""
     single_use: bool | None = None
     """The slot ends once the device has this generation, so the worker asks for another before it repairs."""
     not_after: Timestamp | None = None
@@ -234,8 +265,12 @@ class Grant(Model):
         A slot is a place among the devices that may be changed at the same time. `is_settled` means that the device has
         already had the plan's generation, so the write would be a repair.
         """
-        has_none = self.needs_slot or (self.single_use and is_settled)
+        has_none = self.needs_slot or (self.single_use and is_settled) or not self.covers_secrets(plan)
         return bool(plan.counts.total and (has_none or (self.harmless_only and not plan.harmless)))
+
+    def covers_secrets(self, plan: PublishedPlan | None) -> bool:
+        """Return False if the plan has a new value of a secret that the slot was not given for."""
+        return plan is None or self.new_secrets is None or set(plan.new_secrets or ()) <= set(self.new_secrets)
 
     def has_consent(self, consent: ConsentType, digest: str) -> bool:
         """Return True if `consent` was signed for the plan with this digest."""
@@ -396,6 +431,8 @@ class IOSXEConfigStatus(Model):
     """The first 10 entries that were removed from Git but are kept because they hold unmanaged configuration."""
     rewritten: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_REWRITTEN_ENTRIES)] = ()
     """The first 10 values that the device keeps in another form. `observed` is that form, or its YANG path."""
+    secret_values: Annotated[tuple[SecretValue, ...], Field(max_length=MAX_SECRET_REFS)] | None = None
+    """For each secret of the spec, which value the device has."""
     transaction_mode: Reason | None = None
     """How the device is written to, chosen from its NETCONF capabilities."""
     families: Annotated[tuple[FamilyStatus, ...], Field(max_length=128), KeyedList("name")] = ()

@@ -21,6 +21,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     IOSXEConfigStatus,
     Outcome,
     PublishedPlan,
+    SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus, is_undoing
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
@@ -131,6 +132,7 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     outcome = status.outcome
     plan = parse_or_none(PublishedPlan, get_json(status.plan))
     undo = parse_or_none(UndoStatus, get_json(status.undo))
+    values = status.secret_values or ()
 
     # An undo takes a spec back, so it says nothing of how that spec was written. Its result is in `status.undo`.
     writes = [write for write in status.history if write.trigger != "Undo"]
@@ -158,6 +160,8 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         changed_at=changed_at,
         applied_commit=status.last_applied_commit or "",
         missed_specs=_count_missed_specs(status, generation),
+        secret_values=tuple(filter(None, (parse_or_none(SecretValue, get_json(item)) for item in values))),
+        unready_since=_find_unready_time(status) if plan is not None and plan.new_secrets else "",
         lacks_timer=status.transaction_mode in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(status.attempt),
         is_lost=_is_lost(status),
@@ -215,6 +219,10 @@ def _read_attempt(status: IOSXEConfigStatus) -> _AttemptSummary:
         return msgspec.json.decode(status.attempt, type=_AttemptSummary)
     except msgspec.DecodeError:
         return _AttemptSummary()  # the worker reports `AttemptUnreadable`
+
+
+def _find_unready_time(status: IOSXEConfigStatus) -> str:
+    return next((item.last_transition_time for item in status.conditions if item.type == "Ready"), "")
 
 
 def _wants_slot(status: IOSXEConfigStatus, generation: int) -> bool:

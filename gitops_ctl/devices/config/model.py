@@ -16,6 +16,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     GrantState,
     Outcome,
     PublishedPlan,
+    SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
 from gitops_ctl.api.object_names import build_object_name
@@ -75,6 +76,7 @@ class ConfigState:
         is_checked: its `checks.mode` takes back a change that loses something.
         applied_commit: of the last spec that the device has had.
         missed_specs: how many specs in a row were replaced before they had an outcome.
+        unready_since: while the plan has a new value of a secret: since when the device has not been ready.
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         is_lost: the device stopped answering in that attempt, and no request or timer of it can still change the device.
@@ -107,6 +109,8 @@ class ConfigState:
     is_checked: bool = False
     applied_commit: str = ""
     missed_specs: int = 0
+    secret_values: tuple[SecretValue, ...] = ()
+    unready_since: str = ""
     lacks_timer: bool = False
     is_writing: bool = False
     is_lost: bool = False
@@ -131,6 +135,15 @@ class ConfigState:
     def is_in_sync(self) -> bool:
         """True if the worker has found that the device has the current generation, written or not."""
         return self.plan is not None and self.plan.counts.total == 0
+
+    @property
+    def new_secrets(self) -> tuple[str, ...]:
+        """The new values of secrets that the next write would carry."""
+        if self.plan is None or not self.plan.new_secrets:
+            return ()
+        # After a write, the plan lags behind.
+        unsent = {item.identify(item.stored) for item in self.secret_values if item.stored}
+        return tuple(value for value in self.plan.new_secrets if value in unsent)
 
     @property
     def is_changing(self) -> bool:
@@ -168,7 +181,7 @@ class ConfigState:
         `singleUse` does once the generation is applied. `harmlessOnly` does unless the plan is, or may be, harmless.
         """
         grant = self.current_grant
-        if grant is None or (grant.single_use and self.is_settled):
+        if grant is None or (grant.single_use and self.is_settled) or not grant.covers_secrets(self.plan):
             return False
         return not grant.harmless_only or self.is_harmless or self.may_be_harmless
 

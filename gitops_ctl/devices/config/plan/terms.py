@@ -37,7 +37,7 @@ class GrantBuilder:
         behind.sort(key=lambda item: len(item.earlier_commits))
         self._earlier_commits = {item.commit: item.earlier_commits for item in behind}
 
-    def build(self, config: ConfigState, decision: GrantDecision) -> Grant:
+    def build(self, config: ConfigState, decision: GrantDecision, secret_halt: Halt | None) -> Grant:
         """Return the grant for the current generation. A mark that does not apply is left out, and not False."""
         declaration = self._fleet.declarations[config.key]
         commit = self._commits.find_commit(config)
@@ -47,7 +47,7 @@ class GrantBuilder:
         # A success ends such a slot, so the next device need not wait for the grant `Completed`.
         is_single_use = decision.reason == GrantReason.ADMITTED and self._commits.is_large(commit)
         hold = self._fleet.outages.get(config.key) if decision.reason in _HOLD_REASONS else None
-        halt = self._choose_halt(config, decision, commit)
+        halt = secret_halt or self._choose_halt(config, decision, commit)
         wait_reason = find_wait_reason(self._fleet, config) if decision.reason == GrantReason.SUPERSEDED else ""
 
         return Grant(
@@ -71,6 +71,7 @@ class GrantBuilder:
             wait_reason=wait_reason or None,
             needs_slot=needs_slot or None,
             harmless_only=is_harmless_only or None,
+            new_secrets=config.new_secrets if declaration.secrets and decision.reason in SLOT_REASONS else None,
             single_use=is_single_use or None,
             not_after=self._find_window_end(config, decision),
             halt=halt,

@@ -56,6 +56,7 @@ class ComparisonReporter:
             "transaction_mode": comparison.mode.value,
             "retained": tuple(truncate(path, limit=statuses.MAX_PATH_LENGTH) for path in retained),
             "cli": statuses.list_block_states(store.spec.cli, store.status.cli),
+            "secret_values": planner.compare_secret_values(),
             "phase": decision.readiness.phase,
         }
         status = statuses.set_differences(

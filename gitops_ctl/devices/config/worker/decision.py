@@ -48,6 +48,7 @@ class DecisionInputs:
 
     Attributes:
         is_requested: the `requested-at` annotation has a value that asks for a retry, and is not handled yet.
+        replaces_failed_secret: the last write failed with a new secret, and another value is stored since.
         unverified: values that were written and did not come back. They are not part of the plan.
         accepted: more of those, which the spec accepts.
         rewritten: values that the device keeps in another form.
@@ -65,6 +66,7 @@ class DecisionInputs:
     is_requested: bool
     is_read_only: bool
     now: datetime
+    replaces_failed_secret: bool = False
     unverified: Sequence[Change] = ()
     accepted: Sequence[Change] = ()
     rewritten: Sequence[Change] = ()
@@ -79,7 +81,7 @@ class DecisionInputs:
         """True if a user asked for a write now, or the Ready condition shows `SlotPending` for this generation."""
         asked = ("Ready", ConfigReason.SLOT_PENDING, self.plan.generation)
         conditions = ((item.type, item.reason, item.observed_generation) for item in self.status.conditions)
-        return self.is_requested or asked in conditions
+        return self.is_requested or self.replaces_failed_secret or asked in conditions
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,6 +253,8 @@ def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
 def _find_trigger(inputs: DecisionInputs) -> Trigger:
     """Return why the device differs: the spec is new, the device has drifted, or a Secret has a new value."""
     outcome = inputs.status.outcome
+    if inputs.replaces_failed_secret:
+        return "SecretRotation"
     if outcome is None or not is_settled(inputs.status, inputs.plan.generation) or inputs.plan.counts.cli:
         return "Change"
     return "Drift" if outcome.secrets_version == inputs.secrets_version else "SecretRotation"

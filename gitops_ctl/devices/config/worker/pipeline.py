@@ -423,6 +423,7 @@ class ConfigPipeline:
                 mode=comparison.mode,
                 secrets_version=planner.secrets_version,
                 is_requested=store.is_retry_requested,
+                replaces_failed_secret=await planner.replaces_failed_secret(),
                 is_read_only=self._worker.read_only,
                 now=self._worker.clock.wall(),
                 unverified=comparison.unverified,

@@ -30,6 +30,12 @@ from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.lockouts import ManagementRead, list_plan_risks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlannedConfig, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues, list_secret_blockers
+from gitops_ctl.devices.config.worker.secret_values import (
+    TrackedValues,
+    compare_values,
+    list_new_values,
+    replaces_failed_value,
+)
 from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.status import list_unsent_blocks
@@ -307,9 +313,20 @@ class ConfigPlanner:
             harmless=self._is_harmless(comparison) or None,
             saves_startup=bool(is_written and self._store.spec.write_startup and self._profile.dialect.has_startup)
             or None,
+            new_secrets=(list_new_values(self.compare_secret_values()) or None) if comparison.changes else None,
             blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
             notes=notes or None,
         )
+
+    def compare_secret_values(self) -> TrackedValues:
+        """Return `status.secretValues` for the values that this planner uses."""
+        refs = self._store.spec.secret_refs
+        return compare_values(self._store.status, refs, self._secrets, self.mask, secrets_version=self.secrets_version)
+
+    async def replaces_failed_secret(self) -> bool:
+        """Return True if a write failed with a secret that has another value now. A failed commit needs a person."""
+        is_replaced = replaces_failed_value(self.compare_secret_values())
+        return is_replaced and self._store.status.last_applied_hash == await self.hash_spec()
 
     def _is_harmless(self, comparison: DeviceComparison) -> bool:
         changes = comparison.changes

@@ -38,6 +38,7 @@ from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.worker.decision import find_failure, is_settled
 from gitops_ctl.devices.config.worker.model import MAX_MESSAGE_LENGTH, Readiness, WriteRecord
+from gitops_ctl.devices.config.worker.secret_values import record_failure, record_success
 from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, TransactionOutcome, TransactionResult
 from gitops_ctl.devices.config.worker.transaction.steps import RESTORED_NOTE
 from gitops_ctl.devices.config.worker.undo import UndoRecord
@@ -250,6 +251,7 @@ def record_adoption(status: IOSXEConfigStatus, record: WriteRecord, ownership: s
     update = {
         "outcome": _spend_slot(outcome.model_copy(update={"secrets_version": record.secrets_version})),
         "ownership": ownership or None,
+        "secret_values": record_success(status.secret_values, is_written=False),
         "reported_lists": None,  # the ownership record has them now
         "last_applied_commit": record.commit,
         "last_applied_hash": record.spec_hash,
@@ -292,12 +294,14 @@ def record_write(
     update["history"] = (_build_history_entry(write, now), *earlier[: MAX_HISTORY_ENTRIES - 1])
     if write.result != "Applied":
         update["outcome"] = _build_outcome(write, now)
+        update["secret_values"] = record_failure(status.secret_values)
     elif any(block.state in ("Pending", "Failed") for block in cli):
         # A restart came between the commit and the CLI blocks, so the generation is not complete yet.
         update["outcome"] = None
     else:
         update |= {
             "outcome": _spend_slot(_build_outcome(write, now)),
+            "secret_values": record_success(status.secret_values, is_written=True),
             "last_applied_commit": record.commit,
             "last_applied_hash": record.spec_hash,
             "drift": _count_repair(status.drift or DriftStatus(), record, interval_s, now),
