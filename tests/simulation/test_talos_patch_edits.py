@@ -41,9 +41,12 @@ def build_dns(*servers):
     return {"name": "dns", "roles": ["worker"], "patch": f"machine: {{network: {{nameservers: {list(servers)}}}}}"}
 
 
+def read_machine(harness, name="node-1"):
+    return next(yaml.safe_load_all(harness.live.machines[name].active))["machine"]
+
+
 def read_servers(harness, name="node-1"):
-    config = next(yaml.safe_load_all(harness.live.machines[name].active))
-    return config["machine"].get("network", {}).get("nameservers")
+    return read_machine(harness, name).get("network", {}).get("nameservers")
 
 
 def edit_by_hand(harness, text):
@@ -326,5 +329,49 @@ def test_a_file_that_talosctl_has_stored_reboots_nothing_and_its_duplicate_is_re
         followed = ClusterDescription(TALOS_CLUSTER).assess_delivery(own, read_live(harness)).message
         result = get_condition(harness.operation["status"], "Succeeded")["message"]
         assert [f"{path} on node-1" in text for text in (result, followed)] == [copies == 2] * 2
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize("is_killed", [pytest.param(False, marks=pytest.mark.quick), True])
+def test_the_revert_of_a_patch_restores_the_value_that_it_overwrote(is_killed):
+    async def play(harness):
+        history = PatchHistory(harness)
+        edit_by_hand(harness, "sysctls: {vm.swappiness: '60'}")
+        if is_killed:
+            kill_after_every_write(harness)
+        history.commit([{"name": "swap", "roles": ["worker"], "patch": "machine: {sysctls: {vm.swappiness: '10'}}"}])
+        await history.until_green()
+        assert read_machine(harness)["sysctls"] == {"vm.swappiness": "10"}
+
+        (line,) = history.commit([])
+        assert line.startswith("~ machine.sysctls.vm.swappiness gets its earlier value back on node-1")
+        await ended(harness, "Succeeded", "Succeeded")
+        await history.until_green()
+        assert read_machine(harness)["sysctls"] == {"vm.swappiness": "60"}
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.quick
+def test_a_value_that_a_revert_cannot_restore_fails_the_verdict_until_a_patch_sets_it():
+    async def play(harness):
+        history = PatchHistory(harness)
+        edit_by_hand(harness, "env: {https_proxy: hunter2}")
+        history.commit([{"name": "proxy", "roles": ["worker"], "patch": AT_BOOT}])
+        await history.until_green()
+        assert "hunter2" not in str(read_live(harness))
+
+        history.commit([])
+        await ended(harness, "Succeeded", "Succeeded")
+        await harness.until(lambda: True, quiet_s=60.0)
+        verdict = judge_cluster(harness)
+        assert (verdict.ready, verdict.reason) == ("False", "SettingNotRestored")
+        assert "machine.env.https_proxy on node-1" in verdict.message
+
+        history.commit([{"name": "proxy", "roles": ["worker"], "patch": "machine: {env: {https_proxy: other}}"}])
+        await ended(harness, "Succeeded", "Succeeded", "Succeeded")
+        await history.until_green()
+        assert read_machine(harness)["env"] == {"https_proxy": "other"}
 
     end_of(scenario_of(play))

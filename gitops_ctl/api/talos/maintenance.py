@@ -8,7 +8,13 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.fields import UNIQUE, Count, Digest, DnsLabel, DnsName, KeyedList, Uid
 from gitops_ctl.api.talos.fields import Message, ObjectIdText, Role
-from gitops_ctl.api.talos.limits import DEFAULT_MIN_READY_SECONDS, MAX_ADDED_SETTINGS, MAX_PATCH_MACHINES, MAX_PATCHES
+from gitops_ctl.api.talos.limits import (
+    DEFAULT_MIN_READY_SECONDS,
+    MAX_ADDED_SETTINGS,
+    MAX_EARLIER_LENGTH,
+    MAX_PATCH_MACHINES,
+    MAX_PATCHES,
+)
 
 
 class MachineConfigPatch(Model):
@@ -80,6 +86,19 @@ class AddedSetting(Model):
     """Its place in the configuration. Empty for a mapping or list as such."""
 
 
+class OverwrittenSetting(Model):
+    """A value with which a patch has replaced that of a machine."""
+
+    id: Annotated[str, Field(min_length=1, max_length=64)]
+    """Hash of its place and the patch's value."""
+    name: Annotated[str, Field(max_length=200)]
+    """Its place in the configuration."""
+    place: Annotated[str, Field(min_length=1, max_length=64)]
+    """Hash of that place."""
+    earlier: Annotated[str, Field(max_length=MAX_EARLIER_LENGTH)] | None = None
+    """The machine's own value, as YAML. Omitted if it may be secret."""
+
+
 class AddedSettings(Model):
     """What patches have added to some machines. A rollout removes those settings that its patches lack."""
 
@@ -87,6 +106,8 @@ class AddedSettings(Model):
     """Names of the TalosMachines."""
     settings: Annotated[tuple[AddedSetting, ...], Field(max_length=2 * MAX_ADDED_SETTINGS)]
     """The settings. During a rollout, they include those that a machine is about to get or to lose."""
+    overwritten: Annotated[tuple[OverwrittenSetting, ...], Field(max_length=2 * MAX_ADDED_SETTINGS)] | None = None
+    """The values that patches have replaced. A rollout restores those that its patches no longer set."""
 
 
 class PreparedMachine(Model):

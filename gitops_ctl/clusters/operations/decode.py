@@ -9,7 +9,7 @@ from typing import Final, TypeVar
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD, ANNOTATION_INTRODUCED_COMMIT
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import parse_helm_spec
-from gitops_ctl.clusters.operations.maintenance.added import parse_added
+from gitops_ctl.clusters.operations.maintenance.added import parse_added, parse_overwritten
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRecord, parse_requests
 from gitops_ctl.clusters.operations.model import (
     KIND,
@@ -87,6 +87,7 @@ def parse_cluster(obj: JsonObject) -> Cluster:
         maintenance=parse_requests(obj),
         prepared=decode_list(PendingCleanup, get_object(obj, "status"), "prepared"),
         added=parse_added(obj),
+        overwritten=parse_overwritten(obj),
     )
 
 

@@ -12,7 +12,7 @@ from typing import Final, Literal
 import msgspec
 
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import HelmSpec
-from gitops_ctl.clusters.operations.maintenance.added import AddedSettings
+from gitops_ctl.clusters.operations.maintenance.added import AddedSettings, Overwritten
 from gitops_ctl.clusters.operations.maintenance.spec import (
     REQUEST_TYPES,
     ConfigRollout,
@@ -406,6 +406,7 @@ class Cluster:
     maintenance: Mapping[str, MaintenanceRequest] = field(default_factory=dict)
     prepared: tuple[PendingCleanup, ...] = ()
     added: Mapping[str, AddedSettings] = field(default_factory=dict)
+    overwritten: Overwritten = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,7 @@
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NEEDED, GitMode, check_replacement
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
 from gitops_ctl.clusters.operations.kube_proxy.plan.reliance import needs_replacement
-from gitops_ctl.clusters.operations.maintenance.left_behind import describe_left_behind
+from gitops_ctl.clusters.operations.maintenance.left_behind import check_restored, describe_left_behind
 from gitops_ctl.clusters.operations.maintenance.start import check_completed
 from gitops_ctl.clusters.operations.messages import CLEANUP_PENDING, NO_MACHINE_READ, describe_prepared
 from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
@@ -55,7 +55,7 @@ def _find_open_work(inputs: ClusterPlanInputs) -> Condition | None:
     if cluster.prepared:
         status: Status = "False" if any(entry.problem for entry in cluster.prepared) else "Unknown"
         return Condition("Ready", status, CLEANUP_PENDING, describe_prepared(cluster.prepared))
-    if open_request := check_completed(cluster, inputs.authorization):
+    if open_request := check_completed(cluster, inputs.authorization) or check_restored(cluster, inputs.machines):
         return Condition("Ready", "False", open_request.reason, open_request.message)
     if is_pending(cluster) or list_open_migrations(inputs.operations):
         return Condition("Ready", "Unknown", "Pending", f"the migration to {cluster.mode} has not begun")

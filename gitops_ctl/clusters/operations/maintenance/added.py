@@ -1,6 +1,7 @@
-"""Read and encode `status.added` of a TalosCluster: the settings that our patches have added to each machine."""
+"""Read and encode `status.added` of a TalosCluster: what our patches have added to each machine, or overwritten."""
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from dataclasses import asdict, dataclass
 from typing import TypeAlias
 
 from gitops_ctl.core.json_fields import get_strings
@@ -8,6 +9,25 @@ from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 
 AddedSettings: TypeAlias = Mapping[str, str]
 """The name of each setting by its ID. That of a container is empty."""
+
+
+@dataclass(frozen=True, slots=True)
+class OverwrittenValue:
+    """A setting of a patch that has taken the place of a machine's own value.
+
+    Attributes:
+        id, name, place: those of the patch's `Setting`.
+        earlier: the machine's value as YAML, or None if it may be secret.
+    """
+
+    id: str
+    name: str
+    place: str
+    earlier: str | None
+
+
+Overwritten: TypeAlias = Mapping[str, Collection[OverwrittenValue]]
+"""The overwritten values by the name of the TalosMachine."""
 
 
 def parse_added(cluster: JsonObject) -> dict[str, AddedSettings]:
@@ -20,14 +40,35 @@ def parse_added(cluster: JsonObject) -> dict[str, AddedSettings]:
     return added
 
 
-def encode_added(added: Mapping[str, AddedSettings]) -> list[JsonObject]:
+def parse_overwritten(cluster: JsonObject) -> dict[str, list[OverwrittenValue]]:
+    """Return the overwritten values by the name of the TalosMachine."""
+    overwritten: dict[str, list[OverwrittenValue]] = {}
+    for group in get_objects(cluster, "status", "added"):
+        values = [_parse_value(item) for item in get_objects(group, "overwritten")]
+        for machine in get_strings(group, "machines"):
+            overwritten.setdefault(machine, []).extend(values)
+    return overwritten
+
+
+def encode_added(added: Mapping[str, AddedSettings], overwritten: Overwritten) -> list[JsonObject]:
     """Return `status.added`. Each setting is stored once, with all its machines, which keeps a large cluster's small."""
-    machines_of: dict[tuple[str, str], list[str]] = {}
-    for machine, settings in sorted(added.items()):
-        for setting in settings.items():
+    machines_of: dict[tuple[str, str] | OverwrittenValue, list[str]] = {}
+    for machine in sorted(added.keys() | overwritten.keys()):
+        values = sorted(overwritten.get(machine, ()), key=lambda value: value.id)
+        for setting in (*sorted(added.get(machine, {}).items()), *values):
             machines_of.setdefault(setting, []).append(machine)
 
-    groups: dict[tuple[str, ...], list[JsonObject]] = {}
-    for (id, name), machines in sorted(machines_of.items()):
-        groups.setdefault(tuple(machines), []).append({"id": id, "name": name})
-    return [{"machines": list(machines), "settings": settings} for machines, settings in sorted(groups.items())]
+    groups: dict[tuple[str, ...], dict[str, list[JsonObject]]] = {}
+    for setting, machines in machines_of.items():
+        group = groups.setdefault(tuple(machines), {"settings": []})
+        if isinstance(setting, OverwrittenValue):
+            fields = {name: value for name, value in asdict(setting).items() if value is not None}
+            group.setdefault("overwritten", []).append(fields)
+        else:
+            group["settings"].append({"id": setting[0], "name": setting[1]})
+    return [{"machines": list(machines), **groups[machines]} for machines in sorted(groups)]
+
+
+def _parse_value(item: JsonObject) -> OverwrittenValue:
+    earlier = get_str(item, "earlier") if "earlier" in item else None
+    return OverwrittenValue(get_str(item, "id"), get_str(item, "name"), get_str(item, "place"), earlier)

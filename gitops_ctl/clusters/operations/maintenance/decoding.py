@@ -86,6 +86,11 @@ def is_like_omitted(parent: str, key: str, value: ConfigTree) -> bool:
     return _decode(path, value) in _ZEROS if isinstance(value, str) else not value
 
 
+def is_known_path(path: str) -> bool:
+    """Return True if the table of types has the field."""
+    return path in _load_types()[0]
+
+
 def keep_spelling(path: str, old: ConfigTree, new: ConfigTree) -> ConfigTree:
     """Return `new`, in which each part that means the same as in `old` is written as there.
 

@@ -1,13 +1,13 @@
-"""Name the settings that machines keep although their patches have left Git without a rollout."""
+"""Name the settings that machines keep although their patches have left Git."""
 
-from contextlib import suppress
+from collections.abc import Iterable
 
-from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
-from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
-from gitops_ctl.clusters.operations.maintenance.settings import list_settings
+from gitops_ctl.clusters.operations.maintenance.overwritten import list_released
+from gitops_ctl.clusters.operations.maintenance.settings import list_patch_settings
 from gitops_ctl.clusters.operations.maintenance.spec import RERUN_HINT, ConfigRollout
 from gitops_ctl.clusters.operations.maintenance.start import find_record
-from gitops_ctl.clusters.operations.model import Cluster
+from gitops_ctl.clusters.operations.model import Cluster, Machine
+from gitops_ctl.clusters.operations.observed import ClusterProblem
 from gitops_ctl.core.conditions import format_list
 
 
@@ -22,12 +22,33 @@ def describe_left_behind(cluster: Cluster) -> str:
         return ""
 
     patches = rollout.patches if isinstance(rollout, ConfigRollout) else ()
-    declared: set[str] = set()
-    for patch in patches:
-        with suppress(PatchRefused):  # no machine has got such a patch
-            declared.update(id for setting in list_settings(parse_patch(patch.patch)) for id in setting.ids)
+    declared = {id for setting in list_patch_settings(patches) for id in setting.ids}
     names = {name for added in cluster.added.values() for id, name in added.items() if name and id not in declared}
     if not names:
         return ""
     settings = format_list(sorted(names))
     return f"these settings have left Git and stay on the machines: {settings}; to remove them, {RERUN_HINT}"
+
+
+def check_restored(cluster: Cluster, machines: Iterable[Machine]) -> ClusterProblem | None:
+    """Return a problem if a machine keeps a value of a removed patch, because its own one was not recorded."""
+    rollout = cluster.maintenance.get(ConfigRollout.kind)
+    patches = rollout.patches if isinstance(rollout, ConfigRollout) else ()
+
+    machines_of: dict[str, list[str]] = {}
+    for machine in machines:
+        lost = [value for value in cluster.overwritten.get(machine.name, ()) if value.earlier is None]
+        if not lost:
+            continue
+        settings = list_patch_settings(patch for patch in patches if patch.selects(machine.name, machine.role))
+        for name in {value.name for value in list_released(lost, settings)}:
+            machines_of.setdefault(name, []).append(machine.name)
+    if not machines_of:
+        return None
+
+    places = format_list([f"{name} on {format_list(names)}" for name, names in sorted(machines_of.items())])
+    message = (
+        f"these settings keep the value of a patch that has left Git: {places}; their earlier values may be secret "
+        "and were not recorded, so set each in a patch, or change it with talosctl"
+    )
+    return ClusterProblem("SettingNotRestored", message)

@@ -2,18 +2,23 @@
 
 import enum
 import json
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 import yaml
 
 from gitops_ctl.clusters.operations.decode import parse_cluster_record, parse_machine
-from gitops_ctl.clusters.operations.maintenance.added import AddedSettings, parse_added
+from gitops_ctl.clusters.operations.maintenance.added import (
+    AddedSettings,
+    OverwrittenValue,
+    parse_added,
+    parse_overwritten,
+)
 from gitops_ctl.clusters.operations.maintenance.config_patches import add_config_patches, get_target_cluster
-from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused, is_deletion
-from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
-from gitops_ctl.clusters.operations.maintenance.settings import HIDDEN, Setting, list_settings
+from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, is_deletion
+from gitops_ctl.clusters.operations.maintenance.overwritten import list_released
+from gitops_ctl.clusters.operations.maintenance.settings import HIDDEN, Setting, list_patch_settings
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout, parse_requests
 from gitops_ctl.clusters.operations.maintenance.start import find_record
 from gitops_ctl.clusters.operations.model import Machine
@@ -29,16 +34,25 @@ class Outcome(enum.Enum):
     """What becomes of a setting that the patches of a machine gain or lose."""
 
     REMOVED = "is removed from {machines}."
+    RESTORED = "gets its earlier value back on {machines}, unless someone has changed it since."
+    NOT_RESTORED = (
+        "keeps the patch's value on {machines}: the earlier one may be secret, and was not recorded. The cluster is not "
+        "Ready until a patch sets it."
+    )
     POSTPONED = "stays on {machines} until the next rollout, since this commit starts none."
     HELD = "stays on {machines} until the hold ends."
     STAYS = "stays on {machines}: no rollout is known to have added it. {hint}"
     UNKNOWN = (
-        "is removed from {machines} if a rollout added it, and stays otherwise; the cluster's record of that is not "
-        "known here. {hint}"
+        "is removed from {machines} if a rollout added it, and restored if it has a recorded earlier value; the "
+        "cluster's record of that is not known here. Otherwise it stays. {hint}"
     )
     DELETED = "is deleted on {machines}. A revert does not bring it back."
     AT_BOOT = "is read at boot, so a change of it reboots {machines}."
     STAYS_DELETED = "stays deleted on {machines}. To have it back, set it in a patch."
+
+
+_SIGNS: Final = {Outcome.REMOVED: "-", Outcome.RESTORED: "~"}
+"""The outcomes that change a machine, with their sign in a diff."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +154,7 @@ def _describe_reboot(changed: Sequence[ConfigPatch], cluster: _DeclaredCluster) 
         return "No machine is rebooted."
     if cluster.rollout is not None and cluster.rollout.reboot == "always":
         return "Each machine whose configuration changes is rebooted."
-    if any(needs_reboot(setting.label) for setting in _list_settings(changed) if not setting.is_container):
+    if any(needs_reboot(setting.label) for setting in list_patch_settings(changed) if not setting.is_container):
         return "A changed patch has a setting that needs a reboot."
     return "No setting of the changed patches needs a reboot."
 
@@ -161,6 +175,7 @@ def _plan_cluster(name: str, old: _DeclaredCluster, new: _DeclaredCluster, live:
 
     dropped: dict[SettingNotice, list[str]] = {}
     added = parse_added(live)
+    overwritten = parse_overwritten(live)
     is_complete = bool(live) and not get_object(live, "status", "lock")
     for machine in new.machines.values():
         before = old.select(machine) if machine.name in old.machines else []
@@ -169,15 +184,16 @@ def _plan_cluster(name: str, old: _DeclaredCluster, new: _DeclaredCluster, live:
             outcome = Outcome.HELD if machine.held else Outcome.REMOVED
         own = added.get(machine.name, {})
         after = new.select(machine)
-        items = list(list_dropped(before, after, own, is_complete=is_complete, outcome=outcome))
+        replaced = overwritten.get(machine.name, ())
+        items = list(list_dropped(before, after, own, replaced, is_complete=is_complete, outcome=outcome))
         if outcome is Outcome.REMOVED and machine not in joining:
             items += _list_disruptions(before, after, items, may_reboot=new.may_reboot)
         for item in dict.fromkeys(items):
             dropped.setdefault(item, []).append(machine.name)
 
     lines = {item.describe(machines): item.outcome for item, machines in dropped.items()}
-    effects = [f"- {line}" for line, outcome in lines.items() if outcome is Outcome.REMOVED]
-    risks = [line for line, outcome in lines.items() if outcome is not Outcome.REMOVED]
+    effects = [f"{_SIGNS[outcome]} {line}" for line, outcome in lines.items() if outcome in _SIGNS]
+    risks = [line for line, outcome in lines.items() if outcome not in _SIGNS]
     if starts and old.machines and not live:
         risks.append("Not known without the cluster: what patches that were deleted earlier have added. It is removed.")
     if not starts:
@@ -194,24 +210,32 @@ def _has_missed_rollout(live: JsonObject, machine: Machine) -> bool:
 
 
 def list_dropped(
-    old: Sequence[ConfigPatch], new: Sequence[ConfigPatch], added: AddedSettings, *, is_complete: bool, outcome: Outcome
+    old: Sequence[ConfigPatch],
+    new: Sequence[ConfigPatch],
+    added: AddedSettings,
+    overwritten: Collection[OverwrittenValue],
+    *,
+    is_complete: bool,
+    outcome: Outcome,
 ) -> Iterator[SettingNotice]:
     """Yield each setting that one machine has from its `old` or earlier patches, and that the `new` ones lack.
 
     Args:
         added: what rollouts are recorded to have added. Unless it `is_complete`, they may have added more.
+        overwritten: what they are recorded to have replaced.
         outcome: what becomes of a recorded setting. It is `REMOVED` if the commit starts a rollout on the machine.
     """
     is_changed = outcome is Outcome.REMOVED
-    before = _list_settings(old)
-    after = _list_settings(new)
+    before = list_patch_settings(old)
+    after = list_patch_settings(new)
     kept = {id for setting in after for id in setting.ids}
     # A key, file, mount or route that gets another value is changed. Any other edited item is new beside the old.
     unchanged = {setting.id for setting in before}
     replaced = {setting.steps for setting in after if not setting.is_container and setting.id not in unchanged}
 
+    recorded = {*added, *(value.id for value in overwritten)}
     for setting in before:
-        if setting.is_container or setting.id in kept or setting.is_among(added):
+        if setting.is_container or setting.id in kept or setting.is_among(recorded):
             continue
         if not any(setting.steps[:length] in replaced for length in range(len(setting.steps) + 1)):
             yield from _explain_unrecorded(setting, after, is_complete=is_complete or not is_changed)
@@ -222,18 +246,23 @@ def list_dropped(
         if name and id not in kept and name not in names and (is_changed or id in earlier):
             yield SettingNotice(name, outcome)
 
+    for value in list_released(overwritten, after):
+        if is_changed or value.id in earlier:
+            restored = Outcome.RESTORED if is_changed else outcome
+            yield SettingNotice(value.name, Outcome.NOT_RESTORED if value.earlier is None else restored)
+
 
 def _list_disruptions(
     old: Sequence[ConfigPatch], new: Sequence[ConfigPatch], dropped: Sequence[SettingNotice], *, may_reboot: bool
 ) -> list[SettingNotice]:
     """Return what the `new` patches delete, and each change for which a machine reboots."""
-    earlier = {setting.id for setting in _list_settings(old)}
-    fresh = [setting for setting in _list_settings(new) if not setting.is_container and setting.id not in earlier]
+    earlier = {setting.id for setting in list_patch_settings(old)}
+    fresh = [setting for setting in list_patch_settings(new) if not setting.is_container and setting.id not in earlier]
     set_again = {setting.label for setting in fresh if not is_deletion(setting.value)}
     deleted = [setting.label for setting in fresh if is_deletion(setting.value) and setting.label not in set_again]
     changed = [
         *(setting.label for setting in fresh),
-        *(item.name for item in dropped if item.outcome is Outcome.REMOVED),
+        *(item.name for item in dropped if item.outcome in _SIGNS),
     ]
     return [
         *(SettingNotice(name, Outcome.DELETED) for name in deleted),
@@ -264,14 +293,6 @@ def _explain_unrecorded(setting: Setting, after: Sequence[Setting], *, is_comple
 def _format_patch(patch: ConfigMapping) -> str:
     plain = json.loads(json.dumps(patch))
     return yaml.safe_dump(plain, default_flow_style=True, sort_keys=False, width=2**30).strip()
-
-
-def _list_settings(patches: Sequence[ConfigPatch]) -> list[Setting]:
-    settings = []
-    for patch in patches:
-        with suppress(PatchRefused):  # `check` reports it, and no machine gets it
-            settings += list_settings(parse_patch(patch.patch))
-    return settings
 
 
 def _read_cluster(documents: Documents, name: ObjectId) -> _DeclaredCluster:

@@ -2,14 +2,15 @@
 
 A setting is the smallest part that a merge handles as a whole: a value, an item of a list, or the bare existence of a
 document, mapping or list. A machine's configuration without the settings that we added is what the patches are applied
-to, so a setting that they no longer have disappears. Only hashes and names are recorded, and a value that a patch
-overwrote or deleted may be a secret. So that one cannot be restored. See docs/adr/0097-added-talos-settings.md.
+to, so a setting that they no longer have disappears. Only hashes and names of them are recorded. See
+docs/adr/0097-added-talos-settings.md, and `overwritten` for the values that a patch replaces.
 """
 
 import hashlib
 import json
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -17,6 +18,7 @@ from gitops_ctl.clusters.operations.maintenance.config_tree import (
     DIRECTIVE,
     ConfigMapping,
     ConfigTree,
+    PatchRefused,
     is_deletion,
     is_null,
     join_path,
@@ -31,7 +33,9 @@ from gitops_ctl.clusters.operations.maintenance.patches import (
     find_item_key,
     get_identity,
     has_fields,
+    parse_patch,
 )
+from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch
 from gitops_ctl.core.conditions import truncate
 
 MAX_NAME_LENGTH: Final = 200
@@ -95,8 +99,13 @@ class Setting:
     def id(self) -> str:
         """A hash of the place and, unless it is a container, of the value. Talos's own spelling has the same one."""
         if self.is_container:
-            return _hash(self.steps)
+            return self.place
         return _hash([*self.steps, format_decoded(self.path, self._written)])
+
+    @property
+    def place(self) -> str:
+        """A hash of the place alone."""
+        return _hash(self.steps)
 
     @property
     def ids(self) -> tuple[str, str]:
@@ -138,6 +147,15 @@ def list_settings(documents: Iterable[ConfigMapping]) -> list[Setting]:
     return [setting for document in documents for setting in _walk(_build_root(document))]
 
 
+def list_patch_settings(patches: Iterable[ConfigPatch]) -> list[Setting]:
+    """Return the settings of all patches that can be read."""
+    settings = []
+    for patch in patches:
+        with suppress(PatchRefused):  # `check` reports it, and no machine gets it
+            settings += list_settings(parse_patch(patch.patch))
+    return settings
+
+
 def list_added(base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping]) -> list[Setting]:
     """Return the settings of `merged` that `base` lacks, and that have taken the place of none of its settings."""
     before = {setting.id: setting for setting in list_settings(base)}
@@ -158,12 +176,28 @@ def replace_items(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
         if id not in present:
             successors.setdefault(item.steps, []).append(item.value)
 
+    def choose(setting: Setting) -> ConfigTree:
+        is_outdated = successors.get(setting.steps) and setting.id not in wanted
+        return successors[setting.steps].pop(0) if is_outdated else setting.value
+
+    return _map_values(documents, choose)
+
+
+def replace_values(documents: Sequence[ConfigMapping], values: Mapping[str, ConfigTree]) -> list[ConfigMapping]:
+    """Return a configuration in which each setting whose ID is in `values` has that value instead."""
+    return _map_values(documents, lambda setting: values.get(setting.id, setting.value))
+
+
+def _map_values(documents: Sequence[ConfigMapping], choose: Callable[[Setting], ConfigTree]) -> list[ConfigMapping]:
+    """Return a configuration in which each setting that is no container has the value that `choose` gives it."""
+
     def rebuild(setting: Setting) -> ConfigTree:
         if not setting.is_container:
-            is_outdated = successors.get(setting.steps) and setting.id not in wanted
-            return successors[setting.steps].pop(0) if is_outdated else setting.value
+            return choose(setting)
         if isinstance(setting.value, dict):
-            return setting.value | {str(key): rebuild(part) for key, part in _list_parts(setting) if part.is_container}
+            parts = ((str(key), part, rebuild(part)) for key, part in _list_parts(setting))
+            # An unchanged part keeps its spelling, such as that of a null.
+            return setting.value | {key: value for key, part, value in parts if value is not part.value}
         return [rebuild(item) for _, item in _list_parts(setting)]
 
     rebuilt = (rebuild(_build_root(document)) for document in documents)

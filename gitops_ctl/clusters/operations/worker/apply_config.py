@@ -11,9 +11,9 @@ from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.clusters.operations.maintenance.added import AddedSettings
 from gitops_ctl.clusters.operations.model import Action, RequestResult, WorkerRequest
 from gitops_ctl.clusters.operations.worker.desired import DesiredMode, build_desired_config
+from gitops_ctl.clusters.operations.worker.edits import PatchedConfig
 from gitops_ctl.clusters.operations.worker.observe.machine import (
     MachineConnection,
     MachineSnapshot,
@@ -77,7 +77,7 @@ async def apply_mode(  # noqa: PLR0913 - one callback for each write around the 
     snapshots: Iterable[MachineSnapshot],
     claim: Callable[[], Awaitable[RequestClaim]],
     settle: Callable[[ApplyAttempt], Awaitable[RequestOutcome]],
-    record_added: Callable[[str, AddedSettings], Awaitable[None]],
+    record_added: Callable[[str, PatchedConfig], Awaitable[None]],
 ) -> RequestOutcome:
     """Apply or stage the desired configuration on one Talos machine, at most once, and return the outcome.
 
@@ -88,7 +88,7 @@ async def apply_mode(  # noqa: PLR0913 - one callback for each write around the 
         snapshots: the latest snapshots of the cluster's machines, which determine the configuration format.
         claim: records that the request is about to be executed. The machine is changed only afterwards.
         settle: reads the configuration back.
-        record_added: records the settings that patches add to a machine, before it gets them.
+        record_added: records what patches add to a machine or overwrite, before it gets them.
 
     Raises:
         MachineUnavailable: the machine was unreachable before the claim.
@@ -112,8 +112,9 @@ async def apply_mode(  # noqa: PLR0913 - one callback for each write around the 
     except GitopsError as error:
         return refused_outcome(error)
 
-    if desired_mode.edit is not None and (added := desired_mode.edit.list_added(active, watch.spec)):
-        await record_added(watch.spec.name, added)
+    patched = desired_mode.edit.patch(active, watch.spec) if desired_mode.edit is not None else None
+    if patched is not None and (patched.added or patched.overwritten):
+        await record_added(watch.spec.name, patched)
     claimed = await claim()
     try:
         claimed.require_fresh()

@@ -17,7 +17,7 @@ from gitops_ctl.api.talos.maintenance import PreparedMachine
 from gitops_ctl.api.talos.observed import ServiceObservation
 from gitops_ctl.clusters.operations.decode import parse_machine, parse_operation
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
-from gitops_ctl.clusters.operations.maintenance.added import parse_added
+from gitops_ctl.clusters.operations.maintenance.added import parse_added, parse_overwritten
 from gitops_ctl.clusters.operations.model import Action, ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.operations.worker.added_record import AddedRecord
 from gitops_ctl.clusters.operations.worker.credentials import MountedCredentials
@@ -204,7 +204,8 @@ class ClusterRunner:
         if edit is not None:
             # The way back of a migration may have removed kube-proxy since this operation was created.
             is_replaced = get_str(self._cluster(), "status", "cni", "kubeProxy") == Mode.REPLACED
-            edit = replace(edit, mode=Mode.REPLACED if is_replaced else edit.mode, added=parse_added(self._cluster()))
+            edit = replace(edit, mode=Mode.REPLACED if is_replaced else edit.mode)
+            edit = replace(edit, added=parse_added(self._cluster()), overwritten=parse_overwritten(self._cluster()))
         return build_desired_mode(
             self._cluster(),
             mode=talos_mode,

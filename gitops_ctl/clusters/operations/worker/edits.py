@@ -5,10 +5,11 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 
 from gitops_ctl.api.talos.limits import MAX_ADDED_SETTINGS
-from gitops_ctl.clusters.operations.maintenance.added import AddedSettings
+from gitops_ctl.clusters.operations.maintenance.added import AddedSettings, Overwritten, OverwrittenValue
 from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused, format_tree, parse_trees
 from gitops_ctl.clusters.operations.maintenance.decoding import keep_spelling
 from gitops_ctl.clusters.operations.maintenance.files import list_duplicate_files, require_no_new_duplicate
+from gitops_ctl.clusters.operations.maintenance.overwritten import list_overwritten, restore_values
 from gitops_ctl.clusters.operations.maintenance.patches import (
     get_identity,
     is_same_config,
@@ -41,6 +42,15 @@ from gitops_ctl.core.conditions import format_list
 
 
 @dataclass(frozen=True, slots=True)
+class PatchedConfig:
+    """A machine's desired configuration, with the settings that only our patches put there, and what they replace."""
+
+    desired: bytes
+    added: AddedSettings = field(default_factory=dict)
+    overwritten: Sequence[OverwrittenValue] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class MaintenanceEdit:
     """Computes the machine configuration that a patch rollout, or one `step` of a Kubernetes upgrade, wants.
 
@@ -48,6 +58,7 @@ class MaintenanceEdit:
         mode: the kube-proxy mode that the change must keep.
         machines: the only machines to change; empty for all.
         added: by machine, the settings that earlier rollouts added.
+        overwritten: by machine, the values that they replaced.
     """
 
     request: MaintenanceRequest
@@ -55,6 +66,7 @@ class MaintenanceEdit:
     step: str = ""
     machines: tuple[str, ...] = ()
     added: Mapping[str, AddedSettings] = field(default_factory=dict)
+    overwritten: Overwritten = field(default_factory=dict)
 
     @property
     def version(self) -> str:
@@ -70,17 +82,15 @@ class MaintenanceEdit:
         if not isinstance(self.request, ConfigRollout):
             components = select_components(self.step, is_control_plane=spec.is_control_plane)
             return _upgrade_config(active, components, self.version)
-        return self._patch(active, spec)[0]
+        return self.patch(active, spec).desired
 
-    def list_added(self, active: bytes, spec: MachineSpec) -> AddedSettings:
-        """Return the settings of the desired configuration that only our patches put there. It raises as `build`."""
-        return self._patch(active, spec)[1]
-
-    def _patch(self, active: bytes, spec: MachineSpec) -> tuple[bytes, AddedSettings]:
+    def patch(self, active: bytes, spec: MachineSpec) -> PatchedConfig:
+        """Return what a rollout makes of a configuration. Other operations patch nothing. It raises as `build`."""
         if not isinstance(self.request, ConfigRollout) or (self.machines and spec.name not in self.machines):
-            return active, {}
+            return PatchedConfig(active)
         patches = tuple(patch for patch in self.request.patches if patch.selects(spec.name, spec.role))
-        return _patch_config(active, patches, self.mode, frozenset(self.added.get(spec.name, ())))
+        added = frozenset(self.added.get(spec.name, ()))
+        return _patch_config(active, patches, self.mode, added, frozenset(self.overwritten.get(spec.name, ())))
 
 
 def find_edit(operation: ClusterOperation) -> MaintenanceEdit | None:
@@ -93,19 +103,31 @@ def find_edit(operation: ClusterOperation) -> MaintenanceEdit | None:
 
 @lru_cache(maxsize=512)  # every observation of any machine computes the desired configuration of all
 def _patch_config(
-    active: bytes, patches: tuple[ConfigPatch, ...], mode: Mode, earlier: frozenset[str]
-) -> tuple[bytes, AddedSettings]:
-    """Return the configuration with the `patches` in place of the `earlier` settings, and what they add to it."""
-    if not patches and not earlier:
-        return active, {}
+    active: bytes,
+    patches: tuple[ConfigPatch, ...],
+    mode: Mode,
+    earlier: frozenset[str],
+    known: frozenset[OverwrittenValue],
+) -> PatchedConfig:
+    """Return the configuration with the `patches` in place of the `earlier` settings and the `known` overwrites."""
+    if not patches and not earlier and not known:
+        return PatchedConfig(active)
     try:
         documents = [document for patch in patches for document in parse_patch(patch.patch)]
-        desired = merge_config(active, documents, without=earlier)
+        desired = merge_config(active, documents, without=earlier, restoring=known)
         _require_allowed(active, desired, mode)
-        return desired, _name_added(remove_settings(_parse_config(active), earlier), _parse_config(desired))
+        base = _undo_patches(_parse_config(active), earlier, known)
+        merged = _parse_config(desired)
+        return PatchedConfig(desired, _name_added(base, merged), list_overwritten(base, merged, known))
     except PatchRefused as error:
         names = format_list([patch.name for patch in patches]) or "none, after earlier ones"
         raise PatchRefused(f"its patches ({names}) are refused: {error.message}") from None
+
+
+def _undo_patches(
+    documents: Sequence[ConfigMapping], added: Collection[str], overwritten: Collection[OverwrittenValue]
+) -> list[ConfigMapping]:
+    return remove_settings(restore_values(documents, overwritten), added)
 
 
 def _name_added(base: Sequence[ConfigMapping], desired: Sequence[ConfigMapping]) -> AddedSettings:
@@ -136,22 +158,29 @@ def _upgrade_config(active: bytes, components: tuple[KubernetesComponent, ...], 
     return merge_config(active, build_image_patches(active, components, version))
 
 
-def merge_config(active: bytes, patches: Sequence[ConfigMapping], *, without: Collection[str] = ()) -> bytes:
+def merge_config(
+    active: bytes,
+    patches: Sequence[ConfigMapping],
+    *,
+    without: Collection[str] = (),
+    restoring: Collection[OverwrittenValue] = (),
+) -> bytes:
     """Return the patched configuration. Documents that do not change keep their bytes; the others lose comments.
 
-    The settings with the IDs in `without` are removed before the patches are applied.
+    The settings with the IDs in `without` are removed, and the values in `restoring` put back, before the patches are
+    applied.
 
     Raises:
         PatchRefused, ConfigRefused: the patches do not fit, or the configuration cannot be read.
     """
-    if not patches and not without:
+    if not patches and not without and not restoring:
         return active
     texts = [(tree, part.text) for part in split_documents(active) for tree in parse_trees(part.text)]
     before = {get_identity(tree): (tree, text) for tree, text in texts if isinstance(tree, dict)}
     if len(before) != len(texts):
         raise ConfigRefused("the machine configuration has a document twice, or one that is not a mapping")
     trees = [tree for tree, _ in before.values()]
-    merged = merge_patches(replace_items(remove_settings(trees, without), patches), patches)
+    merged = merge_patches(replace_items(_undo_patches(trees, without, restoring), patches), patches)
     if without:
         merged = restore_order(trees, merged, without)
     if is_same_config(merged, trees):

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.operations.maintenance.added import encode_added, parse
 from gitops_ctl.clusters.operations.maintenance.preview import Outcome, list_dropped
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout
 from gitops_ctl.clusters.operations.model import Mode
-from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit
+from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit, list_setting_ids
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSpec
 from tests.support.clusters.talos.configs import machine_config
 
@@ -28,18 +28,25 @@ class PatchedMachine:
     def __init__(self):
         self.config = machine_config("worker", form="legacy", enabled=False, others=False)
         self.added = {}
+        self.overwritten = {}
         self._patches = ()
 
     def roll_out(self, *texts, is_recorded=True):
         """Apply patches, and return the lines of their preview."""
         patches = tuple(ConfigPatch(f"p{number}", text) for number, text in enumerate(texts))
-        dropped = list_dropped(self._patches, patches, self.added, is_complete=True, outcome=Outcome.REMOVED)
+        known = list(self.overwritten.values())
+        dropped = list_dropped(self._patches, patches, self.added, known, is_complete=True, outcome=Outcome.REMOVED)
         lines = [item.describe(["w-1"]) for item in dropped]
         rollout = ConfigRollout(patches, "ifNeeded", 0, 0)
-        edit = MaintenanceEdit(rollout, Mode.ENABLED, added={"w-1": self.added if is_recorded else {}})
+        edit = MaintenanceEdit(
+            rollout, Mode.ENABLED, added={"w-1": self.added if is_recorded else {}}, overwritten={"w-1": known}
+        )
         if is_recorded:
-            self.added = edit.list_added(self.config, SPEC)
+            patched = edit.patch(self.config, SPEC)
+            self.added = patched.added
+            self.overwritten |= {value.id: value for value in patched.overwritten}
         self.config = edit.build(self.config, SPEC)
+        self.overwritten = {id: value for id, value in self.overwritten.items() if id in list_setting_ids(self.config)}
         self._patches = patches
         return lines
 
@@ -117,6 +124,75 @@ def test_a_list_keeps_its_order_until_its_own_patch_changes():
 
 def test_the_record_has_a_shared_setting_once_although_each_machine_has_its_own_too():
     added = {f"w-{number}": {"shared": "machine.sysctls.a", f"own-{number}": "hostname"} for number in range(200)}
-    encoded = encode_added(added)
+    encoded = encode_added(added, {})
     assert sum(len(group["settings"]) for group in encoded) == 201
     assert parse_added({"status": {"added": encoded}}) == added
+
+
+ROUTE = ROUTES % "{network: 0.0.0.0/0, gateway: 192.0.2.1, metric: %s}"
+
+
+@pytest.mark.parametrize(
+    ("patch", "own", "first", "second"),
+    [
+        ("machine: {sysctls: {vm.swappiness: %s}}", '"60"', '"10"', '"20"'),
+        ("machine: {sysctls: {kernel.keys.maxkeys: %s}}", "200", "300", "400"),
+        ("machine: {network: {hostname: %s}}", "keycloak-1", "a", "b"),
+        ("machine: {network: {interfaces: [{interface: eth0, mtu: %s}]}}", "1500", "9000", "9100"),
+        ("machine: {nodeLabels: {zone: %s}}", '""', "a", "b"),
+        ("machine: {install: {image: %s}}", f"factory.example.net/installer/{'3f' * 32}:v1.14.0", "a:v1", "b:v1"),
+        ("machine: {kubelet: {extraArgs: {node-labels: %s}}}", "[a=b, c=d]", "e=f", "[g=h]"),
+        ("{apiVersion: v1alpha1, kind: HostnameConfig, hostname: %s}", "own", "a", "b"),
+        (ROUTE, "100", "200", "300"),
+    ],
+)
+def test_a_revert_restores_the_machines_own_value_after_any_number_of_edits(patch, own, first, second):
+    machine = PatchedMachine()
+    machine.roll_out(patch % own, is_recorded=False)
+    before = list(yaml.safe_load_all(machine.config))
+    for value in (first, first, second):
+        assert machine.roll_out(patch % value) == []
+    assert list(yaml.safe_load_all(machine.config)) != before
+
+    (line,) = machine.roll_out()
+    assert "gets its earlier value back on w-1" in line
+    assert (list(yaml.safe_load_all(machine.config)), machine.overwritten) == (before, {})
+
+
+def test_a_value_that_someone_has_changed_since_the_patch_is_not_restored():
+    machine = PatchedMachine()
+    machine.roll_out("machine: {sysctls: {a: own}}", is_recorded=False)
+    machine.roll_out("machine: {sysctls: {a: patched}}")
+    machine.config = machine.config.replace(b"a: patched", b"a: theirs")
+    machine.roll_out()
+    assert machine.read("sysctls")["a"] == "theirs"
+
+
+@pytest.mark.parametrize(
+    ("patch", "own"),
+    [
+        ("machine: {files: [{path: /var/a, op: create, content: %s}]}", "hunter2"),
+        ("machine: {env: {PORT: %s}}", "4711"),
+        ("cluster: {apiServer: {env: {A: %s}}}", "hunter2"),
+        ("machine: {token: %s}", "hunter2"),
+        ("machine: {registries: {config: {example.net: {auth: {username: %s}}}}}", "hunter2"),
+        ("machine: {network: {interfaces: [{interface: wg0, wireguard: {privateKey: %s}}]}}", "hunter2"),
+        ("machine: {kubelet: {extraArgs: {oidc-client-secret: %s}}}", "hunter2"),
+        ("machine: {kubelet: {extraArgs: {token: %s}}}", "4711"),
+        ("machine: {kubelet: {extraArgs: {proxy: %s}}}", "https://hunter2@example.net"),
+        ("machine: {nodeAnnotations: {note: %s}}", "Zm9vYmFyMTIzNDU2Nzg5MGFiY2RlZg"),
+        ("{apiVersion: v1alpha1, kind: KubeInlineManifestConfig, name: a, manifest: %s}", "hunter2"),
+        ("{apiVersion: v1alpha1, kind: EnvironmentConfig, variables: {A: %s}}", "hunter2"),
+        ("{apiVersion: v1alpha1, kind: FutureConfig, value: %s}", "hunter2"),
+    ],
+)
+def test_an_earlier_value_that_may_be_secret_is_not_recorded_and_its_place_is_named(patch, own):
+    machine = PatchedMachine()
+    machine.roll_out(patch % own, is_recorded=False)
+    for value in ("first", "second"):
+        machine.roll_out(patch % value)
+        assert [entry.earlier for entry in machine.overwritten.values()] == [None]
+
+    (line,) = machine.roll_out()
+    assert "was not recorded" in line
+    assert (own in line, b"second" in machine.config) == (False, True)
