@@ -809,6 +809,37 @@ spec:
                         type: object
                       maxItems: 10000
                       type: array
+                    overwritten:
+                      items:
+                        description: A value with which a patch has replaced that of a machine.
+                        properties:
+                          id:
+                            description: Hash of its place and the patch's value.
+                            maxLength: 64
+                            minLength: 1
+                            type: string
+                          name:
+                            description: Its place in the configuration.
+                            maxLength: 200
+                            type: string
+                          place:
+                            description: Hash of that place.
+                            maxLength: 64
+                            minLength: 1
+                            type: string
+                          earlier:
+                            maxLength: 1024
+                            type: string
+                            description: The machine's own value, as YAML. Omitted if it may be secret.
+                        required:
+                        - id
+                        - name
+                        - place
+                        type: object
+                      maxItems: 10000
+                      type: array
+                      description: The values that patches have replaced. A rollout restores those that its patches no longer
+                        set.
                   required:
                   - machines
                   - settings

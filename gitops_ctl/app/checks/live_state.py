@@ -29,7 +29,7 @@ from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.jobs.registry import KINDS
 from gitops_ctl.kube import resources
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG, SYNC, Resource
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG, SYNC, TALOS_CLUSTER, Resource
 from gitops_ctl.kube.reviews import is_allowed_as
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.workflows.changes.statuses import fetch_statuses
@@ -240,6 +240,9 @@ class LiveStateReader:
         return found
 
     def _is_visible(self, obj: JsonObject, resource: Resource) -> bool:
+        values_source = get_str(obj, "spec", "cni", "values", "sourceRef", "name")
+        if resource is TALOS_CLUSTER and (get_str(obj, "metadata", "namespace"), values_source) == self._source:
+            return True  # this repository deploys its Cilium, wherever it is declared
         if owner := parse_owner(obj):
             return (owner.namespace, owner.source) == self._source
         return resource is DEVICE and get_str(obj, "metadata", "namespace") == self._source.namespace

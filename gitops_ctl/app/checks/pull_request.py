@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection
 
 import msgspec
 
+from gitops_ctl.app.checks.cilium_values import check_cilium_values
 from gitops_ctl.app.checks.job_inputs import JobInputs
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
@@ -17,6 +18,7 @@ from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, register_device_comparison
 from gitops_ctl.git.source.checks.job_plans import register_live_inputs
+from gitops_ctl.git.source.checks.merge_rules import register_merge_rule
 from gitops_ctl.git.source.checks.sandbox import serve
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 
@@ -29,6 +31,7 @@ def prepare(settings: str) -> None:
     options = msgspec.json.decode(settings, type=SchedulingOptions) if settings else None
     register_domains(options)
     register_device_checks()
+    register_merge_rule("cilium", check_cilium_values)
     register_live_inputs("jobs", JobInputs(options or SchedulingOptions()))
 
 

@@ -43,6 +43,7 @@ from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
 from gitops_ctl.git.source.checks.job_plans import list_applied, list_refusals, list_wanted, plan_merge
+from gitops_ctl.git.source.checks.merge_rules import apply_merge_rules
 from gitops_ctl.git.source.checks.model import (
     MAX_PATHS,
     MAX_TOUCHED,
@@ -157,10 +158,11 @@ class _PullCheck:
         names = [name for _, name in touched]
         # A revert that was made at the forge is not trusted, and the live object refuses it all the same.
         plans = [] if request.is_fork else list(plan_merge(change, names))
-        diagnostics += list_refusals(plans)
+        ruled = apply_merge_rules(change, request)
+        diagnostics += [*list_refusals(plans), *ruled.problems]
         report = replace(
             report,
-            wanted_objects=tuple(list_wanted(change, names)),
+            wanted_objects=(*list_wanted(change, names), *ruled.wanted),
             only_stops=only_stops(base, head, names, [file.path for file in changed]),
         )
         if report.trusted:

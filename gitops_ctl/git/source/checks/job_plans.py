@@ -55,7 +55,7 @@ def _declare_change(change: PullChange, touched: Sequence[ObjectId], live: LiveO
 
 def plan_merge(change: PullChange, touched: Sequence[ObjectId]) -> Iterator[ObjectPlan]:
     """Yield the plans for the objects that a merge adds, changes or removes."""
-    declared = _declare_change(change, touched, LiveObjects(change.now, _decode_objects(change.live_state)))
+    declared = _declare_change(change, touched, LiveObjects(change.now, decode_objects(change.live_state)))
     if change.live_state and not change.has_errors:  # a forecast needs valid documents
         observed = (item for inputs in _LIVE_INPUTS.values() for item in inputs.observe(declared, change.live_state))
         declared = replace(declared, observed=dict(observed))
@@ -96,7 +96,8 @@ def list_wanted(change: PullChange, touched: Sequence[ObjectId]) -> list[tuple[s
     return sorted(wanted)
 
 
-def _decode_objects(live_state: str) -> dict[str, dict[Key, JsonObject]]:
+def decode_objects(live_state: str) -> dict[str, dict[Key, JsonObject]]:
+    """Return the live objects of `PullChange.live_state`, by kind and key."""
     objects: dict[str, dict[Key, JsonObject]] = {}
     for obj in msgspec.json.decode(live_state or "{}", type=_LiveState).objects:
         objects.setdefault(get_str(obj, "kind"), {})[get_key(obj)] = obj
