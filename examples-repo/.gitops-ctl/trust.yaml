@@ -35,6 +35,8 @@ proposers:
     keys:
       - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJJBKBqIuiEbuG0SVvpfxWQ2Fnr7yJLRcJSJjjzFstkn"
     paths: ["clusters/**", "network/**", "values/**"]
+# People may push their own signed commits; `gitops-ctl review on` would end that.
+requireReview: false
 # The forge signs its merges. A pull request of the controller needs the approval of someone who may make that change.
 merges:
   forgeKeys:
