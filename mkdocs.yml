@@ -66,6 +66,7 @@ not_in_nav: |
 nav:
   - index.md
   - Start:
+      - tutorial-site.md
       - tutorial-switches.md
       - tutorial-kubectl.md
       - how-a-change-travels.md
