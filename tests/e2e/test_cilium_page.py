@@ -64,6 +64,12 @@ class Reader:
             self.terminal.directory = (self.terminal.directory / line.removeprefix("cd ")).resolve()
         return shown
 
+    def edit_cni(self, **fields):
+        file = self.terminal.directory / "clusters/north/cluster.yaml"
+        document = yaml.safe_load(file.read_text())
+        document["spec"]["cni"] |= fields
+        file.write_text(yaml.safe_dump(document, sort_keys=False))
+
 
 @pytest.fixture
 async def cluster(tmp_path):
@@ -118,17 +124,23 @@ async def test_five_commands_and_one_merge_lead_from_a_running_cluster_to_a_fini
     preview = await reader.enter(commit)
     assert "kubeProxy: replaced" in preview
     assert "/pulls" not in preview
-    following = asyncio.create_task(reader.enter(follow))
+    following = asyncio.create_task(reader.enter(f"{follow}  # fails"))
     await until(lambda: following.done() or team.call(team.lead, "GET", "/pulls"), timeout_s=150)
     await merge_and_deploy(team, cluster)
     assert f"{team.repo.project}/pulls/1" in await following
-    assert "not verified" in await following, "a simulated Node runs no probe"
+
+    # A simulated Node runs no probe, so kube-proxy stays until a commit accepts that.
+    assert "ProbeNotPossible" in await following
+    assert await cluster.api.client.find(KUBE_PROXY)
+    reader.edit_cni(ignoredFeatures=["serviceProbe"], operation={"resume": 1})
+    await reader.enter(commit)
+    assert "not verified" in await reader.enter(follow)
     assert await cluster.api.client.find(KUBE_PROXY) is None
     assert cluster.machines["cp-1"].state()["proxy_enabled"] is False
 
     # A second import needs no token, and commits nothing.
     await reader.enter(f"{import_cluster} --yes < /dev/null")
-    assert await reader.enter("git rev-list --count HEAD") == "2\n"
+    assert await reader.enter("git rev-list --count HEAD") == "3\n"
     result = json.loads(await reader.enter("gitops-ctl follow --migration -o json 2> /dev/null"))
     assert [(item["cluster"], item["result"]) for item in result["migrations"]] == [("north", "Landed")]
     await reader.enter("gitops-ctl status && gitops-ctl check && git log --patch")

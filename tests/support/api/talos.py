@@ -116,7 +116,13 @@ def _full_cluster() -> dict[str, Any]:
                 "machines": ["w-1"],
             }
         ],
-        added=[{"machines": ["w-1"], "settings": [{"id": "7f1c", "name": "machine.sysctls.a"}]}],
+        added=[
+            {
+                "machines": ["w-1"],
+                "settings": [{"id": "7f1c", "name": "machine.sysctls.a"}],
+                "overwritten": [{"id": "52be", "name": "machine.sysctls.b", "place": "90ad", "earlier": "1"}],
+            }
+        ],
         prepared=[
             {
                 "name": "w-1",

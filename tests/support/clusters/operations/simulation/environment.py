@@ -81,6 +81,7 @@ class Git:
     more: dict[str, Any] = field(default_factory=dict)
     helm: dict[str, Any] | None = None
     helm_verb: str = "install"
+    ignored_features: list[str] = field(default_factory=list)
     patches: dict[str, dict[str, Any]] = field(default_factory=dict)
     """The spec of each TalosConfigPatch, by name."""
     introduced: dict[str, str] = field(default_factory=dict)
@@ -115,6 +116,8 @@ class Git:
         cni: Tree = {"kubeProxy": self.target, "handover": "git", "values": {"sourceRef": {"name": SOURCE}}}
         if self.helm is not None:
             cni = {"kubeProxy": self.target, "handover": "helmJob", "helm": self.helm}
+        if self.ignored_features:
+            cni["ignoredFeatures"] = self.ignored_features
         if self.steering:
             cni["operation"] = self.steering
         return {

@@ -221,6 +221,7 @@ async def _play(scenario: Scenario, plan: FaultPlan, store: Snapshot) -> dict[st
     if scenario.real_worker:
         harness.live = scenario.cluster(harness.api, Mode(scenario.target).other.value)
         harness.make_worker = RealWorker
+        harness.git.ignored_features = ["serviceProbe"]  # the scripted cluster runs no Pod
     plan.armed = True
     try:
         await harness.start()
