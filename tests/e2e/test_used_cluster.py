@@ -190,6 +190,7 @@ async def move_to_cilium(team, cluster):
     consent, commit, follow = read_commands("howto/cilium.md", "Start the migration")
     await reader.enter(f"{import_cluster} --ca-file {team.repo.server.ca_file}")
     await reader.enter(enter)
+    reader.edit_cni(ignoredFeatures=["serviceProbe"])  # a simulated Node runs no probe
     shown = await reader.enter(consent) + await reader.enter(commit)
 
     following = asyncio.create_task(reader.enter(follow))

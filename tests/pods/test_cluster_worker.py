@@ -60,6 +60,7 @@ async def declare(repository: Repository, machines: TalosMachines) -> None:
     files = {
         CLUSTER_FILE: read_example(CLUSTER_FILE)
         .replace("        name: network\n", "        name: main\n")
+        .replace("    handover: git\n", "    handover: git\n    ignoredFeatures: [serviceProbe]\n")  # no Pod runs there
         .replace("namespace: campus", f"namespace: {NAMESPACE}"),
         "clusters/north/machines.yaml": yaml.safe_dump_all(documents).replace(
             "namespace: campus", f"namespace: {NAMESPACE}"
@@ -98,6 +99,7 @@ async def test_a_pod_replaces_kube_proxy(cluster: PodCluster, repository: Reposi
     )
     operation = f"{name.strip()} -n {NAMESPACE}"
     await wait_for_field(cluster, operation, ".status.phase", "AwaitingCNIChange")
+    await repository.push({VALUES_FILE: read_example(VALUES_FILE).replace("Replacement: false", "Replacement: true")})
     await deploy_cilium(target.client, CiliumValues(True, True, host="localhost", port=7445))
     done = await wait_for_field(cluster, operation, ".status.phase", "Succeeded")
 
