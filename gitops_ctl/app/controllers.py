@@ -153,7 +153,9 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     }
     disabled = [package for package, settings in jobs.items() if settings is None]
     deliveries = DeliveryMonitor(shared, documents, sources=sources.informer, syncs=syncs.informer, disabled=disabled)
-    options = ProposalOptions(allow_file=allow_file, require_leader=require_leader, namespace=namespace, timing=timing)
+    options = ProposalOptions(
+        allow_file=allow_file, require_leader=require_leader, namespace=namespace, timing=timing, revisions=revisions
+    )
     proposals = ProposalController(client, git=git, clones=clones, events=events, http=http, options=options)
     sandbox = replace(
         build_pull_sandbox(scheduling or SchedulingOptions()),

@@ -188,4 +188,5 @@ def _explain_refusals(refusals: Sequence[CommitRefused]) -> Refused:
         hint = "an approver must have signed none of its commits; leave this edit to the author, or propose it alone"
         reason = refusals[0].message if refusals else "nobody has a valid key"
         return Refused(f"nobody could approve this change: {reason}", code=ErrorCode.REVIEW_REQUIRED, hint=hint)
-    return Refused(f"the trust policy would reject this change: {error.message}", code=error.code, hint=error.hint)
+    message = f"the trust policy would reject this change: {error.message}"
+    return CommitRefused(message, code=error.code, commit=error.commit, hint=error.hint, details=error.details)

@@ -12,14 +12,18 @@ from typing import Final, TypeVar
 import click
 from pygit2.enums import DiffOption
 
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.view import view_as
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commit.proposing import hand_over
 from gitops_ctl.cli.commit.publishing import fetch_or_warn
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, is_cluster_named, run_with_client
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_file_lines
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.trust.approvers import list_approvers
@@ -34,6 +38,7 @@ from gitops_ctl.trust.recovery.stall import RecoverableRange, find_stall
 from gitops_ctl.trust.review_branches import ProposedChange, ReviewBranches
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
+from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _STASH_HINT: Final = "commit or stash your changes first"
@@ -54,6 +59,7 @@ def recover() -> None:
 
 def _add_options(function: _FunctionT) -> _FunctionT:
     for option in (
+        cluster_options,
         directory_option,
         policy_path_option,
         click.option("--root", metavar="COMMIT", help="Pinned root. Default: the first commit with a trust policy."),
@@ -77,13 +83,15 @@ def revert(  # noqa: PLR0913 - one parameter per option
     accepted: str,
     root: str | None,
     policy_path: str,
+    target: ClusterTarget,
 ) -> None:
     """Undo the rejected commits after ACCEPTED, and keep the good ones.
 
-    ACCEPTED is the last accepted commit, as `status` prints it. Without it, the history is verified to find that
-    commit.
+    ACCEPTED is the last accepted commit, as `status` prints it. Without it, the controller is asked, or else the history
+    is verified.
     """
     with open_checkout(directory) as checkout:
+        accepted = accepted or _ask_controller(checkout, target)
         stall = _require_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
         chosen = _parse_choices(checkout, stall, keep=keep, drop=drop)
         plan = plan_revert(checkout.store, request=stall.request, ahead=stall.ahead, chosen=chosen)
@@ -92,13 +100,16 @@ def revert(  # noqa: PLR0913 - one parameter per option
 
 @recover.command()
 @_add_options
-def ratify(*, yes: bool, directory: Path, accepted: str, root: str | None, policy_path: str) -> None:
+def ratify(
+    *, yes: bool, directory: Path, accepted: str, root: str | None, policy_path: str, target: ClusterTarget
+) -> None:
     """Adopt everything after ACCEPTED as your own change.
 
-    ACCEPTED is the last accepted commit, as `status` prints it. Without it, the history is verified to find that
-    commit. To correct something first, commit the correction and then ratify.
+    ACCEPTED is the last accepted commit, as `status` prints it. Without it, the controller is asked, or else the history
+    is verified. To correct something first, commit the correction and then ratify.
     """
     with open_checkout(directory) as checkout:
+        accepted = accepted or _ask_controller(checkout, target)
         stall = _require_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
         plan = RevertPlan(checkout.store.links(stall.request.tip).tree, {})
         _commit(checkout, stall, plan, action="Ratify", is_confirmed=yes)
@@ -112,11 +123,38 @@ def _require_stall(checkout: Checkout, *, accepted: str, root: str | None, polic
             "there is nothing to recover: no commit up to HEAD is rejected, unless for its reviews at a forge",
             code=ErrorCode.USAGE,
             subject=str(checkout.path),
-            hint="run `git pull`, and pass the accepted commit that `gitops-ctl status` shows",
+            hint="run `git pull`, and pass --kubeconfig, or the accepted commit that the rejection names",
         )
     if not (accepted or root):
         echo(f"note: verified from {stall.request.root.commit[:12]}; {PINNED_ROOT_HINT}", err=True)
     return stall
+
+
+def _ask_controller(checkout: Checkout, target: ClusterTarget) -> str:
+    """Return the commit after which the controller has rejected one of HEAD's history; "" if that is not known.
+
+    Only the controller has read the reviews at the forge, so only it knows that a merge lacks them.
+    """
+    try:
+        sources = run_with_client(
+            target, lambda client: list_checkout_sources(client, checkout, namespace=target.namespace)
+        )
+    except GitopsError as error:
+        if is_cluster_named(target):
+            echo(f"note: the controller was not asked: {error.message}", err=True)
+        return ""
+
+    head = checkout.commit("HEAD")
+    bases = set()
+    for source in sources:
+        status = view_as(GitSource, source).status
+        if not (status.accepted and status.rejected and status.rejected.recover_command):
+            continue
+        if checkout.store.contains(status.rejected.commit) and is_ancestor(
+            checkout.store, status.rejected.commit, head
+        ):
+            bases.add(status.accepted.revision)
+    return bases.pop() if len(bases) == 1 else ""
 
 
 def _require_unrevoked_history(checkout: Checkout, *, root: str | None, policy_path: str) -> None:

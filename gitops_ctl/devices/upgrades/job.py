@@ -18,6 +18,7 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     summarize_upgrade,
 )
 from gitops_ctl.devices.upgrades.plan.frozen import ENDED, is_from_command
+from gitops_ctl.git.forge.proposal_request import get_rejection
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     KindDescription,
@@ -129,7 +130,7 @@ def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonOb
             get_str(proposal, "spec", "reason"),
             get_str(proposal, "status", "phase"),
         ) == wanted
-        if is_own and (url := get_str(proposal, "status", "url")):
+        if is_own and not get_rejection(proposal) and (url := get_str(proposal, "status", "url")):
             return {**row, "pullRequest": url}
     return row
 

@@ -5,6 +5,8 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_WHY, API_VERSION
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.git.forge.file_edits import FileEdit, edit_to_json
@@ -88,3 +90,9 @@ def extract_desired(proposal: JsonObject) -> JsonObject:
         "metadata": {**kept, "annotations": {ANNOTATION_WHY: explanation}} if explanation else kept,
         "spec": get_object(proposal, "spec"),
     }
+
+
+def get_rejection(proposal: JsonObject) -> str:
+    """Return why the trust policy would reject the merge of a Proposal, or "". Nobody is then asked to merge it."""
+    ready = get_ready_condition(proposal)
+    return get_str(ready, "message") if get_str(ready, "reason") == ErrorCode.WOULD_BE_REJECTED.reason else ""

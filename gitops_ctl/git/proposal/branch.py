@@ -57,11 +57,12 @@ class BaseView:
 
 @dataclass(frozen=True, slots=True)
 class Authorship:
-    """The author, date and signing key of a proposal commit."""
+    """The author, date and signing key of a proposal commit. `key` is the public part."""
 
     author: GitIdentity
     at: datetime
     signer: PayloadSigner
+    key: str = ""
 
 
 class ProposalBranch:
@@ -250,7 +251,7 @@ class ProposalBranch:
 
     def _apply_edits(self, commit: str, edits: ProposedChange) -> BaseView:
         with self._open_store() as store:
-            result = _edit_tree(store, store.links(commit).tree, edits)
+            result = edit_tree(store, store.links(commit).tree, edits)
             return BaseView(commit, result, hash_contents(result.files))
 
     def _require_removed(self, commit: str, edits: tuple[FileEdit, ...], since: str) -> None:
@@ -287,7 +288,7 @@ class ProposalBranch:
             parent = links.parents[0]
             tree = store.links(parent).tree
             try:
-                result = _edit_tree(store, tree, edits)
+                result = edit_tree(store, tree, edits)
             except GitopsError:
                 return BranchTip(commit, ours=True)
             same = _has_files(store, links.tree, result) and {
@@ -303,21 +304,26 @@ class ProposalBranch:
             )
 
     def _commit(self, base: BaseView, message: str, authorship: Authorship) -> str:
-        files = base.edited.files
-        changes = {path: files[path][1] if path in files else None for path in base.edited.changed}
         with self._open_store() as store:
-            return commit_files(
-                store,
-                base=base.commit,
-                changes=changes,
-                message=message,
-                author=authorship.author,
-                at=authorship.at,
-                signer=authorship.signer,
-            )
+            return commit_edited(store, base.commit, base.edited, message=message, authorship=authorship)
 
 
-def _edit_tree(store: ObjectStore, tree: str, edits: ProposedChange) -> EditedFiles:
+def commit_edited(store: ObjectStore, base: str, edited: EditedFiles, *, message: str, authorship: Authorship) -> str:
+    """Write a signed commit of the edited files on `base`, and return its ID."""
+    changes = {path: edited.files[path][1] if path in edited.files else None for path in edited.changed}
+    return commit_files(
+        store,
+        base=base,
+        changes=changes,
+        message=message,
+        author=authorship.author,
+        at=authorship.at,
+        signer=authorship.signer,
+    )
+
+
+def edit_tree(store: ObjectStore, tree: str, edits: ProposedChange) -> EditedFiles:
+    """Return the files of a Git tree after the edits or the revert."""
     if isinstance(edits, Revert):
         return revert_commit(store, tree, edits.commit)
     return apply_edits(partial(read_file, store, tree), edits)

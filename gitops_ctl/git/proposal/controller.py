@@ -1,6 +1,6 @@
 """The Proposal controller: informers, work queue and event handlers.
 
-A Proposal is enqueued when it changes, when its GitSource's tip or spec changes, and periodically. The controller's own
+A Proposal is enqueued when it changes, when its GitSource's tip, accepted revision or spec changes, and periodically. The controller's own
 status writes enqueue nothing.
 """
 
@@ -18,6 +18,7 @@ from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.registry import AdapterFactory, build_adapter_factory
 from gitops_ctl.git.proposal.branch import ProposalGit
 from gitops_ctl.git.proposal.dependencies import ProposalDependencies
+from gitops_ctl.git.proposal.judge import ProposalJudge
 from gitops_ctl.git.proposal.reconciler import ProposalReconciler
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL
@@ -25,6 +26,7 @@ from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
+from gitops_ctl.trust.provenance import AcceptedRevisions
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +39,7 @@ class ProposalOptions:
         allow_file: accept `file://` URLs.
         require_leader: raises LeadershipLost if the manager may no longer write.
         adapter: the adapter factory; by default it uses `http`.
+        revisions: the accepted revisions, by whose policies proposals are judged.
     """
 
     workers: int = 4
@@ -45,6 +48,7 @@ class ProposalOptions:
     require_leader: Callable[[], None] = lambda: None
     timing: InformerTiming | None = None
     adapter: AdapterFactory | None = None
+    revisions: AcceptedRevisions | None = None
 
 
 class ProposalController(ManagedController):
@@ -73,6 +77,9 @@ class ProposalController(ManagedController):
         )
         builder = ControllerBuilder("proposal", client, workers=self._options.workers)
         self.queue = builder.queue
+        revisions = self._options.revisions
+        if revisions is not None:
+            revisions.subscribe(self._enqueue_for_source)
         deps = ProposalDependencies(
             client=client,
             resource=PROPOSAL,
@@ -83,6 +90,7 @@ class ProposalController(ManagedController):
             require_leader=self._options.require_leader,
             adapter=self._options.adapter or build_adapter_factory(http, client.clock),
             apps=GithubAppTokens(http, client.clock),
+            judge=None if revisions is None else ProposalJudge(revisions, clones, client.clock),
         )
         self.reconciler = ProposalReconciler(
             deps,

@@ -5,18 +5,24 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.kinds import GitSource, Proposal
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache, get_proposal_tenant
 from gitops_ctl.core.repository.commit_builder import GitIdentity
 from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchRequest, Ref
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.git.forge import credentials
+from gitops_ctl.git.forge.file_edits import ProposedChange
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.registry import AdapterFactory
 from gitops_ctl.git.proposal.branch import Authorship, ProposalBranch, ProposalGit
+from gitops_ctl.git.proposal.judge import JudgedChange, Judgement, ProposalJudge
+from gitops_ctl.git.proposal.plan import OPEN
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.kube.runtime.events import EventRecorder
@@ -40,6 +46,7 @@ class ProposalDependencies:
     require_leader: Callable[[], None]
     adapter: AdapterFactory
     apps: GithubAppTokens
+    judge: ProposalJudge | None = None
 
 
 async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_file: bool) -> ProposalBranch:
@@ -77,4 +84,31 @@ async def load_authorship(deps: ProposalDependencies, source: GitSource, proposa
     assert proposer is not None
     signer = load_signer(secret.data, subject=secret.subject, clock=deps.clock)
     created = proposal.metadata.creation_timestamp or ""
-    return Authorship(GitIdentity(proposer.name, proposer.email), from_rfc3339(created), signer)
+    return Authorship(GitIdentity(proposer.name, proposer.email), from_rfc3339(created), signer, signer.public)
+
+
+async def judge_proposal(
+    deps: ProposalDependencies,
+    source: GitSource,
+    proposal: Proposal,
+    edits: ProposedChange,
+    authorship: Authorship,
+    parent: str,
+) -> Judgement:
+    """Return what the source's trust policy says about a proposal. A source without one accepts any.
+
+    Raises:
+        Unavailable: the source has not accepted the files that the proposal edits.
+    """
+    if deps.judge is None or source.spec.trust is None:
+        return Judgement()
+    key = NamespacedName(source.metadata.namespace, source.metadata.name)
+    has_forge = source.spec.forge is not None and source.spec.forge.provider != "plain"
+    if judgement := await deps.judge.judge(key, JudgedChange(edits, authorship, has_forge, parent)):
+        return judgement
+
+    # A restart of the manager must not turn each open pull request into a failure.
+    ready = find_condition(proposal.status.conditions, "Ready")
+    if ready is not None and ready.reason == OPEN:
+        return Judgement()
+    raise Unavailable("the change is proposed once the source has accepted its branch", subject=f"GitSource/{key}")

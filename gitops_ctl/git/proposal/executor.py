@@ -31,6 +31,7 @@ from gitops_ctl.git.forge.model import PullRequest
 from gitops_ctl.git.forge.project import add_default_branch, get_active_project
 from gitops_ctl.git.proposal.branch import Authorship, BaseView, ProposalBranch
 from gitops_ctl.git.proposal.branch_name import add_suffix, parse_suffix
+from gitops_ctl.git.proposal.judge import Judgement
 from gitops_ctl.git.proposal.model import (
     BranchTip,
     DesiredChange,
@@ -40,7 +41,7 @@ from gitops_ctl.git.proposal.model import (
     ProposalInputs,
     ProposalRecord,
 )
-from gitops_ctl.git.proposal.plan import decide, record_declined
+from gitops_ctl.git.proposal.plan import OPEN, decide, record_declined
 from gitops_ctl.git.proposal.pull_lookup import PullLookup, require_same_project
 from gitops_ctl.git.proposal.request import ProposalOutcome, ProposalRequest
 
@@ -81,8 +82,12 @@ class ProposalExecutor:
         previous: ProposalRecord,
         persist: RecordCallback,
         clock: Clock,
+        judge: Callable[[str], Awaitable[Judgement]],
     ) -> None:
-        """Create the executor. `forge` is None for plain Git. `persist` stores the record or raises LeadershipLost."""
+        """Create the executor. `forge` is None for plain Git.
+
+        `persist` stores the record or raises LeadershipLost. `judge` gets the parent of the pushed commit, or "".
+        """
         self.record = previous
         self._request = request
         self._branch = branch
@@ -90,6 +95,7 @@ class ProposalExecutor:
         self._authorship = authorship
         self._persist = persist
         self._clock = clock
+        self._judge = judge
         self._warning = ""
         self._lookup: PullLookup | None = None
 
@@ -99,6 +105,7 @@ class ProposalExecutor:
         Raises:
             SpliceRefused: the edits do not apply to the current base; nothing was pushed.
             PushRefused, LeaseLost, BaseMissing: the push failed. Forge errors also propagate.
+            BlockedError: WOULD_BE_REJECTED, the trust policy would reject the merge.
         """
         if self._forge is None:
             return await self._execute(None)
@@ -118,12 +125,22 @@ class ProposalExecutor:
     async def _execute(self, pull: PullRequest | None) -> ProposalOutcome:
         view = await self._load_base(pull)
         observed, decision = await self._choose_branch(pull, view)
+        tip = observed.inputs.tip
+        judgement = await self._judge(tip.parent if tip else "") if decision.reason == OPEN else Judgement()
+        if judgement.rejection is not None and not judgement.may_open:
+            raise judgement.rejection
+        if judgement.needs_rebuild and decision.action in (ProposalAction.NOTHING, ProposalAction.UPDATE):
+            decision = replace(decision, action=ProposalAction.PUSH_UPDATE)
+        self._warning = judgement.warning
+
         if decision.action not in _SELF_RECORDING_ACTIONS:
             await self._persist(self.record)  # observing took time, so confirm leadership before acting
         if decision.phase == "Open" and pull is not None and pull.state == "open":
             await self._retract_close_comment(pull)
         observed.pull = await self._act(observed, decision) or observed.pull
         self._update_record(observed, decision)
+        if judgement.rejection is not None:
+            raise judgement.rejection
         return await self._build_outcome(observed, decision)
 
     # -- Observe --
@@ -369,9 +386,12 @@ class ProposalExecutor:
         return created
 
     async def _reopen(self, observed: _Observation) -> PullRequest | None:
+        """Reopen the pull request, and only then push.
+
+        Gitea ignores a push to a closed one, which keeps its old conflict and answers each merge with "try again later".
+        """
         assert self._forge is not None
         assert observed.pull is not None
-        head = await self._push(observed)
         try:
             reopened = await self._forge.reopen(observed.pull)
         except _REOPEN_ERRORS as error:
@@ -379,7 +399,7 @@ class ProposalExecutor:
             observed.inputs = replace(observed.inputs, branch=self._get_next_branch(observed.inputs.branch), tip=None)
             return await self._create(observed)
         observed.pull = reopened
-        return await self._wait_for_head(await self._update(observed, self._build_marker(observed, head)), head)
+        return await self._run_with_fallback(observed, self._rebuild)
 
     def _get_next_branch(self, branch: str) -> str:
         first = self._request.first_branch

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import (
     EMPTY,
@@ -12,6 +13,7 @@ from gitops_ctl.core.json_value import (
     get_str,
 )
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
+from gitops_ctl.git.forge.proposal_request import get_rejection
 from gitops_ctl.jobs.description import (
     KindDescription,
     build_finding,
@@ -55,7 +57,7 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
     return {
         **build_row(resources.PROPOSAL, obj, ready),
         "reason": get_str(ready, "reason", default=get_str(status, "phase")),
-        "message": get_str(status, "url") or get_str(ready, "message"),
+        "message": get_rejection(obj) or get_str(status, "url") or get_str(ready, "message"),
         "revision": get_str(status, "headCommit"),
         "purpose": get_str(obj, "spec", "reason"),
         "phase": get_str(status, "phase"),
@@ -65,7 +67,10 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
 def _list_proposal_findings(row: JsonObject) -> Iterator[Finding]:
     namespace, name = get_key(row)
     phase = get_str(row, "phase")
-    if get_str(row, "ready") == "False":
+    if get_str(row, "reason") == ErrorCode.WOULD_BE_REJECTED.reason:
+        text = "Change the trust policy as the message says, sign and push. The proposal then goes on by itself."
+        yield build_finding(row, NextStep(text), is_failure=True)
+    elif get_str(row, "ready") == "False":
         text = "Correct what the message names. To propose the change again:"
         step = build_cluster_step(text, "proposal", "reopen", name, namespace=namespace)
         yield build_finding(row, step, is_failure=True)

@@ -143,7 +143,7 @@ class ProposalAction(enum.Enum):
     PUSH_CREATE = "push and create"
     CREATE = "create"
     PUSH_UPDATE = "push and update the text"
-    PUSH_REOPEN = "push and reopen"
+    PUSH_REOPEN = "reopen and push"
     UPDATE = "update the text"
     NEXT_BRANCH = "try the next branch name"
     CLOSE = "close"

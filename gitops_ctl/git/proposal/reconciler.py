@@ -11,6 +11,7 @@ from collections.abc import AsyncIterator, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from typing import Final
 from weakref import WeakValueDictionary
 
@@ -46,7 +47,7 @@ from gitops_ctl.git.forge.file_edits import parse_change
 from gitops_ctl.git.forge.messages import MessageInputs, format_manual_steps
 from gitops_ctl.git.forge.proposal_request import has_change
 from gitops_ctl.git.proposal.branch_name import build_branch_name
-from gitops_ctl.git.proposal.dependencies import ProposalDependencies, load_authorship, open_branch
+from gitops_ctl.git.proposal.dependencies import ProposalDependencies, judge_proposal, load_authorship, open_branch
 from gitops_ctl.git.proposal.executor import ProposalExecutor
 from gitops_ctl.git.proposal.model import EndReason, ProposalAction, ProposalDecision, ProposalRecord, RefreshPolicy
 from gitops_ctl.git.proposal.request import ProposalOutcome, ProposalRequest
@@ -131,7 +132,8 @@ class ProposalReconciler:
         if ended == "deleted":
             return await self._release(state.stored or obj, result.error)
         await self._write_status(state.stored or obj, result, state=state)
-        if result.error is not None:
+        # The pull request of a rejected proposal may be open, and is still watched.
+        if result.error is not None and result.error.code is not ErrorCode.WOULD_BE_REJECTED:
             raise result.error
         return self._compute_requeue_s(proposal, result)
 
@@ -183,14 +185,16 @@ class ProposalReconciler:
     ) -> AsyncIterator[ProposalExecutor]:
         forge = await self._build_adapter(source, state)
         async with await open_branch(self._deps, source, allow_file=self._allow_file) as branch:
+            authorship = await load_authorship(self._deps, source, proposal)
             executor = ProposalExecutor(
                 request,
                 branch=branch,
                 forge=forge,
-                authorship=await load_authorship(self._deps, source, proposal),
+                authorship=authorship,
                 previous=before,
                 persist=lambda record: self._persist(record, state),
                 clock=self._deps.clock,
+                judge=partial(judge_proposal, self._deps, source, proposal, request.edits, authorship),
             )
             try:
                 yield executor
@@ -499,5 +503,5 @@ def _get_ready(status: JsonObject) -> JsonObject:
 
 
 def _needs_manual_steps(error: GitopsError) -> bool:
-    """Return True unless the error is transient or a conflict. The status then says how to make the change by hand."""
-    return not isinstance(error, TransientError | Conflict)
+    """Return True unless the Proposal will go on by itself. The status then says how to make the change by hand."""
+    return not isinstance(error, TransientError | Conflict) and error.code is not ErrorCode.WOULD_BE_REJECTED

@@ -23,6 +23,7 @@ from gitops_ctl.kube.runtime.events import EventRecorder
 
 IN_FORCE = "InForce"
 """The condition that says whether the accepted revision still applies. Unlike a new field, CRDs of 0.1.0 store it."""
+LAST_IN_FORCE = "the last accepted commit stays in force"
 NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
 _HINT_LIMIT = 1000
 _PATH_LIMIT = 4096
@@ -227,6 +228,8 @@ def _format_rejection(snapshot: GitSourceSnapshot) -> str:
     if not snapshot.effects_allowed:
         return f"{message}; {NOTHING_IN_FORCE}"
     in_force = _describe_in_force(snapshot)
+    if in_force and snapshot.accepted and snapshot.accepted.revision in message:
+        in_force = LAST_IN_FORCE
     return f"{message}; {in_force}" if in_force else message
 
 

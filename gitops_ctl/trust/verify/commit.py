@@ -369,7 +369,8 @@ class CommitVerifier:
             paths = policy.proposers[owner.name].paths
             for change in changes:
                 if not any(glob.matches(change.path) for glob in paths):
-                    raise _build_denial(raw.id, f"{owner} may not propose a change of {change.path}")
+                    hint = f"add the file to the `paths` of {owner.name}, under `proposers` in {policy.path}"
+                    raise _build_denial(raw.id, f"{owner} may not propose a change of {change.path}", hint=hint)
 
     def _require_valid_policy(self, raw: RawCommit) -> None:
         """Require a changed policy to be valid, even if it comes from a merged branch."""

@@ -68,7 +68,11 @@ def build_too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | 
         commit=commit,
         hint=f"have {missing} more of them approve {pull} at exactly {view.head}, or merge on a "
         "workstation with a signed commit",
-        details=RejectionDetails(verb="merge", rule="merges.requireReviews"),
+        details=RejectionDetails(
+            verb="merge",
+            rule="merges.requireReviews",
+            cause=f"{pull} has {len(view.persons)} of the {view.required_reviews} approvals that its merge needs{suffix}",
+        ),
     )
 
 

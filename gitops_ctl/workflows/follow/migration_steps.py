@@ -8,6 +8,7 @@ from gitops_ctl.clusters.operations.summary import get_mode, is_requested, is_un
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.git.forge.proposal_request import get_rejection
 from gitops_ctl.workflows.follow.steps import FollowResult
 
 _SETTLE_S: Final = 10.0
@@ -104,7 +105,7 @@ def _assess_operation(cluster: JsonObject, operation: JsonObject, proposal: Json
     if progress.phase == "Cancelled":
         return replace(progress, result=FollowResult.NOT_WRITTEN, settle_s=_SETTLE_S)
     if progress.phase == "AwaitingCNIChange":
-        return replace(progress, next_step=_describe_proposal(proposal))
+        return replace(progress, next_step=get_rejection(proposal) or _describe_proposal(proposal))
     if progress.phase != "Paused":
         return progress
 

@@ -70,7 +70,7 @@ async def test_a_consent_by_a_person_without_the_role_is_refused(authorization: 
     ready = await authorization.refused("PathNotAuthorised", commit=bad, last=last)
     rejected = (await authorization.harness.source_status())["rejected"]
     assert (rejected["path"], rejected["verb"]) == (CLUSTER, "consent")
-    assert f"git reset --hard {last}" in ready["message"]
+    assert f"gitops-ctl recover revert {last}" in ready["message"]
     assert await authorization.mode() == "enabled"
 
     authorization.reset(last)  # the documented way back

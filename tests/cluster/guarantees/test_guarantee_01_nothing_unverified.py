@@ -37,7 +37,7 @@ async def refused(harness: RunningControllers, reason: str, *, commit: str) -> A
 async def test_guarantee_01_an_unsigned_commit_is_not_applied(harness: RunningControllers) -> None:
     commit = harness.push({"site/base.yaml": config_map("base", "unsigned")}, signed=False)
     ready = await refused(harness, "Unsigned", commit=commit)
-    assert f"git reset --hard {harness.root}" in ready["message"]
+    assert f"gitops-ctl recover revert {harness.root}" in ready["message"]
 
 
 async def test_guarantee_01_a_refused_commit_in_the_middle_holds_back_what_follows(harness: RunningControllers) -> None:

@@ -155,6 +155,25 @@ async def test_the_command_opens_a_closed_one_again_with_our_commit_as_its_head(
     assert harness.repo.pull(again["number"])["state"] == "open"
 
 
+async def test_one_that_was_closed_with_a_conflict_can_be_merged_after_the_command(harness: GiteaProposalHarness):
+    number = (await harness.opened())["number"]
+    await harness.stop()
+    harness.repo.push("main", {FILE: "kubeProxyReplacement: false  # until the window\n"})
+    await until(lambda: not harness.repo.pull(number)["mergeable"], what="the server has seen the new base")
+    harness.repo.api("PATCH", f"/pulls/{number}", {"state": "closed"}, user="change-approver")
+    await harness.start()
+    await harness.woken_until("DeclinedByHuman")
+
+    await harness.annotate(reopen_at="1")
+    head = (await harness.woken_until("Open"))["status"]["headCommit"]
+
+    # Gitea ignores a push to a closed pull request: that keeps its conflict, and its ref keeps the old head.
+    await until(lambda: harness.repo.pull(number)["mergeable"], what="the conflict is gone")
+    assert harness.repo.api("GET", f"/git/refs/pull/{number}/head").body[0]["object"]["sha"] == head
+    harness.repo.merge(number)
+    await harness.woken_until("Merged")
+
+
 async def test_a_revert_after_the_merge_is_reported(harness: GiteaProposalHarness):
     status = await harness.opened()
     harness.repo.merge(status["number"])

@@ -108,7 +108,7 @@ def test_X15_the_message_names_repository_ref_commit_key_person_path_rule_and_th
     bad = scenario.repo.commit({A: config_map("a")}, signer=team["eve"])
     refused = scenario.verify().refused
     assert refused is not None
-    for part in (URL, "refs/heads/main", bad, "eve", A, "rule 4", f"git reset --hard {scenario.root.commit}"):
+    for part in (URL, "refs/heads/main", bad, "eve", A, "rule 4", f"gitops-ctl recover revert {scenario.root.commit}"):
         assert part in refused.message
 
 

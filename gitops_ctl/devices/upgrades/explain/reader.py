@@ -24,6 +24,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods, observe_policy
+from gitops_ctl.git.forge.proposal_request import get_rejection
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, GIT_SOURCE, PROPOSAL, ROLLOUT, SYNC, UPGRADE
 
 if TYPE_CHECKING:
@@ -130,7 +131,7 @@ class RolloutReader:
     async def _read_pull_requests(self) -> Mapping[str, str]:
         """Return the URL of each open Proposal's pull request, keyed by the Proposal's `spec.reason`."""
         result = await self._list(PROPOSAL.path())
-        pending = (obj for obj in result if get_str(obj, "status", "phase") == "Open")
+        pending = (obj for obj in result if get_str(obj, "status", "phase") == "Open" and not get_rejection(obj))
         return {get_str(obj, "spec", "reason"): get_str(obj, "status", "url") for obj in pending}
 
     # ---- fleet ----

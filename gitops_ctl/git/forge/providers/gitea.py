@@ -5,6 +5,7 @@ Quirks, each observed on a real server:
 * Pull requests cannot be filtered by head, and an open one may have no changes.
 * When the head branch is deleted, its ref is rewritten and only its label keeps the name.
 * The head of a merged pull request follows its branch when that is used again. Only its ref stays.
+* A push to a closed pull request updates neither its ref nor `mergeable`, and nor does a reopening by the API.
 * An update returns 201.
 * `mergeable: false` can also mean that the server is still comparing.
 """

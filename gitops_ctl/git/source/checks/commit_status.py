@@ -64,7 +64,7 @@ def _format_rejection(rejected: RejectedCommit, *, tip: str) -> str:
     # The rule number is enough; its verbs and roles are in the GitSource status.
     rule = rejected.rule.split(" (")[0]
     command = _COMMIT.sub(lambda match: match[0][:12], rejected.recover_command)
-    parts = (f"rejected{at}: {rejected.reason}", command, where, rule, rejected.hint)
+    parts = (f"rejected{at}: {rejected.reason}", command, where, rule, "" if command else rejected.hint)
     return format_plain("; ".join(part for part in parts if part))
 
 

@@ -18,6 +18,7 @@ from gitops_ctl.git.proposal.controller import ProposalController, ProposalOptio
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
+from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.core.repository.keys import SshKey
 from tests.support.git.forge.fake import FakeForge
@@ -147,6 +148,7 @@ class Tenant(ControllerHarness):
     git: LocalGit
     key: SshKey
     plain: bool = False
+    revisions: AcceptedRevisions = field(default_factory=AcceptedRevisions)
     tokens: list[str] = field(default_factory=list)
     elsewhere: dict[str, FakeForge] = field(default_factory=dict)
     """Forges of other repositories, by their address."""
@@ -177,7 +179,9 @@ class Tenant(ControllerHarness):
             clones=CloneCache(self.directory / "cache"),
             events=EventRecorder(self.manager, instance="tests"),
             http=http,
-            options=ProposalOptions(allow_file=True, namespace=self.namespace, timing=TIMING, adapter=adapter),
+            options=ProposalOptions(
+                allow_file=True, namespace=self.namespace, timing=TIMING, adapter=adapter, revisions=self.revisions
+            ),
         )
         self.running = asyncio.create_task(run_with(http, self.controller.run()))
 

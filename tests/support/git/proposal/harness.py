@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
+from unittest.mock import AsyncMock
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.clones.cache import CloneCache
@@ -20,6 +21,7 @@ from gitops_ctl.git.forge.file_edits import FileEdit
 from gitops_ctl.git.forge.messages import MessageInputs
 from gitops_ctl.git.proposal.branch import Authorship, ProposalBranch
 from gitops_ctl.git.proposal.executor import ProposalExecutor
+from gitops_ctl.git.proposal.judge import Judgement
 from gitops_ctl.git.proposal.model import ProposalRecord
 from gitops_ctl.git.proposal.request import ProposalOutcome, ProposalRequest
 from gitops_ctl.trust.signatures.signing import load_signer
@@ -149,6 +151,7 @@ class ProposalHarness:
                 previous=self.status,
                 persist=self._record,
                 clock=self.clock,
+                judge=AsyncMock(return_value=Judgement()),
             )
             try:
                 outcome = await carrier.run()

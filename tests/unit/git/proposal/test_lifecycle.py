@@ -119,7 +119,10 @@ async def test_rule_03_a_reopened_one_is_pushed_again_and_its_head_is_verified(h
     assert (await harness.settle()).decision.reason == "DeclinedByHuman"
     harness.remote.commit({"README.md": "# moved\n"})
     harness.forge.stale_heads = 2
+    states = []
+    harness.git.between = lambda _request: states.append(harness.forge.pulls[1].state)
     outcome = await harness.run(reopen="now")
+    assert states == ["open"], "Gitea ignores a push to a closed pull request"
     assert outcome.decision.action is ProposalAction.PUSH_REOPEN
     (pull,) = harness.forge.open()
     assert pull.number == 1

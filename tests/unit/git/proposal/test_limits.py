@@ -1,30 +1,11 @@
 """A Proposal for a forbidden or oversized file pushes nothing and reports why."""
 
-from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack
-from pathlib import Path
-
 import pytest
 
 from gitops_ctl.core.repository.remote.transport import FetchRequest, FetchResult
-from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.config import ClusterConfig
-from tests.doubles.apiserver import ApiServer, FakeApiServer
-from tests.support.core.repository.keys import SshKey
-from tests.support.git.proposal.controller import Tenant, tenant
+from tests.support.git.proposal.controller import Tenant
 from tests.support.git.proposal.harness import TEXT, VALUES
 from tests.support.waiting import until
-
-
-@pytest.fixture
-async def lab(tmp_path: Path, key: SshKey) -> AsyncIterator[Tenant]:
-    async with AsyncExitStack() as stack:
-        server = await stack.enter_async_context(FakeApiServer(ApiServer(lag=0)))
-        config = ClusterConfig(server.url)
-        admin = await stack.enter_async_context(KubeClient(config, component="tests"))
-        manager = await stack.enter_async_context(KubeClient(config, component="manager"))
-        await admin.create("/api/v1/namespaces", {"metadata": {"name": "lab"}})
-        yield await stack.enter_async_context(tenant(admin, manager, "lab", tmp_path, key=key))
 
 
 def link(lab: Tenant, path: str, target: str) -> None:

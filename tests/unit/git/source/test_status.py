@@ -169,6 +169,11 @@ def store_rejection(text: str, *, effects_allowed: bool) -> JsonObject:
     return status(replace(FACTS, verdict=refusal.reason, rejection=refusal, effects_allowed=effects_allowed))
 
 
+def test_a_rejection_names_the_accepted_commit_once() -> None:
+    stored = store_rejection(f"to recover: gitops-ctl recover revert {L}", effects_allowed=True)
+    assert (message(stored, "Ready").count(L), status(restore(stored), previous=stored)) == (1, stored)
+
+
 @pytest.mark.parametrize("effects_allowed", [True, False])
 @pytest.mark.parametrize("text", ["short", "x" * 5000, f"a file is named {L} stays in force", NOTHING_IN_FORCE])
 def test_whether_a_revision_is_in_force_survives_a_restart_whatever_the_message(

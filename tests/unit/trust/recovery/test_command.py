@@ -11,7 +11,9 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.commit_status import build_commit_status
 from gitops_ctl.git.source.checks.messages import format_comment
-from tests.support.git.source.checks import CheckHarness
+from gitops_ctl.kube.resources import GIT_SOURCE
+from tests.support.cluster.listed_cluster import listed_cluster
+from tests.support.git.source.checks import CheckHarness, build_forge_settings
 from tests.support.trust.recovery import ratify, revert
 from tests.support.trust.scenario import NOW, POLICY_PATH, Team, TrustScenario, config_map, person, ssh_line
 
@@ -108,6 +110,27 @@ def test_commits_that_need_the_forge_are_the_choice_of_the_user(scenario, team, 
     assert f"--keep {merges[1][:12]}" in recover("ann", "revert", base, "--yes")[1]
     assert recover("ann", "revert", base, "--keep", merges[1], "--yes")[0] == 0
     assert list_files(scenario) == {B}
+
+
+@pytest.mark.parametrize("action", ["revert", "ratify"])
+def test_a_bare_recovery_asks_the_controller_about_a_merge_without_its_review(
+    scenario, team, recover, tmp_path, action
+):
+    policy = team.policy(**build_forge_settings(review=True))
+    base = scenario.repo.commit({POLICY_PATH: policy}, signer=team["adm"])
+    scenario.repo.branch("topic")
+    scenario.repo.commit({A: config_map("a")}, signer=team["ann"])
+    scenario.repo.switch("main")
+    merge = scenario.repo.merge("topic", signer=team["forge"])
+    scenario.repo.commit({B: config_map("b")})  # offline, only this one is known to be rejected
+
+    status = {"accepted": {"revision": base}, "rejected": {"commit": merge, "recoverCommand": f"… {base}"}}
+    sources = {"metadata": {"resourceVersion": "1"}, "items": [{"status": status}]}
+    with listed_cluster(tmp_path, {}, reads={GIT_SOURCE.path(): sources}) as kubeconfig:
+        code, text = recover("ann", action, "--kubeconfig", str(kubeconfig))
+
+    assert f"last accepted: {base}" in text
+    assert (code, list_files(scenario)) == ((0, set()) if action == "revert" else (1, {A, B}))
 
 
 def test_a_commit_whose_key_became_valid_only_later_can_be_endorsed(scenario, team, recover) -> None:

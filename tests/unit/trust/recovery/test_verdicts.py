@@ -43,7 +43,8 @@ def test_a_recovery_takes_the_place_of_rejected_commits_and_is_recorded(scenario
     scenario.repo.commit({B: config_map("b")}, signer=team["ann"])
     refused = scenario.verify().refused
     assert refused.recover_command == f"gitops-ctl recover revert {base}"
-    assert refused.message.index(refused.recover_command) < refused.message.index("1 later commit: git checkout")
+    assert refused.message.endswith(refused.recover_command)
+    assert [refused.message.count(part) for part in (bad, base, "--force", refused.hint)] == [1, 1, 0, 0]
     commit = recover(scenario.repo, base, signer=team["ann"])
     after = scenario.repo.commit({B: config_map("b", v="2")}, signer=team["ann"])
     verdict = verify_everywhere(scenario)
@@ -208,7 +209,7 @@ def test_a_branch_that_was_merged_the_wrong_way_round_is_turned_back_and_recover
     tip = scenario.repo.merge("main", signer=team["ann"])
     refused = scenario.verify(tip).refused
     assert (refused.reason, refused.recover_command) == ("MalformedObject", "")
-    assert "all later commits: git checkout" in refused.message
+    assert refused.message.endswith(refused.hint)
     scenario.repo.switch("main")
     scenario.repo.merge("local", signer=team["ann"])
     commit = ratify(scenario.repo, base, signer=team["ann"])
