@@ -209,6 +209,7 @@ class ErrorCode(enum.Enum):
     PROXY_FAILED = ErrorSpec(3061, "proxy-failed", "ProxyFailed", "check HTTPS_PROXY and the rules of the proxy, or add the server to NO_PROXY")
     NOTIFICATIONS_INVALID = ErrorSpec(3062, "notifications-invalid", "NotificationsInvalid", "correct the file of notification endpoints")
     NOTIFICATION_FAILED = ErrorSpec(3063, "notification-failed", "NotificationFailed", "check the endpoint with gitops-ctl notify-test")
+    WOULD_BE_REJECTED = ErrorSpec(3070, "would-be-rejected", "WouldBeRejected", "change the trust policy; the proposal then goes on by itself")
 
     # 40xx: machines
     MACHINE_UNREACHABLE = ErrorSpec(4001, "machine-unreachable", "MachineUnreachable", "make its address reachable from the worker, or correct it")

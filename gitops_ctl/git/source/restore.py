@@ -18,7 +18,7 @@ from gitops_ctl.git.source.expiring_keys import parse_keys_condition
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.model import Acceptance, CommitRejection, GitSourceSnapshot, ObservedTip
 from gitops_ctl.git.source.plan import compute_initial_silence_s
-from gitops_ctl.git.source.status import IN_FORCE, NOTHING_IN_FORCE, format_in_force
+from gitops_ctl.git.source.status import IN_FORCE, LAST_IN_FORCE, NOTHING_IN_FORCE, format_in_force
 from gitops_ctl.trust.ranges import RecoveryRecord
 from gitops_ctl.trust.verify.first_seen import FirstSeen, SeenTip
 from gitops_ctl.trust.verify.reviews import PullInspection, Review, ReviewEvidence
@@ -76,7 +76,7 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> GitSourceSnapsh
 
     stored_message = next((item.message for item in status.conditions if item.type == "Verified"), "")
     # The message's suffix is dropped here, because the next status appends it again.
-    message = stored_message.removesuffix(f"; {NOTHING_IN_FORCE}")
+    message = stored_message.removesuffix(f"; {NOTHING_IN_FORCE}").removesuffix(f"; {LAST_IN_FORCE}")
     if snapshot.accepted is not None:
         message = message.removesuffix(f"; {format_in_force(snapshot.accepted.revision)}")
 

@@ -74,6 +74,7 @@ OURS = {
     "LeadershipLost",
     "CrdForeign",
     "WouldFail",
+    "WouldBeRejected",
     "CrdOutdated",
     "StatusRefused",
     "Fighting",
