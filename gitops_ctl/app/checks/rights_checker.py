@@ -4,10 +4,10 @@ from dataclasses import dataclass, replace
 
 import structlog
 
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport
+from gitops_ctl.git.source.checks.model import FailedRead, PullCheckRequest, PullReport
 from gitops_ctl.git.source.checks.previews import MAX_RISKS, limit_lines
 from gitops_ctl.git.source.checks.publisher import PullChecker
 from gitops_ctl.kube.client import KubeClient
@@ -39,6 +39,8 @@ class RightsChecker:
         except GitopsError as error:
             log.warning("rights not read for a pull request", source=str(source), error=error.message)
             lines = ["Not known: whether the Sync has the rights for these objects."]
+            if isinstance(error, TransientError):
+                report = replace(report, failed_read=report.failed_read or FailedRead("the API server did not answer"))
         return replace(report, risks=(*limit_lines(lines, limit=MAX_RISKS), *report.risks))
 
     async def _ask(self, account: str, action: JsonObject) -> bool:

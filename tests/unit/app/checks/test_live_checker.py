@@ -6,12 +6,14 @@ import shlex
 import pytest
 
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
+from gitops_ctl.app.checks.rights_checker import RightsChecker
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.git.source.checks.messages import build_check_status, format_comment
 from gitops_ctl.kube import resources
 from tests.support.api.network_controllers import a_controller
 from tests.support.api.rollouts import a_plan, a_rollout
 from tests.support.git.source.live_checks import MANAGER, CheckedCluster, set_owner
+from tests.support.trust.scenario import config_map
 
 FILE = "clusters/object.json"
 HASH = "sha256:" + "a" * 64
@@ -73,6 +75,14 @@ async def test_a_failed_read_keeps_the_check_pending_and_the_server_unnamed(site
 
     assert (build_check_status(report)[0], report.failed_read.commands) == ("pending", ())
     assert "192.0.2.1" not in format_comment(report, head="a", base_branch="main")
+
+
+@pytest.mark.ci
+async def test_rights_that_could_not_be_read_keep_the_check_pending(site):
+    site.error = Unavailable("no answer")
+    head = site.harness.head({"clusters/c.yaml": config_map("c")}, signer=site.harness.team["adm"])
+    report = await RightsChecker(site, site, "system").check(site.harness.order(head))
+    assert build_check_status(report)[0] == "pending"
 
 
 @pytest.mark.ci

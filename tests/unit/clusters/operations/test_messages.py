@@ -28,6 +28,12 @@ def test_to_replaced_names_host_port_and_the_restart() -> None:
     )
 
 
+def test_a_rejected_proposal_takes_the_place_of_its_link() -> None:
+    location = replace(PLACE, url="https://git.example.net/pulls/1", rejection="no rule grants edit")
+    text = describe_awaiting(seen(), target=Mode.REPLACED, location=location)
+    assert (location.rejection in text, location.url in text) == (True, False)
+
+
 def test_a_host_that_works_stays_and_a_checksum_needs_no_further_value() -> None:
     text = describe_awaiting(seen(service_host="192.0.2.10", checksum="one"), target=Mode.REPLACED, location=PLACE)
     assert "set kubeProxyReplacement: true; in" in text

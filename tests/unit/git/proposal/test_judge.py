@@ -7,6 +7,7 @@ import pytest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.git.forge.proposal_request import get_rejection
 from gitops_ctl.git.proposal.job import ProposalDescription
 from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.kube.resources import PROPOSAL
@@ -74,6 +75,7 @@ async def test_a_rejected_proposal_names_what_is_missing_and_goes_on_once_that_i
 
     assert (lab.forge.pulls, lab.git.pushes) == ({}, [])
     assert [word for word in words if word not in ready_of(rejected)["message"]] == []
+    assert get_rejection(rejected) == ready_of(rejected)["message"]
     (finding,) = ProposalDescription(PROPOSAL).list_findings(rejected, LiveObjects(datetime.now(UTC)))
     assert (finding.is_failure, [step.url for step in finding.steps]) == (True, [""])
 
