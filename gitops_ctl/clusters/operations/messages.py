@@ -55,12 +55,14 @@ class ValuesStatus:
         location: repository, file and path, or a general description if the values were not found.
         problem: why they were not found or cannot be changed; empty otherwise.
         url, proposal_phase: the URL of the pull request, and the phase of its Proposal.
+        rejection: why the trust policy would reject its merge.
     """
 
     location: str
     problem: str = ""
     url: str = ""
     proposal_phase: str = ""
+    rejection: str = ""
 
 
 def describe_awaiting(
@@ -78,7 +80,9 @@ def describe_awaiting(
     parts.append(f"in {location.location}")
     if location.problem:
         parts.append(location.problem)
-    if location.url:
+    if location.rejection:
+        parts.append(location.rejection)
+    elif location.url:
         parts.append(_describe_pull_request(location))
     return "; ".join(parts)
 

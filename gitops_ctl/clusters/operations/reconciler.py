@@ -51,7 +51,7 @@ from gitops_ctl.core.conditions import merge_conditions
 from gitops_ctl.core.errors import GitopsError, InternalError
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
-from gitops_ctl.git.forge.proposal_request import build_withdrawn, extract_desired, is_watched
+from gitops_ctl.git.forge.proposal_request import build_withdrawn, extract_desired, get_rejection, is_watched
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION
@@ -227,7 +227,9 @@ class TalosClusterReconciler:
                 stored = self._deps.caches.proposal(NamespacedName(cluster.key.namespace, values_name(operation)))
                 status = get_object(stored or {}, "status")
                 url = get_str(status, "url") or location.url
-                return replace(location, url=url, proposal_phase=get_str(status, "phase"))
+                return replace(
+                    location, url=url, proposal_phase=get_str(status, "phase"), rejection=get_rejection(stored or {})
+                )
         return UNKNOWN_LOCATION
 
     async def _write(self, snapshot: _Snapshot, decision: ClusterDecision) -> bool:
