@@ -12,6 +12,7 @@ from gitops_ctl.clusters.scheduling.explain.commit_plan import plan_sources
 from gitops_ctl.clusters.scheduling.queues.migration import (
     CONDITION,
     MOVING_IDLE,
+    NO_NODES,
     drain_age_s,
     is_draining,
     read_due_digest,
@@ -44,7 +45,6 @@ if TYPE_CHECKING:
 
 FORECAST: Final = ObjectId(*resources.TOPOLOGY_SOURCE.gvk.group_kind, "", "")
 """The key in `DeclaredChange.observed` of the forecast for all sources and queues."""
-NO_NODES: Final = "NoManagedNodes"
 
 
 class TopologyDescription(KindDescription):
@@ -141,8 +141,8 @@ class QueueDescription(KindDescription):
     def assess_delivery(self, obj: JsonObject, live: LiveObjects) -> Progress:
         progress = super().assess_delivery(obj, live)
         if progress.stage is CommitStage.WAITING and progress.reason == NO_NODES:
-            # A queue may be committed long before its first Nodes exist, and must not stall each later commit.
-            return Progress(CommitStage.APPLIED, message=progress.message)
+            # Its first Nodes may come much later, so nobody should wait for them.
+            return Progress(CommitStage.NOT_ASSESSED, NO_NODES, progress.message)
         return progress
 
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
@@ -223,14 +223,9 @@ def _selects_no_node(source: JsonObject) -> bool:
     return is_applied and not get_int(status, "selectedNodes")
 
 
-def _lacks_flavors(queue: ManagedQueue) -> bool:
-    """Return True if a queue that Git wants to admit jobs has no flavor."""
-    return queue.desired_policy == NONE and not queue.managed.groups
-
-
 def _has_lost_its_nodes(queue: ManagedQueue) -> bool:
-    """Return True if a queue lacks flavors, and had some once. A new queue may still wait for its first Nodes."""
-    return _lacks_flavors(queue) and TAS_QUEUE in queue.managed.annotations
+    """Return True if a queue that Git wants to admit jobs has no flavor, and had some once."""
+    return queue.desired_policy == NONE and not queue.managed.groups and TAS_QUEUE in queue.managed.annotations
 
 
 def source_summary(obj: JsonObject) -> JsonObject:
@@ -261,8 +256,6 @@ def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
         ready = {"reason": NOT_OBSERVED, "message": "its status is still that of an earlier spec"}
     elif get_str(ready, "status") == "True" and _has_lost_its_nodes(queue):
         ready = {**ready, "status": "False", "reason": NO_NODES, "message": "it has no Node left, and admits no job"}
-    elif get_str(ready, "status") == "True" and _lacks_flavors(queue):
-        ready = {**ready, "status": "Unknown", "reason": NO_NODES}
     age = drain_age_s(queue, now=now) if is_draining(queue) else None
     message = get_str(ready, "message")
     if age is not None:

@@ -37,6 +37,7 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     EMPTY_HOLD,
     HOLD_AND_DRAIN,
     HOLD_RELEASE,
+    NONE,
     PHASE,
     POLICIES,
     SAVED_POLICY,
@@ -55,6 +56,7 @@ from gitops_ctl.core.json_fields import (
 )
 from gitops_ctl.core.timestamps import to_rfc3339
 
+NO_NODES: Final = "NoManagedNodes"
 NO_NODES_HINT: Final = (
     f'its label {ACCELERATABLE} must be "true" for Nodes that have that label, and "false" for the others, '
     "even if they have GPUs. A Node without GPUStack's labels needs detectHardware in the source; "
@@ -221,7 +223,7 @@ def _warn_no_nodes(context: _QueueContext, decision: QueueDecision) -> QueueDeci
     if context.desired.has_nodes:
         return decision
     message = f"no managed Node matches the labels of the queue; {NO_NODES_HINT}"
-    event = QueueEvent("NoManagedNodes", message)
+    event = QueueEvent(NO_NODES, message)
     if decision.condition is None:
         return replace(decision, events=(*decision.events, event))
     text = "; ".join(part for part in (decision.condition.message, message) if part)
@@ -418,7 +420,10 @@ def _list_removed(context: _QueueContext, plan: QueuePlan) -> frozenset[str]:
 def _plan_first_groups(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
     if not plan.groups:
         held = hold_if_empty(context.queue)
-        return _build_decision(context, held, _build_ready_condition("the pool has no flavor: the queue is held"), None)
+        message = "the pool has no flavor: the queue is held"
+        if context.queue.desired_policy == NONE and TAS_QUEUE not in held.annotations:  # it waits for its first Node
+            return _build_decision(context, held, _build_condition("Unknown", NO_NODES, message), None)
+        return _build_decision(context, held, _build_ready_condition(message), None)
     first = _with_plan(prepare_first_plan(context.queue), context, plan)
     return _build_decision(
         context, first, _build_ready_condition(), POLL_S if HOLD_RELEASE in first.annotations else None

@@ -129,7 +129,7 @@ def test_a_queue_without_nodes_warns_again_only_after_it_had_one() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await harness.queue()
         await harness.start()
-        await harness.until_condition("True/Ready: the pool has no flavor")
+        await harness.until_condition("Unknown/NoManagedNodes")
         await harness.clock.sleep(120.0)
         assert [reason for reason, _, _ in harness.warnings] == ["NoManagedNodes"]
         await harness.node("n1", region="north", zone="a")

@@ -142,7 +142,7 @@ def test_policies_of_git_are_executed_while_the_pool_is_empty_and_the_queue_neve
         invariants = QueueInvariants(harness.api)
         await harness.queue()
         await harness.start()
-        await harness.until_condition("True/Ready: the pool has no flavor")
+        await harness.until_condition("Unknown/NoManagedNodes")
         document = {
             "apiVersion": "kueue.x-k8s.io/v1beta2",
             "kind": "ClusterQueue",

@@ -65,16 +65,15 @@ def test_a_queue_that_waits_drained_for_flavors_shows_no_age():
     assert queue_summary(obj, now=NOW)["message"] == "it has no Node left, and admits no job"
 
 
-@pytest.mark.parametrize(("policy", "expected"), [("None", ("Unknown", "NoManagedNodes")), ("Hold", ("True", "Ready"))])
-def test_a_queue_that_never_had_a_flavor_is_ready_only_if_git_holds_it(policy, expected):
+def test_a_queue_that_never_had_a_node_is_neither_ready_nor_delivered():
     obj = queue({}, policy="Hold")
-    obj["metadata"]["annotations"] = {DESIRED_POLICY: policy}
-    obj["status"]["conditions"] = [{"type": "TopologyReady", "status": "True", "reason": "Ready", "message": "held"}]
-    row = queue_summary(obj, now=NOW)
-    assert (row["ready"], row["reason"]) == expected
-    assert is_acceptable(row) is (policy == "Hold")
-    # Its first Nodes may come much later, so no commit waits for them.
-    assert QueueDescription(CLUSTER_QUEUE).assess_delivery(obj, LiveObjects(NOW)).stage is CommitStage.APPLIED
+    obj["metadata"]["annotations"] = {DESIRED_POLICY: "None"}
+    obj["status"]["conditions"] = [{"type": "TopologyReady", "status": "Unknown", "reason": "NoManagedNodes"}]
+    assert not is_acceptable(queue_summary(obj, now=NOW))
+
+    progress = QueueDescription(CLUSTER_QUEUE).assess_delivery(obj, LiveObjects(NOW))
+    assert (progress.stage, progress.reason) == (CommitStage.NOT_ASSESSED, "NoManagedNodes")
+    assert progress.stage.is_final
 
 
 def test_a_queue_that_waits_for_approval_is_one():

@@ -35,8 +35,9 @@ def test_an_open_queue_without_groups_is_held_with_our_mark(policy, desired):
     assert step(queue("Hold", MARKED), desired).write is None
 
 
-def test_an_empty_queue_without_flavors_is_ready():
-    assert row(step(queue("Hold", MARKED), plan())) == ("True/Ready", None)
+def test_a_queue_that_never_had_a_flavor_is_ready_only_if_git_holds_it():
+    assert row(step(queue("Hold", MARKED), plan())) == ("Unknown/NoManagedNodes", None)
+    assert row(step(queue("Hold", {WANTED: "Hold", APPLIED: "Hold"}), plan())) == ("True/Ready", None)
 
 
 @pytest.mark.parametrize("desired", [plan(), REFUSED, UNSETTLED])
@@ -150,9 +151,9 @@ def test_a_word_that_is_no_policy_changes_nothing():
     assert (result.write, result.events) == (None, ())
 
 
-def test_a_pool_without_managed_nodes_warns_and_changes_no_reason():
+def test_a_pool_without_managed_nodes_warns_and_says_which_labels_count():
     result = step(queue("Hold", MARKED), DesiredQueue(plan(), has_nodes=False))
-    assert row(result) == ("True/Ready", None)
+    assert row(result) == ("Unknown/NoManagedNodes", None)
     assert "no managed Node" in result.condition.message
     assert all(part in result.condition.message for part in ("skips", "feature.gpustack.ai/acceleratable"))
     assert [event.reason for event in result.events] == ["NoManagedNodes"]

@@ -185,7 +185,8 @@ def test_from_every_state_the_queue_reaches_its_plan_and_then_writes_nothing(sta
         result = harness.reconcile()
         harness.reserved.clear()
     assert result.write is None
-    assert (result.condition.status, result.condition.reason) == ("True", "Ready")
+    output = (result.condition.status, result.condition.reason)
+    assert output == ("True", "Ready") or (output == ("Unknown", "NoManagedNodes") and not last.groups)
     assert harness.managed.groups == last.groups
     # Only an empty plan may stay in its migration: held, until a flavor returns.
     assert PHASE not in harness.managed.annotations or (not last.groups and harness.managed.policy == "HoldAndDrain")

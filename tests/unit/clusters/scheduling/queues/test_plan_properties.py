@@ -168,7 +168,7 @@ def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_fo
     assert result.write is None, "it never comes to rest"
     assert result.condition is not None
     output = (result.condition.status, result.condition.reason)
-    if output == ("True", "Ready"):
+    if output == ("True", "Ready") or (output == ("Unknown", "NoManagedNodes") and not due.groups):
         assert managed.groups == due.groups
         assert managed.groups or not managed.is_open, "an empty queue is open"
     else:
