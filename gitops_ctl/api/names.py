@@ -131,6 +131,9 @@ ANNOTATION_RENAMED_FROM: Final = f"{GROUP}/renamed-from"
 ANNOTATION_RELEASE_FROM: Final = f"{GROUP}/release-from"
 """On a CiscoDevice that was erased during its upgrade: the UID of the rollout that is to release it."""
 
+ANNOTATION_CHECK_NAME: Final = f"{GROUP}/check-name"
+"""On a second GitSource of a branch: ends the names of its commit statuses, so that they replace no others."""
+
 ANNOTATION_REQUESTED_AT: Final = f"{GROUP}/requested-at"
 """Set in the cluster to request an immediate reconcile; any new value triggers one."""
 

@@ -30,6 +30,7 @@ def _validate_name(_context: click.Context, _option: click.Parameter, value: str
 @click.option("--name", callback=_validate_name, help="Name of the TalosCluster. Default: that of the Talos context.")
 @click.option("--new-ca", is_flag=True, help="Replace the stored talosconfig, although the cluster's CA has changed.")
 @click.option("--values", metavar="PATH", default="", help="Where the repository has Cilium's values, from its root.")
+@click.option("--path", default="", help="Directory of the documents in a verified repository. Default: clusters/NAME.")
 @click.option("--print", "prints", is_flag=True, help="Only print the documents. Nothing is set up.")
 @click.option("--url", default="", help="HTTPS address of the project. Default: derived from the Git remote.")
 @click.option("--token-file", type=_FILE, help="Token for pull requests. Default: GITOPS_CTL_FORGE_TOKEN, or a prompt.")
@@ -52,9 +53,10 @@ def _validate_name(_context: click.Context, _option: click.Parameter, value: str
 def import_cluster(request: ImportRequest) -> None:
     """Declare a running Talos cluster in Git, ready for patches, upgrades and a migration. The cluster is only read.
 
-    Run it in the repository from which Flux or Argo CD deploys Cilium, or without Cilium in any repository. The
-    documents go to a branch of their own, which those tools do not read. A worker that is off is put on hold, and a Node
-    without Talos is left out.
+    Run it in the repository from which Flux or Argo CD deploys Cilium, or without Cilium in any repository. If
+    gitops-ctl verifies that branch already, the documents go there, with the trust rules that are missing. Otherwise they
+    go to a branch of their own, which those tools do not read. A worker that is off is put on hold, and a Node without
+    Talos is left out.
 
     The command shows its plan, signs a commit, and starts the local system. Credentials stay
     out of Git. Run it again to add machines or a cluster, or to renew the talosconfig or the token.

@@ -16,6 +16,7 @@ class ImportRequest:
     name: str
     new_ca: bool
     values: str
+    path: str
     prints: bool
     url: str
     token_file: Path | None

@@ -4,8 +4,8 @@ Each step skips what is done already, so running the command again completes an 
 """
 
 import os
+import posixpath
 import shlex
-import sys
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
@@ -14,23 +14,28 @@ from typing import Final
 
 import click
 
+from gitops_ctl.api.patterns import normalize_directory
+from gitops_ctl.cli.cni_import.joining import (
+    JoinedBranch,
+    describe_system,
+    find_joined_branch,
+    get_sync_name,
+    start_system,
+)
 from gitops_ctl.cli.cni_import.request import ImportRequest
 from gitops_ctl.cli.commands.forge import ask_token, read_token, require_certificates
 from gitops_ctl.cli.connection import run_async, run_with_client
 from gitops_ctl.cli.onboard.system import choose_system
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.setup.options import SetupRequest
-from gitops_ctl.cli.setup.repository import RepositorySetup
+from gitops_ctl.cli.setup.repository import ImportedJob, RepositorySetup
 from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list, pluralize
-from gitops_ctl.core.progress import open_progress
 from gitops_ctl.documents.edit.location import scan_documents
 from gitops_ctl.git.forge.address import parse_project_url
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET
-from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.system import Provider, bring_up
 from gitops_ctl.workflows.bootstrap.job_rights import TALOS_JOB
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.checkout.files import normalize_repository_path
@@ -41,25 +46,40 @@ from gitops_ctl.workflows.cni_import.documents import ImportedCluster
 from gitops_ctl.workflows.cni_import.readiness import wait_until_observed
 from gitops_ctl.workflows.forge.access import ForgeAccess
 
-_NAME: Final = "talos"
-"""The name of the GitSource and the Sync, and their default namespace."""
-_KINDS: Final = ("TalosCluster", "TalosMachine")
+_JOB: Final = ImportedJob(
+    name="talos",
+    namespace="talos",
+    rights=TALOS_JOB,
+    kinds=("TalosCluster", "TalosMachine"),
+    verbs=("consent", "control", "install"),
+    rules=documents.TALOS_RULES,
+)
 
 
 class ClusterImport:
-    """One run of `cni import`. The constructor finds the checkouts and the system, and contacts nothing."""
+    """One run of `cni import`. The constructor finds the checkouts, and the system that verifies the user's branch."""
 
     def __init__(self, request: ImportRequest) -> None:
         self._request = request
         self._clock = SystemClock()
-        self._deployed, self._verified = repository.find_checkouts(request.directory, verified=request.checkout)
-        self._is_new = not (self._verified / ".git").exists()
-        self._system = choose_system(self._verified, kubeconfig=request.server_kubeconfig, context=None)
         self._access: ForgeAccess | None = None
         self._patched_nodes: list[str] = []
+        self._deployed, self._verified = repository.find_checkouts(request.directory, verified=request.checkout)
+        self._is_new = not (self._verified / ".git").exists()
 
+        # An earlier import keeps its own branch.
+        self._joined = find_joined_branch(request, self._deployed) if self._is_new else None
+        if self._joined:
+            self._verified = self._deployed.checkout
+            self._system = self._joined.system
+            self._namespace = self._joined.namespace
+            return
+
+        if request.path:
+            raise click.UsageError("--path is for a branch that gitops-ctl verifies already; omit it")
+        self._system = choose_system(self._verified, kubeconfig=request.server_kubeconfig, context=None)
         recorded = None if self._is_new else read_checkout_cluster(self._verified)
-        self._namespace = request.namespace or (recorded.namespace if recorded else _NAME)
+        self._namespace = request.namespace or (recorded.namespace if recorded else _JOB.namespace)
         if recorded and (recorded.namespace, recorded.kubeconfig) != (self._namespace, self._system.kubeconfig):
             raise click.UsageError(
                 f"{self._verified} belongs to the namespace {recorded.namespace} of {recorded.kubeconfig}; "
@@ -67,29 +87,56 @@ class ClusterImport:
             )
 
     def run(self) -> None:
-        # 1. Read the repository and the cluster.
         cluster = self._read_cluster()
+        if self._joined:
+            cluster = self._joined.place(cluster, normalize_directory(self._request.path))
         if self._request.prints:
             echo(*documents.format_documents(documents.build_documents(cluster).values()).splitlines())
             return
 
-        # 2. Try the forge. A system that has never run is not started yet.
-        if self._system.has_stored_state():
-            self._start_system()
-        url, push_url = self._choose_urls(cluster)
-
-        # 3. Show the plan, sign the commit, and push it.
-        with repository.open_verified_checkout(self._verified, self._deployed, push_url=push_url):
-            setup = self._plan(cluster, url)
-            setup.confirm(self._describe_steps(setup, cluster))
-            self._start_system()
-            repository.link_checkouts(self._verified, self._deployed.checkout, url=url, push_url=push_url)
-            record = replace(self._system.build_record(self._namespace), is_pinned=True)
-            setup.commit(f"Import the Talos cluster {cluster.name}", cluster=record)
-
-        # 4. Have the system follow both branches, and wait for its worker.
+        setup = self._commit_beside(self._joined, cluster) if self._joined else self._commit_apart(cluster)
         run_with_client(self._system.target, partial(self._install, setup, cluster))
         self._print_next_steps(cluster)
+
+    def _commit_beside(self, joined: JoinedBranch, cluster: ImportedCluster) -> RepositorySetup:
+        """Show the plan for a branch that is verified already, sign the commit there, and push it."""
+        request = self._build_request(path=posixpath.dirname(cluster.file), url="")
+        setup = RepositorySetup(request, replace(_JOB, name=get_sync_name(cluster)))
+        run_with_client(self._system.target, partial(joined.connect, setup=setup))
+        run_with_client(self._system.target, partial(self._require_same_ca, cluster))
+        self._plan_files(setup, cluster)
+        setup.plan_trust(proposed=joined.list_proposed(cluster))
+        if cluster.found.cilium_namespace and not cluster.takes_pull_requests:
+            _warn("the controller opens no pull request for Cilium's values until you run `gitops-ctl forge connect`")
+
+        setup.confirm(self._describe_steps(setup, cluster))
+        self._commit(setup, cluster)
+        return setup
+
+    def _commit_apart(self, cluster: ImportedCluster) -> RepositorySetup:
+        """Try the forge, show the plan for a branch of its own, sign the commit there, and push it."""
+        if self._system.has_stored_state():  # one that has never run is not started before the question
+            start_system(self._system)
+        url, push_url = self._choose_urls(cluster)
+
+        with repository.open_verified_checkout(self._verified, self._deployed, push_url=push_url):
+            setup = RepositorySetup(self._build_request(path=documents.DIRECTORY, url=url), _JOB)
+            if self._access:
+                setup.tenant = values_source.add_login(setup.tenant, self._access)
+            if self._system.has_stored_state():
+                run_with_client(self._system.target, setup.inspect)
+                run_with_client(self._system.target, partial(self._require_same_ca, cluster))
+            self._plan_files(setup, cluster)
+
+            setup.confirm(self._describe_steps(setup, cluster))
+            start_system(self._system)
+            repository.link_checkouts(self._verified, self._deployed.checkout, url=url, push_url=push_url)
+            self._commit(setup, cluster)
+        return setup
+
+    def _commit(self, setup: RepositorySetup, cluster: ImportedCluster) -> None:
+        record = replace(self._system.build_record(self._namespace), is_pinned=True)
+        setup.commit(f"Import the Talos cluster {cluster.name}", cluster=record)
 
     def _read_cluster(self) -> ImportedCluster:
         request = self._request
@@ -115,13 +162,6 @@ class ClusterImport:
         if given:
             _warn("--values has no effect, because Cilium does not run in this cluster")
         return ""
-
-    def _start_system(self) -> None:
-        local = self._system.local
-        if local is not None:
-            request = replace(SystemOptions.load(local).build_request(local.path), provider=Provider.PROCESSES)
-            with open_progress(sys.stderr) as progress:
-                run_async(bring_up(request, progress=progress, clock=self._clock))
 
     def _choose_urls(self, cluster: ImportedCluster) -> tuple[str, str]:
         """Return the URL at which the controller reads the repository, and that at which the user pushes to it."""
@@ -162,10 +202,10 @@ class ClusterImport:
         )
         return run_async(values_source.verify_access(request, stored, clock=self._clock, warn=_warn))
 
-    def _plan(self, cluster: ImportedCluster, url: str) -> RepositorySetup:
-        request = SetupRequest(
+    def _build_request(self, *, path: str, url: str) -> SetupRequest:
+        return SetupRequest(
             directory=self._verified,
-            path=documents.DIRECTORY,
+            path=path,
             namespace=self._namespace,
             key=self._request.key,
             confirmed=self._request.confirmed,
@@ -173,43 +213,40 @@ class ClusterImport:
             url=url,
             git_access=GitAccess(),
         )
-        setup = RepositorySetup(request, name=_NAME, rules=documents.TALOS_RULES)
-        if self._access:
-            setup.tenant = values_source.add_login(setup.tenant, self._access)
-        if self._system.has_stored_state():
-            run_with_client(self._system.target, partial(self._inspect, setup, cluster))
 
-        declared = [(str(item.file), item.obj) for kind in _KINDS for item in scan_documents(self._verified, kind)]
+    def _plan_files(self, setup: RepositorySetup, cluster: ImportedCluster) -> None:
+        declared = [(str(item.file), item.obj) for kind in _JOB.kinds for item in scan_documents(self._verified, kind)]
         setup.plan_files(documents.plan_new_files(cluster, declared, warn=_warn))
         patches = [item.obj for item in scan_documents(self._verified, "TalosConfigPatch")]
         self._patched_nodes = documents.list_patched_nodes(cluster, [*(obj for _, obj in declared), *patches])
-        return setup
 
-    async def _inspect(self, setup: RepositorySetup, cluster: ImportedCluster, client: KubeClient) -> None:
-        await setup.inspect(client)
+    async def _require_same_ca(self, cluster: ImportedCluster, client: KubeClient) -> None:
         secret = await client.find(SECRET.path(cluster.namespace, f"{cluster.name}-talosconfig"))
         if secret and not self._request.new_ca:
             require_same_ca(secret, cluster.credentials["talosconfig"])
 
     def _describe_steps(self, setup: RepositorySetup, cluster: ImportedCluster) -> Iterator[str]:
         local = self._system.local
-        where = "the local system" if local else f"the server of {self._system.kubeconfig}"
+        where = describe_system(self._system)
         branch = self._deployed.branch
         if local and self._system.get_running_state() is None:
             yield f"start the local system in {local.path}"
-        if self._is_new:
+        if self._is_new and not self._joined:
             yield f"create the branch {repository.BRANCH} in {self._verified}; {branch} stays as it is"
         yield from setup.describe(where)
         if self._patched_nodes:
             yield f"roll the patches in Git out to {format_list(self._patched_nodes)}, which may drain and reboot them"
         yield f"store the {' and the '.join(cluster.credentials)} of {cluster.name} in {where}, not in Git"
-        yield f"have {where} read {branch} for Cilium's values, and apply nothing of that branch"
+        if not self._joined:
+            yield f"have {where} read {branch} for Cilium's values, and apply nothing of that branch"
         if self._access:
             yield f"let it open pull requests for {branch}, with the token and a signing key of its own"
 
     async def _install(self, setup: RepositorySetup, cluster: ImportedCluster, client: KubeClient) -> None:
-        await setup.follow(client, job=TALOS_JOB, secrets=documents.build_secrets(cluster), kinds=_KINDS)
-        await values_source.apply_values_source(client, setup.tenant, branch=self._deployed.branch, access=self._access)
+        await setup.follow(client, secrets=documents.build_secrets(cluster))
+        if not self._joined:
+            branch = self._deployed.branch
+            await values_source.apply_values_source(client, setup.tenant, branch=branch, access=self._access)
         echo("waiting for the cluster worker to read the machines", err=True)
         await wait_until_observed(client, cluster, timeout_s=self._request.timeout_s)
 
@@ -233,8 +270,7 @@ class ClusterImport:
         if can_migrate:
             echo(f"  gitops-ctl cni kube-proxy replaced --cluster {cluster.name}")
         else:
-            file = f"{documents.DIRECTORY}/{cluster.name}/cluster.yaml"
-            echo(f"  add spec.machineConfig or spec.kubernetes to {file}", "  gitops-ctl commit --push")
+            echo(f"  add spec.machineConfig or spec.kubernetes to {cluster.file}", "  gitops-ctl commit --push")
 
 
 def _describe_cluster(cluster: ImportedCluster) -> Iterator[str]:

@@ -10,7 +10,7 @@ from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.commands.bootstrap import parse_image
 from gitops_ctl.cli.connection import ClusterTarget, kubeconfig_options
 from gitops_ctl.cli.option_groups import group_options
-from gitops_ctl.cli.scheduling.importing import preview_import, run_import
+from gitops_ctl.cli.scheduling.importing import JOB, preview_import, run_import
 from gitops_ctl.cli.setup.options import SetupRequest, setup_options
 from gitops_ctl.clusters.scheduling.importing.planner import ImportChoices
 from gitops_ctl.clusters.scheduling.importing.slurm import read_slurm_topology
@@ -75,7 +75,7 @@ def topology() -> None:
     "--nodes", type=_FILE, help="Output of `kubectl get nodes -o yaml`, in place of a cluster. Implies --dry-run."
 )
 @click.option("--image", default="", help="Run the manager in the cluster, from this image. Needs --url.")
-@setup_options(namespace="scheduling", path="topology")
+@setup_options(namespace=JOB.namespace, path="topology")
 @kubeconfig_options
 @group_options("options", _ImportOptions)
 def import_topology(
@@ -85,6 +85,7 @@ def import_topology(
 
     The racks come from a file, or else from the labels of the Nodes. The command says what it will do, makes a signed
     commit, and has the cluster follow the repository. If the cluster has no manager, it starts one on this machine.
+    In a repository that gitops-ctl verifies already, it keeps the trust root and adds the trust rules that are missing.
 
     Run it again after a change. It keeps your edits, and the racks of Nodes that the file omits.
 

@@ -11,6 +11,7 @@ from typing import Final
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.connection import (
     ClusterTarget,
+    connect,
     load_cluster_config,
     run_async,
     run_with_client,
@@ -21,7 +22,7 @@ from gitops_ctl.cli.scheduling.options import SchedulingOverrides, read_manager_
 from gitops_ctl.cli.setup.manager import ManagerSetup, plan_manager
 from gitops_ctl.cli.setup.model_servers import ModelServerSetup, plan_model_servers
 from gitops_ctl.cli.setup.options import SetupRequest
-from gitops_ctl.cli.setup.repository import RepositorySetup
+from gitops_ctl.cli.setup.repository import ImportedJob, RepositorySetup
 from gitops_ctl.clusters.scheduling.explain.checkout import load_checkout_documents
 from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, LiveCluster, ProposedDocuments, forecast
 from gitops_ctl.clusters.scheduling.explain.live_cluster import by_name, read_live_cluster
@@ -54,15 +55,27 @@ from gitops_ctl.kube.kubeconfig import (
     load_context_from_files,
     read_current_context,
 )
-from gitops_ctl.kube.resources import CRDS_PATH, is_own_crd
-from gitops_ctl.workflows.bootstrap.install import fetch_installed_image
+from gitops_ctl.kube.resources import CONFIG_MAP, CRDS_PATH, is_own_crd
+from gitops_ctl.workflows.bootstrap.install import Tenant, fetch_installed_image
 from gitops_ctl.workflows.bootstrap.job_rights import TOPOLOGY_JOB
-from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, choose_cluster, require_no_rehearsal
+from gitops_ctl.workflows.checkout.cluster import (
+    CheckoutCluster,
+    choose_cluster,
+    read_checkout_cluster,
+    require_no_rehearsal,
+)
 from gitops_ctl.workflows.checkout.repository import find_user_repository
 from gitops_ctl.workflows.crds import SOURCE_CRD, build_foreign_error
+from gitops_ctl.workflows.joining.followed import find_followed
+from gitops_ctl.workflows.joining.second_source import fetch_second_source
 
-_SYNC: Final = "topology"
-_KINDS: Final = ("TopologySource", "ConfigMap", "ClusterQueue", "LocalQueue")
+JOB: Final = ImportedJob(
+    name="topology",
+    namespace="scheduling",
+    rights=TOPOLOGY_JOB,
+    kinds=("TopologySource", "ClusterQueue", "LocalQueue"),
+    verbs=("consent",),
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,27 +91,31 @@ class _Draft:
 def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTarget, *, image: str) -> None:
     """Plan the documents, ask, commit them, and wait until the cluster's queues admit jobs."""
     require_no_rehearsal(request.directory)
-    setup = RepositorySetup(request, name=_SYNC)
+    setup = RepositorySetup(request, JOB)
     cluster = _pin_cluster(target, request.directory)
     target = ClusterTarget(cluster.kubeconfig, cluster.context, "")
     host = run_async(load_cluster_config(target, with_credentials=False)).host
 
     async def prepare(client: KubeClient) -> tuple[_Draft, ManagerSetup, ModelServerSetup]:
         await setup.inspect(client)
+        if not setup.has_source:
+            await _join_repository(client, setup, request, cluster)
         setup.require_same_cluster(cluster)
         live, options = await _read_cluster(client)
-        draft = _draft_files(request, choices, live, options)
+        draft = _draft_files(request, choices, live, options, tenant=setup.tenant)
         await require_prerequisites(client, draft.plan, draft.files)
         manager = await plan_manager(client, cluster, host=host, image=image, url=setup.tenant.url)
-        requested = choices.model_namespaces
-        return (
-            draft,
-            manager,
-            await plan_model_servers(client, manager, options, requested=requested, sync=request.namespace),
+        models = await plan_model_servers(
+            client, manager, options, requested=choices.model_namespaces, sync=setup.tenant.namespace
         )
+        return draft, manager, models
 
     draft, manager, models = run_with_client(target, prepare)
-    setup.plan_files(draft.files.contents)
+    snapshot = {
+        item.id: CONFIG_MAP for item in draft.files.list_documents("ConfigMap") if draft.files.is_snapshot(item)
+    }
+    setup.plan_files(draft.files.contents, more={**snapshot, **models.resources})
+    setup.plan_trust()
     steps = [*manager.describe(f"the cluster {host}"), *models.describe(), *setup.describe(f"the cluster {host}")]
     nodes = pluralize(len(draft.plan.nodes), "Node")
     if setup.files:
@@ -112,13 +129,32 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
         await models.update_manager(client, manager, cluster)
         if manager.directory.is_locked():
             echo(f"The manager runs on this machine. To stop it: {manager.directory.format_command('down')}", err=True)
-        await setup.follow(client, job=TOPOLOGY_JOB, kinds=_KINDS, more=models.resources)
+        await setup.follow(client)
         await _require_consents(client, draft, timeout_s=request.timeout_s)
         require_usable_nodes(draft.plan, draft.files)
         await wait_for_queues(client, draft.expected, draft.files, timeout_s=request.timeout_s)
 
     run_with_client(target, apply)
     echo(*format_usage(draft.plan, draft.files))
+
+
+async def _join_repository(
+    client: KubeClient, setup: RepositorySetup, request: SetupRequest, cluster: CheckoutCluster
+) -> None:
+    """Use the GitSource that verifies this branch, or a copy of it if it is in another cluster or namespace."""
+    recorded = read_checkout_cluster(setup.checkout) or cluster
+    followed = await find_followed(client, setup.repository, namespace=request.namespace or recorded.namespace)
+    if followed and request.namespace in ("", followed.namespace):
+        await setup.join(client, followed)
+        return
+
+    second = await fetch_second_source(client, followed, proposes=False) if followed else None
+    if second is None and (recorded.kubeconfig, recorded.context) != (cluster.kubeconfig, cluster.context):
+        async with connect(ClusterTarget(recorded.require_kubeconfig(), recorded.context or None, "")) as first:
+            followed = await find_followed(first, setup.repository, namespace=recorded.namespace)
+            second = await fetch_second_source(first, followed, proposes=False) if followed else None
+    if second and request.url in ("", second.first.source.spec.url) and not setup.has_own_login:
+        setup.add_second_source(second)
 
 
 def preview_import(request: SetupRequest, choices: ImportChoices, nodes: Path | ClusterTarget) -> None:
@@ -170,7 +206,12 @@ async def _read_cluster(client: KubeClient) -> tuple[LiveCluster, SchedulingOpti
 
 
 def _draft_files(
-    request: SetupRequest, choices: ImportChoices, live: LiveCluster, options: SchedulingOptions
+    request: SetupRequest,
+    choices: ImportChoices,
+    live: LiveCluster,
+    options: SchedulingOptions,
+    *,
+    tenant: Tenant | None = None,
 ) -> _Draft:
     """Plan the files on top of the committed ones, check them, and print the racks and the effect."""
     path = patterns.normalize_directory(request.path)
@@ -181,11 +222,13 @@ def _draft_files(
     _load_valid(files, options)
     require_same_cluster(live, files)
 
-    sync = (request.namespace, _SYNC)
+    sync = (tenant.namespace, tenant.sync) if tenant else (request.namespace or JOB.namespace, JOB.name)
     plan = plan_import(live.nodes, choices, files)
     require_no_takeover(live, plan, files, sync=sync)
     require_no_overlap(live, plan)
-    proposed = replace(_load_valid(files, options), syncs=frozenset({sync}))
+    proposed = _load_valid(files, options)
+    if tenant is None or tenant.path == path:  # a wider Sync also has objects that these files lack
+        proposed = replace(proposed, syncs=frozenset({sync}))
     expected = forecast(live, proposed, now=SystemClock().wall(), options=options)
 
     echo(*format_racks(plan), *format_effect(expected, live, files), err=True)

@@ -30,6 +30,7 @@ from gitops_ctl.trust.policy.model import PolicyRule
 from gitops_ctl.trust.policy.template import render_initial_policy
 from gitops_ctl.trust.review_branches import requires_review
 from gitops_ctl.workflows.checkout.repository import UserRepository
+from gitops_ctl.workflows.joining.rules import JobNeeds, PolicyEdit, plan_policy_edit
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +64,7 @@ class CommitPlan:
         self._needs_signing = key is not None or not has_signing_key(checkout)
         self._extended: list[tuple[PolicyRule, GroupKind]] = []
         self._rules: list[JsonObject] = []
+        self._edit = PolicyEdit(policy)
 
         if not self._policy:
             require_ssh_signing(checkout, key=key)
@@ -71,8 +73,13 @@ class CommitPlan:
             message = "the repository has a trust policy, but Git has no key to sign with"
             raise Refused(message, code=ErrorCode.USAGE, subject=POLICY_PATH, hint=hint)
 
+    def permit_job(self, needs: JobNeeds) -> None:
+        """Plan the edits that an existing trust policy needs for a job."""
+        if self._policy:
+            self._edit = plan_policy_edit(self._policy, needs)
+
     def _extend_rules(self) -> bytes:
-        policy = self._policy
+        policy = self._edit.text
         for rule, kind in self._extended:
             policy = add_kind(policy, str(kind), rule_number=rule.number)
         return policy
@@ -86,6 +93,7 @@ class CommitPlan:
             yield f"sign the commits of this repository with the {'' if key.exists() else 'new '}SSH key {key}"
         if not self._policy:
             yield f"write {POLICY_PATH}, by which only commits that you sign reach the {self._purpose.subject}"
+        yield from self._edit.steps
         for extended, kind in self._extended:
             yield f"add {kind} to the kinds of {extended} in {POLICY_PATH}"
         for rule in self._rules:
@@ -94,9 +102,15 @@ class CommitPlan:
             own = ", also for their own commits" if rule.get("distinctFromAuthor") is False else ""
             yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}{people}{own}"
 
+    @property
+    def changes_policy(self) -> bool:
+        return bool(self._edit.steps)
+
     def describe_commit(self, what: str) -> str:
         """Return the phrase that tells the user that `what` will be committed, or proposed if review is on."""
         if _is_review_on(self._repository.checkout):
+            if self._edit.must_come_first:
+                what = f"these rules, and in the next run {what},"
             return f"propose {what} for review, and stop; the other steps follow when you run this again after the approval"
         return f"commit {what} to the branch {self._repository.branch}"
 
@@ -130,10 +144,12 @@ class CommitPlan:
             configure_signing(checkout, key=self._key)
         for rule in self._rules:
             policy = add_rule(policy, rule, policy_path=POLICY_PATH)
-        if self._extended or self._rules or (policy and POLICY_PATH in files):
+        if self._extended or self._rules or self._edit.must_come_first or (policy and POLICY_PATH in files):
             # A commit is verified by the policy of its parent.
             files.pop(POLICY_PATH, None)
             self._commit_or_propose({POLICY_PATH: policy}, f"Permit configuring {self._purpose.subject}", target)
+        elif self._edit.steps:
+            files[POLICY_PATH] = policy  # one commit takes one review
         if files:
             self._commit_or_propose(files, message, target)
 

@@ -47,7 +47,12 @@ def setup_options(*, namespace: str, path: str) -> Callable[[Callable[..., T]], 
     def decorate(function: Callable[..., T]) -> Callable[..., T]:
         @click.option("-C", "directory", type=_DIRECTORY, default=Path(), help="Directory of the repository.")
         @click.option("--path", default=path, show_default=True, help="Directory of the documents in the repository.")
-        @click.option("-n", "--namespace", default=namespace, show_default=True, help="Namespace of the Sync.")
+        @click.option(
+            "-n",
+            "--namespace",
+            default="",
+            help=f"Namespace of the Sync. Default: that of the GitSource which verifies this branch, or {namespace}.",
+        )
         @click.option("--key", type=_FILE, help="SSH key to sign with. Default: that of Git, or else a new one.")
         @click.option("-y", "--yes", "confirmed", is_flag=True, help="Do not ask.")
         @click.option(

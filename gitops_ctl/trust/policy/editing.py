@@ -87,7 +87,7 @@ def add_rule(text: bytes, rule: JsonObject, *, policy_path: str) -> bytes:
     wider = list_wider_rules(added, rules)
     if not wider:
         return appended
-    changed = splice_addition(text, YamlEdit(index, f"/rules/{wider[0].number - 1}", "add", after=rule))
+    changed = insert_rule(text, rule, before=wider[0].number)
     known = {old.number for old, _ in find_shadowed_rules(load_policy(text, path=policy_path))}
     for shadowed, _ in find_shadowed_rules(load_policy(changed, path=policy_path)):
         number = shadowed.number - (shadowed.number > wider[0].number)
@@ -99,6 +99,25 @@ def add_rule(text: bytes, rule: JsonObject, *, policy_path: str) -> bytes:
                 hint="give people its role with `gitops-ctl trust add NAME --role ROLE`, or edit that rule",
             )
     return changed
+
+
+def insert_rule(text: bytes, rule: JsonObject, *, before: int) -> bytes:
+    """Return the policy text with the rule in front of another one, counted from 1. Raises SpliceRefused."""
+    index, policy = _read_policy(text)
+    if before > 1:
+        return splice_addition(text, YamlEdit(index, f"/rules/{before - 1}", "add", after=rule))
+
+    # Nothing can be spliced in before the first item of a list, so that item moves.
+    for added in (get_objects(policy, "rules")[0], rule):
+        text = splice_addition(text, YamlEdit(index, "/rules/1", "add", after=added))
+    return splice_removal(text, YamlEdit(index, "/rules/0", "remove-item"))
+
+
+def add_proposer_path(text: bytes, name: str, path: str) -> bytes:
+    """Return the policy text with one more path for an existing proposer. Raises SpliceRefused."""
+    index, policy = _read_policy(text)
+    position = [get_str(proposer, "name") for proposer in get_objects(policy, "proposers")].index(name)
+    return splice_addition(text, YamlEdit(index, f"/proposers/{position}/paths/-", "add", after=path))
 
 
 def add_kind(text: bytes, kind: str, *, rule_number: int) -> bytes:

@@ -41,13 +41,28 @@ TALOS_RULES: Final[tuple[JsonObject, ...]] = (
 
 @dataclass(frozen=True, slots=True)
 class ImportedCluster:
-    """A cluster with the name that it gets. `credentials` has its `talosconfig`, and maybe its `kubeconfig`."""
+    """A cluster with the name that it gets.
+
+    Attributes:
+        credentials: its `talosconfig`, and maybe its `kubeconfig`.
+        directory: that of its documents; by default `clusters/NAME`.
+        values_source: the GitSource that has Cilium's values.
+        takes_pull_requests: the branch of its documents accepts the controller's pull requests.
+    """
 
     name: str
     namespace: str
     found: FoundCluster
     values_path: str
     credentials: Mapping[str, bytes] = field(repr=False)
+    directory: str = ""
+    values_source: str = VALUES_SOURCE
+    takes_pull_requests: bool = False
+
+    @property
+    def file(self) -> str:
+        """The file of a new TalosCluster."""
+        return posixpath.join(self.directory or f"{DIRECTORY}/{self.name}", "cluster.yaml")
 
 
 def derive_name(context: str) -> str:
@@ -86,8 +101,8 @@ def locate_values(files: Mapping[str, bytes], path: str, *, warn: Callable[[str]
 
 def build_documents(cluster: ImportedCluster) -> dict[str, JsonObject]:
     """Return the TalosCluster and its TalosMachines by file."""
-    directory = posixpath.join(DIRECTORY, cluster.name)
-    documents = {f"{directory}/cluster.yaml": _build_cluster(cluster)}
+    directory = posixpath.dirname(cluster.file)
+    documents = {cluster.file: _build_cluster(cluster)}
     for machine in cluster.found.machines:
         documents[f"{directory}/machines/{machine.node}.yaml"] = _build_machine(cluster, machine)
     return documents
@@ -102,15 +117,13 @@ def _build_cni(cluster: ImportedCluster) -> JsonObject:
     if not cluster.found.cilium_namespace:
         return {"preset": "custom"}
 
-    values: dict[str, JsonValue] = {"sourceRef": {"name": VALUES_SOURCE}}
+    values: dict[str, JsonValue] = {"sourceRef": {"name": cluster.values_source}}
     if cluster.values_path:
         values["path"] = cluster.values_path
-    return {
-        "kubeProxy": cluster.found.mode,
-        "handover": "git",
-        "values": values,
-        "consentCleanup": False,  # the trust policy accepts no merge of the forge
-    }
+    cni: dict[str, JsonValue] = {"kubeProxy": cluster.found.mode, "handover": "git", "values": values}
+    if not cluster.takes_pull_requests:
+        cni["consentCleanup"] = False
+    return cni
 
 
 def _build_machine(cluster: ImportedCluster, machine: FoundMachine) -> JsonObject:

@@ -8,7 +8,7 @@ from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.json_value import EMPTY, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_CLUSTER, TALOS_MACHINE
-from gitops_ctl.workflows.cni_import.documents import VALUES_SOURCE, ImportedCluster
+from gitops_ctl.workflows.cni_import.documents import ImportedCluster
 
 _POLL_S: Final = 0.5
 
@@ -29,7 +29,7 @@ async def wait_until_observed(client: KubeClient, cluster: ImportedCluster, *, t
 
 
 async def _describe_missing(client: KubeClient, cluster: ImportedCluster) -> str:
-    source = await client.get(GIT_SOURCE.path(cluster.namespace, VALUES_SOURCE))
+    source = await client.get(GIT_SOURCE.path(cluster.namespace, cluster.values_source))
     if not get_object(source, "status", "observed"):
         return f"the manager has not fetched Cilium's values: {get_str(get_ready_condition(source), 'message')}"
 

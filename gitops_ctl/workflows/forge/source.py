@@ -100,7 +100,7 @@ class SourceUpdate:
         namespace = self.source.metadata.namespace
         manager = ServiceAccountRef(self.system_namespace, MANAGER_ACCOUNT)
         role = f"gitops-ctl-{self.source.metadata.name}:forge"
-        rbac = build_grant(role, map(_build_read_rule, objects), to=manager, namespace=namespace)
+        rbac = build_grant(role, map(build_read_rule, objects), to=manager, namespace=namespace)
         grant = await plan_grant(client, rbac, declared=(), created=namespace)
         mapper = RestMapper(client)
         for obj in (*objects, *grant.objects):
@@ -178,7 +178,8 @@ def _encode(data: bytes) -> str:
     return b64encode(data).decode()
 
 
-def _build_read_rule(obj: JsonObject) -> JsonObject:
+def build_read_rule(obj: JsonObject) -> JsonObject:
+    """Return the RBAC rule for reading one Secret or ConfigMap."""
     resource = f"{get_str(obj, 'kind').lower()}s"
     name = get_str(obj, "metadata", "name")
     return {"apiGroups": [""], "resources": [resource], "resourceNames": [name], "verbs": ["get"]}

@@ -31,7 +31,9 @@ _POLL_S = 1.0
 async def require_prerequisites(client: KubeClient, plan: ImportPlan, files: TopologyFiles) -> None:
     """Refuse a cluster that lacks Kueue, a namespace for jobs or, for a snapshot, Node Feature Discovery."""
     if not await _is_served(client, KUEUE_API_VERSION):
-        raise Refused(f"the cluster does not serve {KUEUE_API_VERSION}", code=ErrorCode.KUEUE_VERSION_UNSUPPORTED)
+        hint = "install Kueue 0.17 or newer, or name the cluster that has it with --kubeconfig"
+        message = f"the cluster does not serve {KUEUE_API_VERSION}"
+        raise Refused(message, code=ErrorCode.KUEUE_VERSION_UNSUPPORTED, hint=hint)
     if plan.layout.needs_snapshot and not await _is_served(client, NODE_FEATURE_API_VERSION):
         message = "the cluster lacks Node Feature Discovery, which puts the racks of a snapshot on the Nodes"
         raise Refused(message, code=ErrorCode.USAGE, hint="install it, alone or with NVIDIA's GPU Operator")

@@ -63,6 +63,10 @@ class TopologyFiles:
     def _find_own(self, kind: str) -> Document | None:
         return next((item for item in self.list_documents(kind) if item.id.name == SOURCE_NAME), None)
 
+    def is_snapshot(self, document: Document) -> bool:
+        """Return True for the ConfigMap that an import writes."""
+        return {"name": document.id.name, "namespace": document.id.namespace} == self._reference
+
     def get_source_spec(self) -> JsonObject:
         source = self._find_own(SOURCE_KIND)
         return get_object(source.tree, "spec") if source else EMPTY

@@ -19,6 +19,7 @@ from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import TokenRejected
 from gitops_ctl.git.forge.model import PullRequest, StatusState
 from gitops_ctl.git.source.checks.commit_status import CONTEXT, CommitStatus
+from gitops_ctl.git.source.checks.names import qualify_context, qualify_marker
 from gitops_ctl.git.source.checks.publisher import ForgeWriter
 from gitops_ctl.git.source.checks.stale_commits import StaleCommits
 from gitops_ctl.git.source.delivery import Delivery, DeliveryJudge
@@ -119,14 +120,15 @@ class MergedCommits:
             return
         self._next_pass_s = now_s + intervals.status_s
 
-        await self._find_unfinished(adapter)
+        context = qualify_context(CONTEXT, writer.obj)
+        await self._find_unfinished(adapter, context)
         for commit, merged in self._followed.items():
             if now_s >= merged.get_comment_due_s():
                 await self._post_comment(writer, adapter, commit, merged)
             if commit == self._tip or merged.delivery is None or not merged.needs_status:
                 continue
             status = CommitStatus(commit, merged.delivery.state, merged.delivery.text)
-            send = partial(adapter.set_status, commit, context=CONTEXT, state=status.state, text=status.text)
+            send = partial(adapter.set_status, commit, context=context, state=status.state, text=status.text)
             if await writer.send("statuses", send):
                 self.record(status)
             else:
@@ -152,14 +154,14 @@ class MergedCommits:
         if is_overtaken and (stays_failed or (self._recent and commit not in self._recent)):
             del self._followed[commit]
 
-    async def _find_unfinished(self, adapter: ForgeAdapter) -> None:
+    async def _find_unfinished(self, adapter: ForgeAdapter, context: str) -> None:
         """Follow the new commits that have not succeeded. Those from before the first status are left alone."""
         has_started = bool(self._known)
         for commit in self._recent:
             if commit in self._known or commit in self._followed:
                 continue
             try:
-                state = await adapter.find_status(commit, context=CONTEXT)
+                state = await adapter.find_status(commit, context=context)
             except Forbidden as error:
                 log.warning("commit statuses not read", source=str(self._key), error=format_error(error))
                 break
@@ -179,7 +181,8 @@ class MergedCommits:
             if merged.pull is None:
                 merged.lookups += 1
                 return
-            send = partial(adapter.put_comment, merged.pull, marker=MARKER, text=merged.delivery.comment)
+            marker = qualify_marker(MARKER, writer.obj)
+            send = partial(adapter.put_comment, merged.pull, marker=marker, text=merged.delivery.comment)
             if await writer.send("comments", send):
                 merged.commented = merged.delivery
                 merged.comment_due_s = now_s + writer.deps.intervals.comment_s

@@ -40,6 +40,7 @@ from gitops_ctl.git.source.checks.fetch_head import HeadRequest, fetch_head
 from gitops_ctl.git.source.checks.merge_methods import ReadMethods
 from gitops_ctl.git.source.checks.messages import CONTEXT, MARKER, WORST_FIRST, build_check_status, format_comment
 from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport, build_error_report, keep_offered_methods
+from gitops_ctl.git.source.checks.names import qualify_context, qualify_marker
 from gitops_ctl.git.source.checks.published import CheckInputs, PublishedState, TrackedPull
 from gitops_ctl.git.source.forge_reviews import convert_reviews, mark_earlier_reviews
 from gitops_ctl.git.source.resolved_files import FindStaleFiles
@@ -112,6 +113,11 @@ class ForgeWriter:
     obj: JsonObject
     published: PublishedState
 
+    @property
+    def context(self) -> str:
+        """The name of the source's check."""
+        return qualify_context(CONTEXT, self.obj)
+
     async def send(self, what: str, call: Callable[[], Awaitable[object]]) -> bool:
         """Make a write call to the forge. Return True if it succeeded, or False if the token lacks the permission.
 
@@ -149,7 +155,7 @@ async def withdraw_results(
         pull = writer.published.pulls[number]
         with suppress(NotFound, Forbidden):  # it was deleted
             if pull.status_sent and pull.status_sent[0] == "success" and (await adapter.get(number)).state == "open":
-                send = partial(adapter.set_status, pull.inputs.head, context=CONTEXT, state=state, text=text)
+                send = partial(adapter.set_status, pull.inputs.head, context=writer.context, state=state, text=text)
                 await writer.send("statuses", send)
         del writer.published.pulls[number]
 
@@ -242,7 +248,7 @@ class PullRequestPublisher:
         results = {number: pull.status for number, pull in self._published.pulls.items() if pull.status}
         queued = await list_queue_statuses(self._adapter, ForgeBranch(self._branch, self._revision.commit), results)
         for commit, (state, text) in queued.items():
-            send = partial(self._adapter.set_status, commit, context=CONTEXT, state=state, text=text)
+            send = partial(self._adapter.set_status, commit, context=self._writer.context, state=state, text=text)
             await self._writer.send("statuses", send)
 
     def _compute_poll_s(self, *, is_judged: bool) -> float:
@@ -370,7 +376,7 @@ class PullRequestPublisher:
         pull.status_sent = None  # the forge may store a status whose reply is lost
 
         async def send() -> None:
-            await self._adapter.set_status(pr.head.sha, context=CONTEXT, state=state, text=text)
+            await self._adapter.set_status(pr.head.sha, context=self._writer.context, state=state, text=text)
 
         if await self._writer.send("statuses", send):
             for twin in twins:
@@ -383,7 +389,7 @@ class PullRequestPublisher:
             return
 
         async def send() -> None:
-            await self._adapter.put_comment(pr, marker=MARKER, text=pull.comment)
+            await self._adapter.put_comment(pr, marker=qualify_marker(MARKER, self._writer.obj), text=pull.comment)
 
         pull.commented = None
         posted = await self._writer.send("comments", send)

@@ -22,6 +22,7 @@ from gitops_ctl.git.forge.model import ForgeRepository
 from gitops_ctl.git.forge.project import get_active_project
 from gitops_ctl.git.source.checks.commit_status import CONTEXT, CommitStatus, build_commit_status
 from gitops_ctl.git.source.checks.merged import MergedCommits
+from gitops_ctl.git.source.checks.names import qualify_context
 from gitops_ctl.git.source.checks.published import PublishedState
 from gitops_ctl.git.source.checks.publisher import (
     ChecksDependencies,
@@ -175,7 +176,9 @@ class ChecksReconciler:
             return
 
         async def send() -> None:
-            await adapter.set_status(verdict.commit, context=CONTEXT, state=verdict.state, text=verdict.text)
+            await adapter.set_status(
+                verdict.commit, context=qualify_context(CONTEXT, writer.obj), state=verdict.state, text=verdict.text
+            )
 
         posted = await writer.send("statuses", send)
         if posted:

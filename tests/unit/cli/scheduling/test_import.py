@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
+from gitops_ctl.cli.scheduling.importing import JOB
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
 from gitops_ctl.cli.tenant_options import GitAccess
@@ -73,12 +74,12 @@ def test_an_uncommitted_edit_and_another_cluster_are_refused(directory):
         url="",
         git_access=GitAccess(),
     )
-    setup = RepositorySetup(request, name="topology")
+    setup = RepositorySetup(request, JOB)
     setup.plan_files({"a.yaml": b"# first\n"})
     setup.commit("Import", cluster=CheckoutCluster(directory / "kubeconfig", "", ""))
     Path("a.yaml").write_text("# edited\n")
 
-    setup = RepositorySetup(request, name="topology")
+    setup = RepositorySetup(request, JOB)
     setup.plan_files({"a.yaml": b"# first\n"})
     assert setup.files == {}
     with pytest.raises(Refused) as caught:
