@@ -11,6 +11,7 @@ from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import stop_supervisor
+from tests.support.cli.terminal import open_terminal
 from tests.support.cluster.site import open_empty_site
 from tests.support.clusters.scheduling.control_planes import started_plane, stopped_plane
 from tests.support.clusters.scheduling.gpu_nodes import build_node
@@ -143,3 +144,29 @@ def test_racks_of_another_cluster_join_the_branch_and_follow_a_merged_pull_reque
         wait_for(lambda name=name: team.get_state(team.get_head(number), name), "success")
     team.merge(team.lead, number)
     wait_for(lambda: list_racks(plane), ["r1", "r2"])
+
+
+def test_racks_use_the_gitsource_of_their_cluster_and_never_pass_a_rejected_commit(plane, tmp_path):
+    terminal = open_terminal(tmp_path, "racks")
+    terminal.environment["KUBECONFIG"] = str(plane.kubeconfig)
+    racks = tmp_path / "racks.csv"
+    command = f"gitops-ctl topology import --csv {racks} --yes"
+    try:
+        racks.write_text("node,rack\ngpu01,r1\ngpu02,r1\n")
+        terminal.enter(f"{command} -n network")
+
+        racks.write_text("node,rack\ngpu01,r1\ngpu02,r2\n")
+        terminal.enter("git commit -q --allow-empty --no-gpg-sign -m Unsigned")
+        head = terminal.enter("git rev-parse HEAD")
+        for options in ("", "-n other --path other"):
+            terminal.enter(f"{command} {options}", code=1)
+        assert terminal.enter("git rev-parse HEAD") == head
+
+        terminal.enter("git commit -q --allow-empty --amend -m Signed")
+        terminal.enter(command)
+        assert list_racks(plane) == ["r1", "r2"]
+        sources = plane.request("GET", "/apis/gitops-ctl.dev/v1alpha1/gitsources").body["items"]
+        assert [source["metadata"]["namespace"] for source in sources] == ["network"]
+    finally:
+        for manager in tmp_path.glob(".local/state/gitops-ctl/clusters/*"):
+            asyncio.run(stop_supervisor(SystemDirectory(manager)))

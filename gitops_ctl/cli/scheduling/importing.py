@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.connection import (
     ClusterTarget,
     connect,
@@ -16,6 +17,7 @@ from gitops_ctl.cli.connection import (
     run_async,
     run_with_client,
 )
+from gitops_ctl.cli.onboard.system import choose_system
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.scheduling.import_report import format_effect, format_racks, format_usage
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides, read_manager_options
@@ -136,13 +138,21 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
 
     run_with_client(target, apply)
     echo(*format_usage(draft.plan, draft.files))
+    recorded = read_checkout_cluster(setup.checkout) or cluster
+    if (recorded.kubeconfig, recorded.context) != (cluster.kubeconfig, cluster.context):
+        options = ["--kubeconfig", str(cluster.kubeconfig), "--context", cluster.context, "-n", setup.tenant.namespace]
+        echo(
+            f"This checkout belongs to another cluster. For the racks, give `follow` and `status`: {shlex.join(options)}"
+        )
 
 
 async def _join_repository(
     client: KubeClient, setup: RepositorySetup, request: SetupRequest, cluster: CheckoutCluster
 ) -> None:
     """Use the GitSource that verifies this branch, or a copy of it if it is in another cluster or namespace."""
-    recorded = read_checkout_cluster(setup.checkout) or cluster
+    if setup.repository.read_committed(POLICY_PATH) is None:
+        return
+    recorded = read_checkout_cluster(setup.checkout) or _find_local_system(setup.checkout) or cluster
     followed = await find_followed(client, setup.repository, namespace=request.namespace or recorded.namespace)
     if followed and request.namespace in ("", followed.namespace):
         await setup.join(client, followed)
@@ -155,6 +165,12 @@ async def _join_repository(
             second = await fetch_second_source(first, followed, proposes=False) if followed else None
     if second and request.url in ("", second.first.source.spec.url) and not setup.has_own_login:
         setup.add_second_source(second)
+
+
+def _find_local_system(checkout: Path) -> CheckoutCluster | None:
+    """Return the local system if it runs. `bootstrap --local` leaves no record in the checkout."""
+    system = choose_system(checkout, kubeconfig=None, context=None)
+    return system.build_record("") if system.get_running_state() else None
 
 
 def preview_import(request: SetupRequest, choices: ImportChoices, nodes: Path | ClusterTarget) -> None:

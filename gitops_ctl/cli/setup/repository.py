@@ -198,7 +198,7 @@ class RepositorySetup:
 
     def require_same_cluster(self, cluster: CheckoutCluster) -> None:
         """Refuse to set up a second cluster from a directory that was set up for another, as after `use-context`."""
-        if self._existing.source or self.repository.read_committed(self._sync_file) is None:
+        if self._existing.source or self._second or self.repository.read_committed(self._sync_file) is None:
             return
         recorded = read_checkout_cluster(self.checkout) or cluster
         if (recorded.kubeconfig, recorded.context) != (cluster.kubeconfig, cluster.context):
@@ -256,6 +256,11 @@ class RepositorySetup:
         if self.repository.read_committed(POLICY_PATH) is None or (self.has_source and followed is None):
             return
         self._require_accepted_history()
+        if followed is None and self._has_forge():
+            echo(
+                "note: this cluster accepts no merge at the forge until you run `gitops-ctl forge connect` for it",
+                err=True,
+            )
 
         kinds = [kind.gvk.group_kind for kind in self._job.rights.kinds]
         is_first = not any(next(scan_documents(self.checkout, kind.kind), None) for kind in kinds)
@@ -269,6 +274,10 @@ class RepositorySetup:
             proposed=proposed if proposer else (),
         )
         self._commits.permit_job(needs)
+
+    def _has_forge(self) -> bool:
+        with open_checkout(self.checkout) as checkout:
+            return checkout.load_policy(self.repository.head, POLICY_PATH).has_forge
 
     def _require_accepted_history(self) -> None:
         with open_checkout(self.checkout) as checkout:
