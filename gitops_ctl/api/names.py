@@ -261,6 +261,9 @@ ANNOTATION_SITE: Final = f"{CONFIG_GROUP}/site"
 ANNOTATION_MODEL: Final = f"{CONFIG_GROUP}/model"
 """On a CiscoDevice: the product ID of the chassis that has its serial number. It is only shown."""
 
+ANNOTATION_FACTS: Final = f"{CONFIG_GROUP}/facts"
+"""On a CiscoDevice: what the judge of outages needs of its settings, and its data cannot have. It is never written."""
+
 ANNOTATION_TEXT_ONLY: Final = f"{CONFIG_GROUP}/text-only"
 """On a CiscoDevice: the lines of its `show running-config` that NETCONF hid from `onboard`, masked. It is only shown."""
 

@@ -24,6 +24,7 @@ from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import read_ticket
 from gitops_ctl.devices.yang.data.diff import format_data_changes, format_data_json
 from gitops_ctl.workflows.tickets.editing import TicketEdit, TicketPlanner
+from gitops_ctl.workflows.tickets.facts import CheckoutFacts
 from gitops_ctl.workflows.tickets.sections import list_sections, select_targets
 
 
@@ -86,7 +87,7 @@ def _create_planner(data: ProjectData, names: list[str]) -> TicketPlanner:
             select_device(resolved, name)
         elif name in resolved.skipped:
             echo(f"note: {name} is left out, since it is not managed: {resolved.skipped[name]}", err=True)
-    return TicketPlanner(resolved, targets, sections, data.contents, data.resolve)
+    return TicketPlanner(resolved, targets, sections, data.contents, data.resolve, CheckoutFacts(data.checkout).read)
 
 
 def _print_edit(edit: TicketEdit) -> None:

@@ -21,6 +21,7 @@ from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_FACTS,
     ANNOTATION_MODEL,
     ANNOTATION_RECREATE,
     ANNOTATION_RELEASE_FROM,
@@ -56,6 +57,7 @@ from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.model import get_rollback_advice
 from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces
+from gitops_ctl.devices.consequences.facts import NO_FACTS, parse_facts
 from gitops_ctl.devices.drivers.importing import load_importer
 from gitops_ctl.devices.onboarding.chassis_diff import plan_first_write, predict_settings
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets
@@ -442,6 +444,9 @@ class ChassisReplacement:
         change.set_field(inventory, ("spec", "netconfPort"), None if endpoint.port == NETCONF_PORT else endpoint.port)
         change.set_field(inventory, ("spec", "credentialSecretRef", "name"), login)
         change.annotate(inventory, ANNOTATION_MODEL, self._facts.model or None)
+        # The new chassis has a hidden line only if a person enters it, so `onboard` must read them again.
+        if parse_facts(self._old.metadata.annotations.get(ANNOTATION_FACTS, "")) not in (None, NO_FACTS):
+            change.annotate(inventory, ANNOTATION_FACTS, None)
         if endpoint.allow_sha1:
             change.set_field(inventory, ("spec", "allowSshSha1"), True)
         if self._request.allow_unconfirmed:

@@ -28,11 +28,11 @@ from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.access.config_text.backups import BackupFolder
+from gitops_ctl.devices.config.declared_facts import is_onboarded
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.devices.onboarding.community_keys import CommunityKeys
 from gitops_ctl.devices.onboarding.host_keys import KnownHosts
 from gitops_ctl.devices.onboarding.identity import list_declared_devices, match_devices, require_distinct_chassis
-from gitops_ctl.devices.onboarding.leftovers import is_onboarded
 from gitops_ctl.devices.onboarding.lists.model import DeviceList, combine_lists
 from gitops_ctl.devices.onboarding.lists.nac_project import read_project_hosts
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice

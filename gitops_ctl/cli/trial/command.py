@@ -10,14 +10,14 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.cli.ticket_text import read_ticket_text
 from gitops_ctl.cli.trial.report import TrialReport
 from gitops_ctl.core.progress import LineProgress
-from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import read_ticket
 from gitops_ctl.workflows.trial.changes import apply_to_switches
 from gitops_ctl.workflows.trial.reading import FolderReader
 from gitops_ctl.workflows.trial.verdict import check_site, judge_changes, judge_folder, read_site
 
 EXAMPLE_FOLDER: Final = Path(__file__).parent / "example"
-_EXIT_OUTAGE: Final = 2
+_EXIT_INCOMPLETE: Final = 1
+_EXIT_HELD: Final = 2
 _PROGRESS_INTERVAL_S: Final = 2
 
 
@@ -57,7 +57,8 @@ def try_change(
     SWITCHES has names with commas; `global` stands for all. Each of LINES is one IOS command. Without any, they are
     read from --file or stdin. Without a change, it checks the folder for mistakes between devices.
 
-    The exit code is 0 without an outage, 2 with one, and 1 for an error.
+    The exit code is 2 for all that the controller would hold, such as an outage or a lockout. Otherwise it is 1 for an
+    error, or if a backup or a sheet is too large or damaged.
 
     \b
       gitops-ctl try example dist-1 'interface Te1/0/2' 'switchport trunk allowed vlan 30'
@@ -87,6 +88,8 @@ def try_change(
     if output.is_table:
         echo(*report.describe())
     else:
-        victims = dict.fromkeys(item.device for item in verdict.consequences if item.level is Level.OUTAGE)
+        victims = dict.fromkeys((*(item.device for item in verdict.held), *verdict.obstacles))
         write_result(CommandResult("Trial", report.to_json(), Table((), ()), tuple(victims)), form=output)
-    return _EXIT_OUTAGE if verdict.has_outage else 0
+    if verdict.is_held:
+        return _EXIT_HELD
+    return _EXIT_INCOMPLETE if verdict.site.lost else 0

@@ -1,23 +1,23 @@
 """Presents the verdict of `try`, as lines of text and as JSON. The verdict comes last, where a terminal shows it."""
 
-from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
 from typing import Final
 
 from gitops_ctl.cli.output import format_device_heading
+from gitops_ctl.cli.trial.summary import describe_lost, summarize_verdict
 from gitops_ctl.core.conditions import format_list, group_by_cause, pluralize
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.text import format_commands
 from gitops_ctl.devices.consequences.encoding import encode_consequence
 from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
-from gitops_ctl.devices.consequences.model import Level
 from gitops_ctl.devices.consequences.text import describe_consequences
-from gitops_ctl.devices.yang.listing import format_paths, group_paths
+from gitops_ctl.devices.yang.listing import LinePath, format_paths, group_paths
 from gitops_ctl.workflows.trial.changes import SwitchChange
 from gitops_ctl.workflows.trial.places import LineFinder
 from gitops_ctl.workflows.trial.reading import BackupSwitch
 from gitops_ctl.workflows.trial.verdict import TrialVerdict
-from gitops_ctl.workflows.twins.cabling.records import ProblemKind
 from gitops_ctl.workflows.twins.cabling.report import describe_cabling, encode_cabling, list_uncabled
 
 _MAX_LINES: Final = 8
@@ -35,7 +35,8 @@ class TrialReport:
 
     def describe(self) -> Iterator[str]:
         """Yield what was read, then the change, and then who would lose the network."""
-        yield from self._describe_input()
+        is_brief = self._verdict.changes is not None and not self._is_wide
+        yield from self._describe_relevant_input() if is_brief else self._describe_input()
         yield ""
         if self._verdict.changes is None:
             yield from self._describe_mistakes()
@@ -45,24 +46,56 @@ class TrialReport:
         consequences = self._verdict.consequences
         yield from describe_consequences(consequences, self._lines.find_cause, limit=len(consequences))
         yield from describe_list_edits(self._verdict.list_edits)
-        if consequences or self._verdict.list_edits:
+        yield from _describe_obstacles(self._verdict)
+        if consequences or self._verdict.list_edits or self._verdict.obstacles:
             yield ""
-        yield self._summarize(self._verdict.changes)
+        yield summarize_verdict(self._verdict)
 
     def _describe_input(self) -> Iterator[str]:
-        switches = self._site.switches
-        yield f"Read {_count_switches(len(switches))}: {format_list(list(switches))}"
-        yield from self._limit([f"  skipped {file}: {cause}" for file, cause in self._site.skipped.items()])
-        gaps = ((name, gap) for name, switch in switches.items() for gap in _list_gaps(switch))
-        yield from (f"  {line}" for line in (*group_by_cause(gaps), *self._site.notes))
+        site = self._site
+        yield f"Read {_count_switches(len(site.switches))}: {format_list(list(site.switches))}"
+        left_out = {name: [line.path for line in switch.summary.left_out] for name, switch in site.switches.items()}
+        yield from self._describe_gaps(site.skipped, left_out)
+        yield from describe_cabling(site.ports, site.cabling)
+
+    def _describe_relevant_input(self) -> Iterator[str]:
+        """Yield a line each for the backups and the cables, and of the rest what bears on the change."""
+        site = self._site
+        changes = self._verdict.changes or ()
+        yield f"Read {_count_switches(len(site.switches))}: {format_list(list(site.switches))}; -o wide says more"
+
+        modes = {change.name: _list_entered_modes(change) for change in changes}
+        left_out = {
+            change.name: [line.path for line in change.before.summary.left_out if line.path[0] in modes[change.name]]
+            for change in changes
+            if change.before
+        }
+        yield from self._describe_gaps(site.lost, left_out)
+
+        def is_edited(name: str, port: str) -> bool:
+            return f"interface {port}" in modes.get(name, ())
+
+        cabling = site.cabling
+        yield next(describe_cabling(site.ports, cabling))
+        if self._verdict.is_harmful:
+            outside = {
+                name: [item for item in own if is_edited(name, item.port)] for name, own in cabling.outside.items()
+            }
+            unlinked = {name: [port for port in own if is_edited(name, port)] for name, own in cabling.unlinked.items()}
+            _count, *details = describe_cabling(site.ports, replace(cabling, outside=outside, unlinked=unlinked))
+            yield from details
+
+    def _describe_gaps(self, skipped: Iterable[Path], left_out: Mapping[str, Sequence[LinePath]]) -> Iterator[str]:
+        site = self._site
+        yield from self._limit([f"  skipped {file}: {site.skipped[file]}" for file in skipped])
+        gaps = ((name, gap) for name, switch in site.switches.items() for gap in _list_gaps(switch))
+        yield from (f"  {line}" for line in (*group_by_cause(gaps), *site.notes))
 
         unread = []
-        left_out = {name: [line.path for line in switch.summary.left_out] for name, switch in switches.items()}
         for names, paths in group_paths(left_out):
             unread.append(f"Not read, and so not judged, on {format_list(names)}:")
             unread += (f"  {line}" for line in format_paths(paths))
         yield from self._limit(unread)
-        yield from describe_cabling(self._site.ports, self._site.cabling)
 
     def _limit(self, lines: Sequence[str]) -> Sequence[str]:
         if self._is_wide or len(lines) <= _MAX_LINES + 1:
@@ -78,35 +111,24 @@ class TrialReport:
         else:
             yield "No mistake between devices was found."
         yield "To judge a change, add a switch and its IOS commands, or --after with a second folder."
-
-    def _summarize(self, changes: Sequence[SwitchChange]) -> str:
-        consequences = self._verdict.consequences
-        if victims := list(dict.fromkeys(item.device for item in consequences if item.level is Level.OUTAGE)):
-            return f"This would cause an outage on {format_list(victims)}. Nothing was changed."
-        doubts = self._list_doubts(changes)
-        caveat = f" ({', '.join(doubts)})" if doubts else ""
-        if not any(change.diff.changes or change.unjudged for change in changes):
-            return f"No change was found{caveat}. Secrets are not compared."
-        return f"No outage was found{caveat}. Nothing was changed."
-
-    def _list_doubts(self, changes: Sequence[SwitchChange]) -> list[str]:
-        """Return the counts of all that keeps an answer without an outage from being certain."""
-        site = self._site
-        failed = [item for item in site.cabling.problems if item.reason is not ProblemKind.NOT_CONNECTED]
-        counts = {
-            **Counter(str(item.level) for item in self._verdict.consequences),
-            "changed lines that are not judged": sum(len(change.unjudged) for change in changes),
-            "switches without a second text": len(site.uncompared),
-            "switches without a cable": len(list_uncabled(site.ports, site.cabling)),
-            "doubtful lines about cables": len(failed),
-        }
-        return [f"{what}: {count}" for what, count in counts.items() if count]
+        if self._site.lost:
+            yield describe_lost(self._site)
 
     def to_json(self) -> JsonObject:
         verdict = self._verdict
+        held = set(verdict.held)
         return {
             "outage": verdict.has_outage,
-            "consequences": [encode_consequence(item, self._lines.find_cause) for item in verdict.consequences],
+            "held": verdict.is_held,
+            "consequences": [
+                encode_consequence(item, self._lines.find_cause, consent="missing" if item in held else None)
+                for item in verdict.consequences
+            ],
+            "otherConsents": [
+                {"device": name, "type": item.reason, "message": item.cause}
+                for name, own in verdict.obstacles.items()
+                for item in own
+            ],
             "accessLists": [encode_list_edit(edit) for edit in verdict.list_edits],
             "devices": [_encode_change(change) for change in verdict.changes or ()],
             "mistakes": [
@@ -120,7 +142,10 @@ class TrialReport:
                 for item in verdict.mistakes
             ],
             "backups": [_encode_backup(switch) for switch in self._site.switches.values()],
-            "skipped": [{"file": str(file), "message": cause} for file, cause in self._site.skipped.items()],
+            "skipped": [
+                {"file": str(file), "message": cause, "isNeeded": file in self._site.lost}
+                for file, cause in self._site.skipped.items()
+            ],
             "notes": list(self._site.notes),
             **encode_cabling(self._site.cabling),
             "withoutCables": list(list_uncabled(self._site.ports, self._site.cabling)),
@@ -137,6 +162,18 @@ def _describe_changes(changes: Sequence[SwitchChange]) -> Iterator[str]:
         names_by_lines.setdefault((*commands, *(f"! {note}" for note in notes)), []).append(change.name)
     for lines, names in names_by_lines.items():
         yield from (*format_device_heading(names), *(f"  {line}" for line in lines), "")
+
+
+def _list_entered_modes(change: SwitchChange) -> set[str]:
+    """Return the global commands of a change, such as the line of each interface that it edits."""
+    return {command for command in format_commands(change.diff) if not command.startswith(" ")}
+
+
+def _describe_obstacles(verdict: TrialVerdict) -> Iterator[str]:
+    """Yield the reasons for a consent that no consequence has already."""
+    shown = {(item.device, item.detail) for item in verdict.consequences}
+    causes = ((name, item.cause) for name, own in verdict.obstacles.items() for item in own)
+    return (f"held: {line}" for line in group_by_cause(item for item in causes if item not in shown))
 
 
 def _list_gaps(switch: BackupSwitch) -> Iterator[str]:

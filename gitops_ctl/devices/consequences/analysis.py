@@ -11,6 +11,7 @@ from gitops_ctl.devices.consequences.disagreements import (
     list_link_disagreements,
     list_routed_disagreements,
 )
+from gitops_ctl.devices.consequences.facts import list_fact_gaps
 from gitops_ctl.devices.consequences.filters.logins import list_narrowed_logins
 from gitops_ctl.devices.consequences.hosts import HostJudge
 from gitops_ctl.devices.consequences.management import list_management_losses
@@ -64,7 +65,6 @@ def find_consequences(
         *list_narrowed_gateways(paths),
         *list_unannounced_gateways(paths),
         *list_protocol_risks(change),
-        *list_retagged_exits(paths),
     ]
 
     found = routes.add_risks(found)
@@ -72,16 +72,15 @@ def find_consequences(
     locked = {item.device for item in found if item.effect is Effect.LOGIN_LOST and item.level is Level.OUTAGE}
     found += (item for item in list_narrowed_logins(before, change.edited) if item.device not in locked)
 
-    # A port that is the cause of an outage needs no second line.
-    explained = {
-        (cause.device, cause.interface) for item in found if item.level is Level.OUTAGE for cause in item.causes
-    }
-    unknown = (*list_unknown_ends(change), *list_lost_next_hops(change))
-    found += (item for item in unknown if not _is_explained(item, explained))
+    found += _list_unknown_ends(paths, found)
     explained = {(cause.device, cause.interface) for item in found for cause in item.causes}
     found += (item for item in _list_new_disagreements(change) if not _is_explained(item, explained))
 
-    found += _list_short_outages(change, waves, known={item.name for item in found if item.level is Level.OUTAGE})
+    # A secondary subnet repeats the doubt about its VLAN.
+    repeated = {item._replace(remedy="") for item in found if item.remedy and item.needs_consent}
+    found = [item for item in found if item not in repeated]
+    found += list(list_fact_gaps(change, found))
+    found += _list_short_outages(change, waves, known={item.name for item in found if item.needs_consent})
     return _complete(change, found)
 
 
@@ -91,7 +90,7 @@ def find_outages(
     cabling: NetworkCabling,
     declared: Mapping[str, Switch] | None = None,
 ) -> list[Consequence]:
-    """Return only the outages among the results of `find_consequences`, at a lower cost.
+    """Return only those results of `find_consequences` that need a consent, at a lower cost.
 
     If `after` has only some of the writes that Git asks for, `declared` has them all.
     """
@@ -113,19 +112,28 @@ def _build_change(
 
 
 def _list_losses(paths: VlanPaths, routes: RouteJudge) -> list[Consequence]:
-    """Return the consequences that can be outages."""
+    """Return the consequences that can need a consent, apart from those at unknown ends."""
     found = [
         *HostJudge(paths).list_consequences(),
         *list_dhcp_losses(paths),
         *list_management_losses(paths),
         *list_lost_routed_links(paths.change),
+        *list_retagged_exits(paths),
     ]
     return [*found, *routes.list_losses(known=found)]
 
 
+def _list_unknown_ends(paths: VlanPaths, found: Sequence[Consequence]) -> list[Consequence]:
+    """A port that is the cause of something that is held needs no second line."""
+    explained = {(cause.device, cause.interface) for item in found if item.needs_consent for cause in item.causes}
+    unknown = (*list_unknown_ends(paths), *list_lost_next_hops(paths.change))
+    return [item for item in unknown if not _is_explained(item, explained)]
+
+
 def _list_outages(change: NetworkChange) -> list[Consequence]:
     paths = VlanPaths(change)
-    return [item for item in _list_losses(paths, RouteJudge(paths)) if item.level is Level.OUTAGE]
+    found = _list_losses(paths, RouteJudge(paths))
+    return [item for item in (*found, *_list_unknown_ends(paths, found)) if item.needs_consent]
 
 
 def _list_short_outages(
@@ -137,7 +145,7 @@ def _list_short_outages(
     for number in steps[::stride]:
         written = {name: change.edited[name] for wave in waves[:number] for name in wave if name in change.edited}
         for outage in _list_outages(NetworkChange(change.before, written, {**change.edited, **change.declared})):
-            if outage.name not in known:
+            if outage.level is Level.OUTAGE and outage.name not in known:
                 known.add(outage.name)
                 yield outage._replace(level=Level.RISK, doubt=f"that lasts only from wave {number} to a later one")
 

@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cached_property
+from typing import Final
 
 from gitops_ctl.devices.consequences.change import select_deleted
 from gitops_ctl.devices.consequences.flood import Reach
@@ -16,6 +17,8 @@ from gitops_ctl.devices.consequences.possible_paths import collect_exits, merge_
 from gitops_ctl.devices.consequences.protocols import VTP_MEMBERS
 from gitops_ctl.devices.consequences.switch import Port, Switch
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, has_vlan, list_vlans, unite
+
+_SETTLE_MOVE: Final = "use a VLAN that reaches a known gateway, or that other ports use with that router"
 
 
 def list_possible_users(network: Network, device: str) -> Iterator[tuple[str, VlanSet]]:
@@ -70,7 +73,7 @@ class HostJudge:
         is_unlisted = database.listed and vlan != DEFAULT_VLAN and not has_vlan(database.listed, vlan)
         # Under VTP, the running configuration has only the extended VLANs.
         shows_normal_range = not database.may_have_others or database.listed & (1 << 1002) - 1
-        if found.level is Level.OUTAGE and is_unlisted and shows_normal_range and database.vtp_mode != "client":
+        if found.needs_consent and is_unlisted and shows_normal_range and database.vtp_mode != "client":
             return found._replace(level=Level.RISK, doubt=f"its data does not define VLAN {vlan}, so it may be unused")
         return found
 
@@ -135,7 +138,7 @@ class HostJudge:
 
     def _soften_if_parked(self, found: Consequence) -> Consequence:
         """Make a move a risk if it may be meant: a VLAN without a gateway isolates hosts, or ports wait in it."""
-        if found.level is not Level.OUTAGE or found.vlans & self._routed_vlans:
+        if not found.needs_consent or found.vlans & self._routed_vlans:
             return found
         if self._has_radius(found):
             return found._replace(level=Level.RISK, doubt="RADIUS may assign another VLAN")
@@ -159,7 +162,8 @@ class HostJudge:
 
     def _judge_move(self, device: str, vlan: int, *, was_served: bool) -> Consequence | None:
         """Judge a VLAN that ports move to. `was_served` says that they had a gateway until now."""
-        found = Consequence(Level.UNKNOWN, Effect.VLAN_LEADS_NOWHERE, device, 1 << vlan)
+        remedy = _SETTLE_MOVE if was_served else ""
+        found = Consequence(Level.UNKNOWN, Effect.VLAN_LEADS_NOWHERE, device, 1 << vlan, remedy=remedy)
         if has_vlan(self._gateway_reach.get(device), vlan):
             return None
         is_in_use = has_vlan(self._used_vlans, vlan)
@@ -180,7 +184,7 @@ class HostJudge:
         if doubt := self._describe_possible_path(device, vlan):
             return found._replace(doubt=doubt)
         if was_served:
-            return found._replace(level=Level.OUTAGE)
+            return found._replace(level=Level.OUTAGE, remedy="")
         return found._replace(level=Level.RISK, doubt="no gateway was known for them before either")
 
     def _describe_possible_path(self, device: str, vlan: int) -> str:

@@ -8,7 +8,7 @@ from gitops_ctl.devices.consequences.flood import Reach
 from gitops_ctl.devices.consequences.gateways import explain_interface_loss, has_other_interface
 from gitops_ctl.devices.consequences.hosts import list_possible_users
 from gitops_ctl.devices.consequences.links import Traffic
-from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
+from gitops_ctl.devices.consequences.model import SETTLE_ADDRESS, Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.switch import Interface, Switch
@@ -81,7 +81,9 @@ class _ManagementJudge:
             or self._check_path(device, interface)
             or self._check_default_gateway(device, interface)
         )
-        if found is not None and found.level is Level.OUTAGE and not management.is_certain:
+        if found is not None and found.needs_consent and not management.is_certain:
+            if found.level is Level.UNKNOWN:
+                return found._replace(remedy="")
             doubt = f"it may be managed through another interface than {shorten_interface(interface.name)}"
             return found._replace(level=Level.RISK, doubt=doubt)
         return found
@@ -125,7 +127,8 @@ class _ManagementJudge:
         causes = (Cause(Fault.OTHER, device, "", "/system/ip_default_gateway", f"gets the default gateway {gateway}"),)
         vlans = 1 << interface.vlan if interface.is_svi else 0
         doubt = f"no managed device has the address {gateway}"
-        return Consequence(Level.UNKNOWN, Effect.MANAGEMENT_LOST, device, vlans, causes=causes, doubt=doubt)
+        found = Consequence(Level.UNKNOWN, Effect.MANAGEMENT_LOST, device, vlans, causes=causes)
+        return found._replace(doubt=doubt, remedy=SETTLE_ADDRESS)
 
     def _check_path(self, device: str, interface: Interface) -> Consequence | None:
         vlan = interface.vlan
@@ -136,12 +139,8 @@ class _ManagementJudge:
 
         found = self._paths.judge(device, vlan)
         if found.effect is Effect.CONNECTION_LOST and self._is_cut_off_whole(device, vlan):
-            found = found._replace(level=Level.OUTAGE, doubt="")
-        if (
-            found.level is Level.OUTAGE
-            and found.effect is not Effect.FORWARDING_STOPS
-            and self._may_route_around(device)
-        ):
+            found = found._replace(level=Level.OUTAGE, doubt="", remedy="")
+        if found.needs_consent and found.effect is not Effect.FORWARDING_STOPS and self._may_route_around(device):
             found = found._replace(level=Level.RISK, doubt="it may be reached over a routed link")
         return found._replace(effect=Effect.MANAGEMENT_LOST, detail="")
 

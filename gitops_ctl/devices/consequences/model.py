@@ -6,10 +6,11 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.consequences.vlans import VlanSet
+from gitops_ctl.devices.model.interfaces import shorten_interface
 
 
 class Level(StrEnum):
-    """How bad and how certain a consequence is, the worst first. Only an outage holds a write."""
+    """How bad and how certain a consequence is, the worst first."""
 
     OUTAGE = "outage"
     RISK = "risk"
@@ -56,6 +57,11 @@ _NEED_NAMES: Final = {Effect.DHCP_LOST: "dhcp", Effect.DNS_LOST: "dns", Effect.R
 """The needs of a VLAN that have a consent of their own."""
 _AAA_NAMES: Final = {"RADIUS": "radius", "TACACS+": "tacacs"}
 """What a consent calls the servers of each protocol."""
+
+
+SETTLE_PATH: Final = "keep a path over known cables between managed switches, or declare the cable that is missing"
+SETTLE_ADDRESS: Final = "onboard the device that has this address"
+"""The remedies that several rules share."""
 
 
 class Fault(StrEnum):
@@ -121,6 +127,7 @@ class Consequence(NamedTuple):
         ports: of those hosts.
         detail: what the words of `effect` name, such as the gateway.
         doubt: why this is no outage for certain.
+        remedy: what would settle the doubt. Only an unknown that holds a write has one.
         aaa_protocol: that of the `ServerGroup` which the switch loses.
     """
 
@@ -134,6 +141,12 @@ class Consequence(NamedTuple):
     doubt: str = ""
     vlan_name: str = ""
     aaa_protocol: str = ""
+    remedy: str = ""
+
+    @property
+    def needs_consent(self) -> bool:
+        """True for an outage, and for a doubt about a need that was met for certain."""
+        return self.level is Level.OUTAGE or (self.level is Level.UNKNOWN and bool(self.remedy))
 
     @property
     def vlan(self) -> int | None:
@@ -153,15 +166,17 @@ class Consequence(NamedTuple):
                 return "login"
             case Effect.AAA_LOST:
                 return _AAA_NAMES[self.aaa_protocol]
+            case Effect.FAR_END_UNKNOWN:
+                return f"port-{shorten_interface(self.ports[0])}"
             case _:
                 return f"{_NEED_NAMES.get(self.effect, 'vlan')}-{self.vlan}"
 
 
 def sort_consequences(found: Iterable[Consequence]) -> list[Consequence]:
-    """Return consequences by their level, switch and VLAN. `sw2` comes before `sw10`."""
+    """Return consequences by level, switch and VLAN, those that hold a write first. `sw2` comes before `sw10`."""
     levels = list(Level)
 
-    def rank(item: Consequence) -> tuple[int, tuple[str | int, ...], VlanSet]:
-        return levels.index(item.level), split_numbers(item.device), item.vlans
+    def rank(item: Consequence) -> tuple[bool, int, tuple[str | int, ...], VlanSet]:
+        return not item.needs_consent, levels.index(item.level), split_numbers(item.device), item.vlans
 
     return sorted(found, key=rank)

@@ -24,12 +24,13 @@ from gitops_ctl.devices.consequences.gateways import (
     select_gateways,
 )
 from gitops_ctl.devices.consequences.links import Block, Traffic
-from gitops_ctl.devices.consequences.model import Consequence, Effect, Level
+from gitops_ctl.devices.consequences.model import SETTLE_PATH, Consequence, Effect, Level
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.possible_paths import PossiblePaths, collect_exits, merge_sources
 from gitops_ctl.devices.consequences.vlans import VlanSet, has_vlan, unite
 
 _NAMED_GATEWAYS: Final = 3
+_SETTLE_GATEWAY: Final = "onboard the switch that has the gateway, or declare the cable to it"
 
 
 class _Anchors(NamedTuple):
@@ -133,18 +134,25 @@ class VlanPaths:
         found = self._name_source(found, source, vlan)._replace(causes=self.flow.explain(device, vlans))
         if self._certain_flow is not None and self._select_weakened(device) & vlans:
             doubt = self.possible.describe_path(self.flow.after, device, vlan)
-            return found._replace(level=Level.UNKNOWN, doubt=doubt, causes=self._certain_flow.explain(device, vlans))
+            causes = self._certain_flow.explain(device, vlans)
+            return found._replace(level=Level.UNKNOWN, doubt=doubt, causes=causes, remedy=SETTLE_PATH)
         if not self.select_served(device) & vlans:
             return self._judge_unserved(found, vlan)
         if self.possible.reach.get(device) & vlans:
             doubt = self.possible.describe_path(self.possible.reach, device, vlan)
-            return found._replace(level=Level.UNKNOWN, doubt=doubt)
+            remedy = SETTLE_PATH if self._was_certain(device, vlans) else ""
+            return found._replace(level=Level.UNKNOWN, doubt=doubt, remedy=remedy)
         return found
+
+    def _was_certain(self, device: str, vlans: VlanSet) -> bool:
+        """Return True if the path that a switch had in a VLAN led only over known cables and managed switches."""
+        return self._certain_flow is None or bool(self._certain_flow.before.get(device) & vlans)
 
     def _judge_unserved(self, found: Consequence, vlan: int) -> Consequence:
         """Judge a loss in a VLAN whose path to a gateway was not known."""
         if self.flow.select_lost(found.device) & found.vlans:
-            return found._replace(level=Level.UNKNOWN, doubt=f"no gateway of VLAN {vlan} is known there")
+            remedy = _SETTLE_GATEWAY if self._was_certain(found.device, found.vlans) else ""
+            return found._replace(level=Level.UNKNOWN, doubt=f"no gateway of VLAN {vlan} is known there", remedy=remedy)
 
         source = self._possible_before.reach.find_source(found.device, vlan)
         causes = select_causes(self.lost_gateways.get(source, ()), found.vlans)

@@ -248,6 +248,8 @@ class Switch(SummaryPart, frozen=True):
         channels: the pointer of each port channel.
         priorities: for each spanning-tree priority that is better than the default, its VLANs.
         access_lists: each list that `list_uses` names.
+        unread_ports: those whose mode no key stands for.
+        lacks_facts: it was imported, and Git does not say what the import has left out.
     """
 
     groups: tuple[PortGroup, ...] = ()
@@ -262,6 +264,8 @@ class Switch(SummaryPart, frozen=True):
     login_faults: tuple[LoginFault, ...] = ()
     access_lists: dict[str, AccessList] = field(default_factory=dict)
     list_uses: tuple[ListUse, ...] = ()
+    unread_ports: tuple[str, ...] = ()
+    lacks_facts: bool = False
 
     @property
     def host_vlans(self) -> VlanSet:

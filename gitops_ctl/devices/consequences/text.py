@@ -115,6 +115,8 @@ def describe_effect(group: Sequence[Consequence]) -> str:
         moves="move" if is_plural else "moves",
         their="their" if is_plural else "its",
     )
+    if first.needs_consent and first.remedy:
+        return f"{text}; {first.doubt}. To settle that, {first.remedy}"
     return f"{text}; {first.doubt}" if is_doubtful else text
 
 
@@ -144,9 +146,11 @@ def _name_devices(found: Iterable[Consequence]) -> str:
 
 def fold_consequences(found: Iterable[Consequence]) -> list[list[Consequence]]:
     """Group the consequences that differ only in their switch. If that leaves many of one effect, join those too."""
-    by_effect: dict[tuple[Level, Effect], dict[object, list[Consequence]]] = defaultdict(lambda: defaultdict(list))
+    by_effect: dict[tuple[Level, Effect, bool], dict[object, list[Consequence]]] = defaultdict(
+        lambda: defaultdict(list)
+    )
     for item in found:
-        by_effect[item.level, item.effect][item.vlans, item.detail, item.doubt].append(item)
+        by_effect[item.level, item.effect, item.needs_consent][item.vlans, item.detail, item.doubt].append(item)
 
     groups = []
     for alike in by_effect.values():

@@ -1,7 +1,7 @@
 """Reads a whole device for `nac import` and `onboard`, and detects its driver from what it sends."""
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from lxml import etree
@@ -104,6 +104,12 @@ class NetconfImporter:
     def list_text_only(self, text: str, running: etree._Element, profile: DeviceProfile) -> list[LinePath]:
         """Return the lines of a device's `show running-config` that `running` does not show, without secrets."""
         raise NotImplementedError("the driver cannot read the text of a configuration")
+
+    def read_facts(
+        self, running: etree._Element, profile: DeviceProfile, imported: JsonObject, hidden: Sequence[LinePath] | None
+    ) -> str:
+        """Return the annotation with a device's facts, or "". `hidden` is the result of `list_text_only`, if any."""
+        return ""
 
     def check_import(self, configuration: JsonObject) -> "Iterable[ObjectDiagnostic]":
         """Return what `check` would report for imported data. A device's real configuration can have such problems."""

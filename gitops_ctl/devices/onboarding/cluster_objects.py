@@ -12,6 +12,7 @@ from typing import Final
 from gitops_ctl.api.cisco.device import DeviceSpec
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
 from gitops_ctl.api.names import (
+    ANNOTATION_FACTS,
     ANNOTATION_MODEL,
     ANNOTATION_NODE,
     ANNOTATION_SITE,
@@ -172,6 +173,7 @@ def build_cisco_device(device: OnboardedDevice, namespace: str, *, has_lasting_n
         ANNOTATION_SITE: device.listed.site,
         ANNOTATION_MODEL: device.facts.model,
         ANNOTATION_TEXT_ONLY: format_text_only(device.facts.coverage.text_only),
+        ANNOTATION_FACTS: device.facts.coverage.hidden_facts,
     }
     if not has_lasting_node:
         marks[ANNOTATION_NODE] = NODE_WHEN_NEEDED

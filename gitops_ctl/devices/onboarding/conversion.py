@@ -1,6 +1,7 @@
 """Converts the configuration of one device into data. It runs in worker processes, so it imports little."""
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import TypeAlias
 
 from lxml import etree
@@ -33,7 +34,8 @@ def convert_configuration(driver: str, xml: bytes, profile: DeviceProfile, text:
     coverage = importer.measure_coverage(running, imported.unmapped, profile)
     if text:
         coverage = coverage.add_text_only(importer.list_text_only(text, running, profile))
-    return imported, coverage, communities
+    facts = importer.read_facts(running, profile, imported.configuration, coverage.text_only if text else None)
+    return imported, replace(coverage, hidden_facts=facts), communities
 
 
 def build_conversion_handler(_nothing: object) -> Callable[[_Request], Converted | GitopsError]:

@@ -1,27 +1,17 @@
 """Finds the devices that were removed by hand from only a part of the repository."""
 
-import re
 from collections.abc import Iterator, Sequence
 
-from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.config.declared_facts import is_onboarded
 from gitops_ctl.devices.onboarding.data_edit import ProjectEditor
-from gitops_ctl.devices.onboarding.model import get_login_secret
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.nac.files import ProjectFiles
-
-
-def is_onboarded(device: Document) -> bool:
-    """Return True if `onboard` wrote a CiscoDevice, judged by the name of its Secret.
-
-    One that a person wrote may serve only for upgrades, and then needs no data.
-    """
-    return re.search(r"-login(-\d+)?$", get_login_secret(view_as(CiscoDevice, device.tree).spec)) is not None
 
 
 def find_half_removed(files: ProjectFiles, documents: Sequence[Document]) -> Iterator[Diagnostic]:

@@ -204,6 +204,10 @@ class Dialect:
         """Hook to summarize valid data for the model of the network. Default: None, and the device is not modelled."""
         return None
 
+    def add_hidden_ports(self, configuration: JsonObject, hidden: Mapping[str, JsonObject]) -> JsonObject:
+        """Hook to give `read_switch` the settings of ports that are among a device's facts. Default: none are."""
+        return configuration
+
     def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterable["UnjudgedEdit"]:
         """Hook for the parts of an edit that can disturb traffic, and that `read_switch` leaves out. Default: none."""
         return ()

@@ -203,6 +203,8 @@ _IDENTITY: Final = ("/spec/physicalIdentity", "/spec/nodeName", "/spec/driver")
 _UNCONFIRMED: Final = "/spec/allowUnconfirmedWrites"
 _SHA1: Final = "/spec/allowSshSha1"
 _CERTIFICATE: Final = format_pointer(("metadata", "annotations", "gitops-ctl.dev/allow-certificate"))
+_FACTS: Final = format_pointer(("metadata", "annotations", "config.cisco.vk/facts"))
+"""They decide which writes are held for an outage, so the right to edit the data is not enough."""
 _APP_HOSTING: Final = "/spec/appHosting"
 _LEGACY_TOPOLOGY: Final = ("/spec/labels", "/spec/region", "/spec/zone")
 _ADOPTION: Final = _annotation_pointers(
@@ -216,14 +218,14 @@ _ADOPTION: Final = _annotation_pointers(
 def find_device_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
     """Return the policy verbs beyond `edit` that a CiscoDevice change needs, with the fields that need them.
 
-    Identity, protected labels, adoption, a certificate and any new device require `topology`. Opting in to writes that
-    the device cannot roll back requires `unconfirmed`, allowing SHA-1 in SSH requires `endpoint`, and setting or
+    Identity, protected labels, adoption, facts, a certificate and any new device require `topology`. Opting in to writes
+    that the device cannot roll back requires `unconfirmed`, allowing SHA-1 in SSH requires `endpoint`, and setting or
     changing app hosting requires `apps`; opting out is `edit`.
     """
     if new is None:
         return {}
     pointers = ["/metadata/name"] if old is None else []
-    candidates = (*_IDENTITY, *_LEGACY_TOPOLOGY, *_ADOPTION, *_list_protected_labels(old, new))
+    candidates = (*_IDENTITY, *_LEGACY_TOPOLOGY, *_ADOPTION, _FACTS, *_list_protected_labels(old, new))
     pointers += [
         pointer for pointer in candidates if not is_same_json(get_value(old, pointer), get_value(new, pointer))
     ]

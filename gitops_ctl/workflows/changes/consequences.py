@@ -6,14 +6,17 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
+from msgspec import structs
+
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.objects import get_base_commit
-from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, NetworkFiles
+from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.status import SwitchStatus
+from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Level
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.workflows.changes.cluster_view import ClusterView, get_accepted_commit
@@ -77,11 +80,11 @@ class NetworkPreviewer:
         return judged
 
     def _collect_statuses(self, view: ClusterView, namespace: str) -> dict[str, SwitchStatus]:
-        statuses = view.statuses.get(namespace)
-        if statuses is None:  # the user may get the changed configurations, but not list all
-            statuses = {
-                key.name: read_live_status(obj) for key, obj in view.configs.items() if key.namespace == namespace
-            }
+        live = {key.name: read_live_status(obj) for key, obj in view.configs.items() if key.namespace == namespace}
+        # The user may get the changed configurations, but not list all. The list leaves out the history of most.
+        statuses = dict(view.statuses.get(namespace, live))
+        for name in statuses.keys() & live.keys():
+            statuses[name] = structs.replace(statuses[name], written=live[name].written)
         # The live configuration of a replaced device is that of the old chassis.
         return {name: status for name, status in statuses.items() if (namespace, name) not in self._replaced}
 

@@ -12,9 +12,10 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.config.outages.consent import has_window_consent
-from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, FileSummary, NetworkFiles
+from gitops_ctl.devices.config.outages.files import FileSummary, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus
+from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
 from gitops_ctl.devices.consequences.analysis import find_consequences
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling
@@ -252,13 +253,13 @@ class NetworkJudge:
     def _find_list_edits(self, edits: Sequence[ConfigWrite]) -> list[ListEdit]:
         devices = {edit.new.device for edit in edits if self._files.may_worsen(edit)}
         versions = (version for version in self._versions if version.device in devices)
-        return find_list_edits(*self._files.read_states(versions, edits))
+        return find_list_edits(*self._files.read_states(versions, edits, self._commit))
 
     def _list_unenforced(self, edits: Sequence[ConfigWrite]) -> list[Consequence]:
         """Return the consequences of all edits, if one of them is harmful and is not written."""
         if not any(edit.may_worsen and not edit.is_enforced for edit in map(self._files.compare, edits)):
             return []
-        before, after = self._files.read_states(self._versions, edits)
+        before, after = self._files.read_states(self._versions, edits, self._commit)
         return find_consequences(before, after, self._cabling)
 
 

@@ -5,7 +5,8 @@ from functools import cached_property
 
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.devices.config.objects import get_inline, view_config
-from gitops_ctl.devices.config.outages.files import ConfigVersion, NetworkFiles
+from gitops_ctl.devices.config.outages.files import NetworkFiles
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.consequences.model import Cause
 from gitops_ctl.devices.consequences.text import find_pointer
 from gitops_ctl.documents.loader import Document

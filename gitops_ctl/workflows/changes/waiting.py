@@ -17,8 +17,9 @@ from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.verdict import REFUSALS
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.objects import list_configs
-from gitops_ctl.devices.config.outages.files import ConfigVersion, NetworkFiles
+from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.status import SwitchStatus
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.consequences.cabling import DeviceSample
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.checkout import Checkout

@@ -6,13 +6,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.api.names import ANNOTATION_TEXT_ONLY
+from gitops_ctl.api.names import ANNOTATION_FACTS, ANNOTATION_TEXT_ONLY
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.devices.config.declared_facts import read_declared_facts
 from gitops_ctl.devices.config.explain.removals import compare_with_import
 from gitops_ctl.devices.config.explain.text import format_diff
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
@@ -160,14 +161,23 @@ def stop_enforcing(repository: DraftRepository, devices: Sequence[OnboardedDevic
 
 
 def update_text_only(repository: DraftRepository, devices: Sequence[OnboardedDevice]) -> None:
-    """Bring the lines that NETCONF hides up to date in the CiscoDevices that the repository has already."""
+    """Bring the lines that NETCONF hides, and the facts, up to date in the CiscoDevices that the repository has already."""
     for device in devices:
-        if device.declared and device.text_source and device.facts:
-            declared = repository.contents.devices[device.listed.object_name]
-            file = repository.draft / declared.file
-            document = find_document(file, kind=declared.id.kind, name=declared.id.name)
-            lines = format_text_only(device.facts.coverage.text_only)
-            file.write_bytes(splice_field(document, ("metadata", "annotations", ANNOTATION_TEXT_ONLY), lines or None))
+        if not device.declared or not device.facts:
+            continue
+        declared = repository.contents.devices[device.listed.object_name]
+        coverage = device.facts.coverage
+        if device.text_source:
+            _annotate(repository, declared, ANNOTATION_TEXT_ONLY, format_text_only(coverage.text_only))
+        # Without a text, the facts of an earlier run say more.
+        if device.text_source or read_declared_facts(declared) is None:
+            _annotate(repository, declared, ANNOTATION_FACTS, coverage.hidden_facts)
+
+
+def _annotate(repository: DraftRepository, declared: Document, name: str, value: str) -> None:
+    file = repository.draft / declared.file
+    document = find_document(file, kind=declared.id.kind, name=declared.id.name)
+    file.write_bytes(splice_field(document, ("metadata", "annotations", name), value or None))
 
 
 def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> None:

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, replace
-from functools import reduce
+from functools import partial, reduce
 from typing import Any
 
 from gitops_ctl.api.object_names import build_object_name
@@ -16,6 +16,7 @@ from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.history.data_edit import Files, build_device_tree, count_steps, get_value
 from gitops_ctl.devices.config.model import read_hostname
 from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.consequences.facts import HiddenFacts
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import list_entry_keys
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.data import list_ticket_hints
@@ -28,6 +29,7 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import (
     build_refusal,
 )
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import find_unsendable
 from gitops_ctl.devices.yang.data.diff import diff_data
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
@@ -72,12 +74,14 @@ class TicketPlanner:
         sections: Sequence[DataSection],
         files: Files,
         resolve: Resolver,
+        read_facts: Callable[[str], HiddenFacts | None],
     ) -> None:
         self._project = project
         self._targets = targets
         self._sections = sections
         self._files = files
         self._resolve = resolve
+        self._read_facts = read_facts
         self._devices = {device.name: device for device in project.devices}
         self._edited: dict[str, bytes] = {}
         self._results: dict[str, TicketResult] = {}
@@ -95,6 +99,9 @@ class TicketPlanner:
             except Refused as error:
                 error.subject = name
                 raise
+            read_facts = partial(self._read_facts, device.object_name)
+            if unsendable := find_unsendable(device.configuration, self._results[name], read_facts):
+                raise build_refusal(unsendable.problems, subject=name, hint="nothing was changed")
 
         # The groups get what their devices agree on, and each device gets the rest.
         project = self._project

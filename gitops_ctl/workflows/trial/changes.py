@@ -1,44 +1,46 @@
 """Works out what a ticket, or a second folder, changes on each switch. No I/O."""
 
 import difflib
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.names import CONFIG_GROUP
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.explain.text import format_commands
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
+from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
 from gitops_ctl.devices.config.validation.configuration import check_mapping
-from gitops_ctl.devices.consequences.unjudged import UnjudgedEdit
-from gitops_ctl.devices.consequences.vlans import build_vlan_set
-from gitops_ctl.devices.drivers.iosxe.config.lockouts.rules import list_lockout_risks
+from gitops_ctl.devices.consequences.cabling import NetworkCabling
+from gitops_ctl.devices.consequences.facts import HiddenFacts, add_facts
+from gitops_ctl.devices.consequences.management import find_management
+from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
+from gitops_ctl.devices.drivers.iosxe.config.ports import drop_hidden_ports
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, assign_lines, build_refusal, read_ticket
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import list_origins
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import UnsendableEdit, find_unsendable
 from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data
 from gitops_ctl.devices.yang.data.tree import build_data_tree
-from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.workflows.tickets.sections import GLOBAL
-from gitops_ctl.workflows.trial.passive import PassiveDefaults, add_typed_exceptions
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.twins.reading import find_secrets
 
 _OUTPUT_SUFFIXES: Final = (".cdp", ".lldp", ".mac", ".csv", ".xlsx")
 """A file such as `dist-1.cdp` belongs to a switch, and is not meant as its configuration."""
-_VLAN_DELETION: Final = re.compile(r"no +(vlan? +[0-9][0-9,-]*)", re.IGNORECASE)
-_LOGIN_SECTIONS: Final = ("line", "aaa", "system")
-"""The keys of the data with the vty lines, their method lists and `ip ssh`. The model judges their access lists."""
-_NORMAL_VLANS: Final = build_vlan_set(range(2, 1002))
+_BY_HAND: Final = "judged as if typed by hand; `gitops-ctl ticket` refuses it"
 
 
 @dataclass(frozen=True)
@@ -47,7 +49,7 @@ class SwitchChange:
 
     Attributes:
         before: None for a switch that only the second folder has.
-        passive_defaults: those after the change.
+        facts: those after the change.
         source: what `origins` has the lines of: the ticket, or the second text.
         unjudged: the lines that differ between two texts and are not in the data, each with its file and line.
     """
@@ -55,7 +57,7 @@ class SwitchChange:
     name: str
     before: BackupSwitch | None
     after: JsonObject
-    passive_defaults: PassiveDefaults
+    facts: HiddenFacts
     source: str
     origins: Sequence[KeyOrigin]
     is_ticket: bool
@@ -68,42 +70,41 @@ class SwitchChange:
         after = build_data_tree(TABLES, self.after)
         return DataDiff(before, after, tuple(diff_data(before, after)), IOS_XE)
 
+    @cached_property
+    def switch(self) -> Switch:
+        """The summary of the switch after the change."""
+        return add_facts(IOS_XE.read_switch(self.after), self.facts)
+
     @property
-    def login_sections(self) -> list[str]:
-        """The changed keys of the data that have settings of people's logins."""
-        before = self.before.configuration if self.before else self.after
-        return [key for key in _LOGIN_SECTIONS if before.get(key) != self.after.get(key)]
+    def is_empty(self) -> bool:
+        has_same_facts = self.before is None or self.before.summary.facts == self.facts
+        return has_same_facts and not self.diff.changes and not self.unjudged
 
-    def list_lockout_risks(self) -> list[str]:
-        """Return a phrase for each difference that may admit fewer people."""
-        if self.before is None or not self.login_sections:
-            return []
-        profile = self.before.profile
-        versions = (self.before.configuration, self.after)
-        try:
-            before, after = (
-                render_configuration(data, profile, secret_pointers=find_secrets(data)) for data in versions
-            )
-        except InvalidConfiguration:
-            return ["the settings of the logins cannot be compared on this release"]
-        return list_lockout_risks(before, after, profile, address="")
-
-    def list_unread_ports(self) -> Iterator[UnjudgedEdit]:
-        """Yield the edits that concern a port whose `switchport` lines are not in the data, as on IOL."""
+    def list_obstacles(self) -> list[WriteObstacle]:
+        """Return the consents that `plan` would forecast, apart from that to an outage."""
         if self.before is None:
-            return
-        unread = {line.path[0] for line in self.before.summary.left_out if line.path[-1].startswith("switchport mode")}
-        if not unread:
-            return
+            return []
+        old, new = (_declare(self.before, data) for data in (self.before.configuration, self.after))
+        network = Network({self.name: self.before.summary.switch}, NetworkCabling())
+        management = find_management(network, self.name)
+        addresses = management.interface.ipv4 if management and management.is_certain else ()
+        device: JsonObject = {"spec": {"address": addresses[0].ip}} if addresses else EMPTY
+        return list(forecast_obstacles(PlannedWrite(old, new, compare_specs(old, new), EMPTY, device)))
 
-        parent = ""
-        for command in format_commands(self.diff):
-            if not command.startswith(" "):
-                parent = command
-                if _VLAN_DELETION.fullmatch(command):
-                    yield UnjudgedEdit("the ports whose `switchport` lines are not read", "/vlan")
-            elif parent in unread and not command.strip().removeprefix("no ").startswith("description"):
-                yield UnjudgedEdit(f"{parent}, whose `switchport` lines are not read", "/interfaces/ethernets")
+
+def _declare(switch: BackupSwitch, configuration: JsonObject) -> DeclaredSpec:
+    """Return the spec that an enforced switch would have in Git."""
+    name = switch.backup.name
+    sendable = drop_hidden_ports(configuration)
+    return DeclaredSpec(
+        id=ObjectId(CONFIG_GROUP, "IOSXEConfig", "", name),
+        device=name,
+        file="",
+        configuration=sendable,
+        secrets=find_secrets(sendable),
+        settings={"driftPolicy": "revert"},
+        declared_profile=switch.profile.format_declaration(),
+    )
 
 
 def apply_to_switches(
@@ -113,7 +114,7 @@ def apply_to_switches(
 
     Raises:
         NotFound: the folder lacks one of them.
-        Refused: `gitops-ctl ticket` would refuse a line too.
+        Refused: a line cannot be applied to the data.
     """
     switches = _select_switches(folder, targets)
     prompts = {name: (name, switch.backup.configuration.hostname) for name, switch in switches.items()}
@@ -151,9 +152,14 @@ def _select_switches(folder: SwitchFolder, targets: Sequence[str]) -> Mapping[st
 def _apply_to_switch(
     switch: BackupSwitch, lines: Sequence[TypedLine], secrets: SecretNames, source: str
 ) -> SwitchChange:
-    switch = _add_hidden_vlans(switch, lines)
+    result = apply_ticket(switch.configuration, lines, secrets, switch.profile)
+    facts = switch.summary.facts
+    unsendable = find_unsendable(switch.configuration, result, lambda: facts) or UnsendableEdit(facts)
+    if unsendable.vlans:  # a VTP server is taken to have each VLAN that a ticket deletes
+        vlans = read_ticket("\n".join(f"vlan {vlan}" for vlan in unsendable.vlans))
+        switch = switch.replace_configuration(apply_ticket(switch.configuration, vlans, secrets).configuration)
+        result = apply_ticket(switch.configuration, lines, secrets, switch.profile)
     before = switch.configuration
-    result = apply_ticket(before, lines, secrets, switch.profile)
     after = result.configuration
 
     found = [*_list_new_findings(before, after, switch.profile), *IOS_XE.check_edit(before, after)]
@@ -164,25 +170,13 @@ def _apply_to_switch(
 
     notes = [
         *(f"line {number}: {note}" for number, note in result.notes),
+        *dict.fromkeys(f"line {line.number}: {_BY_HAND}: {problem}" for line, problem in unsendable.problems),
         *_describe_findings(found),
         *IOS_XE.describe_effects(before, after),
     ]
     origins = list(list_origins(result.steps))
-    defaults = add_typed_exceptions(switch.summary.passive_defaults, lines)
-    return SwitchChange(switch.backup.name, switch, after, defaults, source, origins, is_ticket=True, notes=notes)
-
-
-def _add_hidden_vlans(switch: BackupSwitch, lines: Sequence[TypedLine]) -> BackupSwitch:
-    """Return a VTP server with the VLANs that a ticket deletes. It keeps them in vlan.dat, so its text lacks them."""
-    database = switch.summary.switch.vlans
-    deleted = [match[1] for line in lines if (match := _VLAN_DELETION.fullmatch(line.text.strip()))]
-    if not deleted or database.vtp_mode != "server" or database.listed & _NORMAL_VLANS:
-        return switch
-    try:
-        result = apply_ticket(switch.configuration, read_ticket("\n".join(deleted)), SecretNames(()), switch.profile)
-    except Refused:  # the ticket itself is refused for that number, with its own line
-        return switch
-    return switch.replace_configuration(result.configuration)
+    facts_after = unsendable.facts or facts
+    return SwitchChange(switch.backup.name, switch, after, facts_after, source, origins, is_ticket=True, notes=notes)
 
 
 def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
@@ -193,6 +187,7 @@ def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) 
 
 
 def _check_data(configuration: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
+    configuration = drop_hidden_ports(configuration)
     secrets = find_secrets(configuration)
     found = list(check_mapping(configuration, secret_pointers=secrets, profile=profile))
     # A definition with an error would make each of its uses look dangling.
@@ -257,9 +252,10 @@ def compare_switches(before: Mapping[str, BackupSwitch], after: Mapping[str, Bac
             unjudged = [*_list_other_lines(old, new, "-"), *_list_other_lines(new, old, "+")]
 
         source = str(new.backup.file)
-        defaults = new.summary.passive_defaults
-        change = SwitchChange(name, old, new.configuration, defaults, source, new.origins, False, notes, unjudged)
-        if change.diff.changes or unjudged or (old is not None and old.summary.passive_defaults != defaults):
+        change = SwitchChange(
+            name, old, new.configuration, new.summary.facts, source, new.origins, False, notes, unjudged
+        )
+        if not change.is_empty:
             yield change
 
 

@@ -21,13 +21,16 @@ from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.access.config_text.backups import Backup, BackupFolder, read_backups
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
+from gitops_ctl.devices.consequences.facts import HiddenFacts, add_facts
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
+from gitops_ctl.devices.drivers.iosxe.config.ports import add_hidden_ports
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine
+from gitops_ctl.devices.drivers.iosxe.config.text.hidden import read_facts
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
-from gitops_ctl.workflows.trial.passive import PassiveDefaults, find_passive_defaults, read_with_defaults
 from gitops_ctl.workflows.twins.cabling.records import TwinPorts
 from gitops_ctl.workflows.twins.reading import plan_twin
 
@@ -44,7 +47,7 @@ class TextSummary(msgspec.Struct, frozen=True):
     switch: Switch
     ports: TwinPorts
     left_out: tuple[TextOnlyLine, ...]
-    passive_defaults: PassiveDefaults
+    facts: HiddenFacts
     configuration: msgspec.Raw
     origins: msgspec.Raw
 
@@ -68,7 +71,7 @@ class BackupSwitch:
 
     @cached_property
     def configuration(self) -> JsonObject:
-        """Its Network as Code data."""
+        """Its Network as Code data, with the ports among its facts."""
         return msgspec.json.decode(self.summary.configuration, type=dict)
 
     @cached_property
@@ -78,7 +81,7 @@ class BackupSwitch:
     def replace_configuration(self, configuration: JsonObject) -> "BackupSwitch":
         """Return the same switch with other data."""
         encoded = msgspec.Raw(msgspec.json.encode(configuration))
-        switch = read_with_defaults(configuration, self.summary.passive_defaults)
+        switch = add_facts(read_switch(configuration), self.summary.facts)
         summary = msgspec.structs.replace(self.summary, switch=switch, configuration=encoded)
         return BackupSwitch(self.backup, summary)
 
@@ -154,16 +157,17 @@ def _summarize_backup(backup: Backup) -> TextSummary | str:
         return error.message
 
     profile = twin.profile
-    observed = IMPORTER.parse(etree.fromstring(twin.native), profile)
-    configuration = import_resolvable(observed, profile).configuration
-    passive_defaults = find_passive_defaults(twin, configuration)
+    native = etree.fromstring(twin.native)
+    imported = import_resolvable(IMPORTER.parse(native, profile), profile).configuration
+    facts, read_lines = read_facts(native, profile, imported, [line.path for line in twin.left_out])
+    configuration = add_hidden_ports(imported, facts.ports)
     return TextSummary(
         release=profile.release,
         platform=profile.platform,
-        switch=read_with_defaults(configuration, passive_defaults),
+        switch=add_facts(read_switch(configuration), facts),
         ports=twin.ports,
-        left_out=tuple(twin.left_out),
-        passive_defaults=passive_defaults,
+        left_out=tuple(line for line in twin.left_out if line.path not in read_lines),
+        facts=facts,
         configuration=msgspec.Raw(msgspec.json.encode(configuration)),
         origins=msgspec.Raw(msgspec.json.encode(twin.origins)),
     )

@@ -1,11 +1,13 @@
-"""Asks the model of the network about the switches of a folder, and about their change."""
+"""Asks the judge of outages about the switches of a folder, and about their change."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.consequences.analysis import find_consequences
+from gitops_ctl.devices.config.explain.forecast import WriteObstacle
+from gitops_ctl.devices.config.outages.judge import judge_network
 from gitops_ctl.devices.consequences.cabling import NetworkCabling, build_network_cabling, select_in_band
 from gitops_ctl.devices.consequences.disagreements import (
     Disagreement,
@@ -18,13 +20,19 @@ from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
 from gitops_ctl.workflows.trial.changes import SwitchChange, compare_switches, pair_switches
-from gitops_ctl.workflows.trial.passive import read_with_defaults
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
+from gitops_ctl.workflows.trial.skipped import is_lost_backup
+from gitops_ctl.workflows.trial.versions import BackupVersions
 from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
 from gitops_ctl.workflows.twins.cabling.matching import plan_cabling
 from gitops_ctl.workflows.twins.cabling.records import ProblemKind, TwinCabling, TwinPorts
 from gitops_ctl.workflows.twins.cabling.samples import build_samples
 from gitops_ctl.workflows.twins.cabling.sources import read_cable_sources
+from gitops_ctl.workflows.twins.cabling.table import is_spreadsheet
+
+LOCKOUT: Final = "ManagementChange"
+_LOGIN_SECTIONS: Final = ("line", "aaa", "usernames", "system", "access_lists", "interfaces")
+"""The keys of the data that can lock people out, the likeliest first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +41,7 @@ class BackupSite:
 
     Attributes:
         skipped: for each file without effect, why it has none.
+        lost: those of them that are backups or sheets, and are too large or damaged.
         uncompared: the switches of which a second folder has no text.
         notes: what else the answer rests on.
     """
@@ -41,6 +50,7 @@ class BackupSite:
     ports: Sequence[TwinPorts]
     cabling: TwinCabling
     skipped: Mapping[Path, str]
+    lost: Sequence[Path] = ()
     uncompared: Sequence[str] = ()
     notes: Sequence[str] = ()
 
@@ -50,13 +60,26 @@ class BackupSite:
 
 @dataclass(frozen=True, slots=True)
 class TrialVerdict:
-    """What a change makes worse. Without a change, `changes` is None, and `mistakes` has those between devices."""
+    """What a change makes worse. Without a change, `changes` is None, and `mistakes` has those between devices.
+
+    Attributes:
+        held: the consequences for which the controller would wait for a consent.
+        obstacles: by switch, its other reasons to wait for one, such as a lockout.
+        is_harmful: the change may make something worse, so that the answer depends on the cables.
+    """
 
     site: BackupSite
     changes: Sequence[SwitchChange] | None
     consequences: Sequence[Consequence] = ()
     list_edits: Sequence[ListEdit] = ()
     mistakes: Sequence[Disagreement] = ()
+    held: Sequence[Consequence] = ()
+    obstacles: Mapping[str, Sequence[WriteObstacle]] = field(default_factory=dict)
+    is_harmful: bool = False
+
+    @property
+    def is_held(self) -> bool:
+        return bool(self.held or self.obstacles)
 
     @property
     def has_outage(self) -> bool:
@@ -65,18 +88,20 @@ class TrialVerdict:
 
 def read_site(folder: SwitchFolder) -> BackupSite:
     """Return the switches of a folder with their cables. Raises Refused if a sheet of cables cannot be used."""
-    ports = [switch.summary.ports for switch in folder.switches.values()]
-    cabling, skipped = _read_cabling(folder, ports)
-    return BackupSite(folder.switches, ports, cabling, skipped)
+    return _read_cabling(folder, [switch.summary.ports for switch in folder.switches.values()])
 
 
-def _read_cabling(folder: SwitchFolder, ports: Sequence[TwinPorts]) -> tuple[TwinCabling, dict[Path, str]]:
+def _read_cabling(folder: SwitchFolder, ports: Sequence[TwinPorts]) -> BackupSite:
     directory = TwinDirectory(ports)
     sources = read_cable_sources(folder.files, directory)
     cabling = plan_cabling(directory, sources)
     # Only running twins need CDP or LLDP to know of a cable.
     problems = [item for item in cabling.problems if item.reason is not ProblemKind.NOT_REPORTED]
-    return replace(cabling, problems=problems), {**sources.skipped, **folder.unread}
+
+    backups = (file for file in sources.skipped if not is_spreadsheet(file) and is_lost_backup(file))
+    lost = sorted({*folder.unread, *backups, *(sources.damaged & sources.skipped.keys())})
+    skipped = {**sources.skipped, **folder.unread}
+    return BackupSite(folder.switches, ports, replace(cabling, problems=problems), skipped, lost)
 
 
 def check_site(site: BackupSite) -> TrialVerdict:
@@ -92,31 +117,45 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     """Return what the changes make worse, if they reach all their switches at once."""
     before = {name: switch.summary.switch for name, switch in site.switches.items()}
     before |= {change.name: change.before.summary.switch for change in changes if change.before}
-    after = {change.name: read_with_defaults(change.after, change.passive_defaults) for change in changes}
-    found = find_consequences(before, after, site.build_cabling())
-    found += filter(None, [_find_lockout(change, found) for change in changes])
-    unjudged = (_find_unjudged(change, found) for change in changes)
+    after = {change.name: change.switch for change in changes}
+    versions = BackupVersions(before, after)
+    judgement = judge_network(versions, versions.build_question(site.build_cabling()))
+
+    obstacles = {change.name: own for change in changes if (own := change.list_obstacles())}
+    found = list(judgement.consequences)
+    unjudged = [_find_unjudged(change, found) for change in changes]
+    lockouts = [_find_lockout(change, obstacles.get(change.name, ()), found) for change in changes]
     # Each subnet of a VLAN may give the same consequence.
-    consequences = sort_consequences(dict.fromkeys([*found, *filter(None, unjudged)]))
-    return TrialVerdict(site, changes, consequences, find_list_edits(before, after))
+    consequences = sort_consequences(dict.fromkeys([*found, *filter(None, (*lockouts, *unjudged))]))
+    return TrialVerdict(
+        site,
+        changes,
+        consequences,
+        find_list_edits(before, after),
+        held=judgement.held,
+        obstacles=obstacles,
+        is_harmful=bool(judgement.harmful),
+    )
 
 
-def _find_lockout(change: SwitchChange, found: Sequence[Consequence]) -> Consequence | None:
+def _find_lockout(
+    change: SwitchChange, obstacles: Sequence[WriteObstacle], found: Sequence[Consequence]
+) -> Consequence | None:
     """Return what `plan` notes about people's logins, unless a consequence already names those."""
     named = {item.device for item in found if item.effect in (Effect.LOGIN_LOST, Effect.LOGINS_NARROWED)}
-    if change.name in named or not (risks := change.list_lockout_risks()):
+    lockout = next((item for item in obstacles if item.reason == LOCKOUT), None)
+    if lockout is None or change.name in named or change.before is None:
         return None
-    pointer = f"/{change.login_sections[0]}"
-    causes = (Cause(Fault.OTHER, change.name, pointer=pointer, detail="changes how people log in"),)
-    detail = f"this may lock people out: {'; '.join(risks)}"
-    return Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, change.name, causes=causes, detail=detail)
+    before = change.before.configuration
+    section = next((key for key in _LOGIN_SECTIONS if before.get(key) != change.after.get(key)), "")
+    causes = (Cause(Fault.OTHER, change.name, pointer=f"/{section}", detail="changes how people log in"),)
+    return Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, change.name, causes=causes, detail=lockout.cause)
 
 
 def _find_unjudged(change: SwitchChange, found: Sequence[Consequence]) -> Consequence | None:
     if change.before is None:
         return None
-    edits = [*IOS_XE.list_unjudged(change.before.configuration, change.after), *change.list_unread_ports()]
-    return build_unjudged(change.name, edits, found)
+    return build_unjudged(change.name, IOS_XE.list_unjudged(change.before.configuration, change.after), found)
 
 
 def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:
@@ -127,9 +166,9 @@ def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:
 
     new_ports = {name: replace(switch.summary.ports, name=name) for name, switch in paired.items()}
     old_ports = {ports.name: ports for ports in site.ports}
-    cabling, skipped = _read_cabling(second, list((old_ports | new_ports).values()))
-    site = replace(site, ports=list((new_ports | old_ports).values()), skipped={**site.skipped, **skipped})
-    site = _add_cables(site, cabling)
+    later = _read_cabling(second, list((old_ports | new_ports).values()))
+    site = replace(site, skipped={**site.skipped, **later.skipped}, lost=sorted({*site.lost, *later.lost}))
+    site = _add_cables(replace(site, ports=list((new_ports | old_ports).values())), later.cabling)
 
     if missing := [name for name in first.switches if name not in paired]:
         note = f"{second.path} has no text of {format_list(missing)}, so nothing changes there"

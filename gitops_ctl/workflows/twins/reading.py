@@ -11,10 +11,11 @@ from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.devices.access.config_text.backups import Backup
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
-from gitops_ctl.devices.drivers.iosxe.config.ports import list_ports
+from gitops_ctl.devices.drivers.iosxe.config.ports import add_hidden_ports, list_ports
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine, list_text_only
+from gitops_ctl.devices.drivers.iosxe.config.text.hidden import read_hidden_ports
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_commands
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
@@ -34,7 +35,6 @@ class SwitchTwin:
     Attributes:
         native: its configuration, as XML.
         origins: the line of the text for each key of its data.
-        routing: that section of its data.
     """
 
     backup: Backup
@@ -43,7 +43,6 @@ class SwitchTwin:
     left_out: Sequence[TextOnlyLine]
     ports: TwinPorts
     origins: Sequence[KeyOrigin]
-    routing: JsonObject
 
 
 def plan_twins(backups: Sequence[Backup]) -> list[SwitchTwin | str]:
@@ -75,18 +74,21 @@ def plan_twin(backup: Backup) -> SwitchTwin:
         for entry in root.iterfind("{*}interface/*[{*}name]")
     }
 
+    # The cabling also depends on the ports whose type has no layer 2 settings in the model.
+    hidden_ports, _lines = read_hidden_ports([line.path for line in left_out])
+    whole = add_hidden_ports(configuration, hidden_ports)
     addresses = root.iterfind("{*}interface/*/{*}ip/{*}address/{*}primary/{*}address")
     ports = TwinPorts(
         backup.name,
         saved.hostname,
         interfaces=tuple(interfaces),
         shut_ports=frozenset(name for name, entry in interfaces.items() if entry.find("{*}shutdown") is not None),
-        trunks=tuple(_list_switch_trunks(configuration)),
-        channels={port.name: port.channel for port in list_ports(configuration, "ethernets") if port.channel},
+        trunks=tuple(_list_switch_trunks(whole)),
+        channels={port.name: port.channel for port in list_ports(whole, "ethernets") if port.channel},
         addresses=tuple(leaf.text or "" for leaf in addresses),
         discovery=frozenset(_list_discovery(root)),
     )
-    return SwitchTwin(backup, profile, native, left_out, ports, lookup.origins, get_object(configuration, "routing"))
+    return SwitchTwin(backup, profile, native, left_out, ports, lookup.origins)
 
 
 def _list_switch_trunks(configuration: JsonObject) -> Iterator[str]:

@@ -38,6 +38,7 @@ _OTHER_SYSTEMS: Final = {
     "Cisco ASA": r"ASA Version | nameif ",
     "Arista EOS": r"! ?device: .*EOS|!RANCID-CONTENT-TYPE: arista|transceiver qsfp default-mode|no aaa root",
     "Junos": r"set (?:system|interfaces) |system \{|#RANCID-CONTENT-TYPE: j",
+    "TP-Link": r"!(?:TL-S[GLX]|T[1-3][0-9]00G?-)|user name \S+ privilege |system-time |ip management-vlan | *switchport pvid ",
     "another system": r"[!#]RANCID-CONTENT-TYPE: (?!cisco|ios)|frr version |(?:ROS|Building) Configuration",
 }
 _PLATFORMS: Final = {

@@ -29,10 +29,11 @@ _WAITS_FOR_CONSENT: Final = "It will probably wait for a signed consent; `gitops
 
 @dataclass(frozen=True, slots=True)
 class WriteObstacle:
-    """What a write will wait for: the reason of a blocker, or the type of a consent."""
+    """What a write will wait for: the reason of a blocker, or the type of a consent. `cause` starts the message."""
 
     reason: str
     message: str
+    cause: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,12 +94,13 @@ def _forecast_management_consent(
 
     # A rollback protects only the worker's own access, and not that of people. So a login needs a consent even with one.
     if risks := _list_lockout_risks(write):
-        yield WriteObstacle("ManagementChange", f"{describe_lockout(risks)}. {_WAITS_FOR_CONSENT}")
+        cause = describe_lockout(risks)
+        yield WriteObstacle("ManagementChange", f"{cause}. {_WAITS_FOR_CONSENT}", cause)
     elif any(load_driver(write.new.driver).is_login_change(change) for change in not_new):
-        yield WriteObstacle("ManagementChange", f"this replaces or removes a login, {_NEEDS_CONSENT}")
+        yield _build_consent("ManagementChange", "this replaces or removes a login")
     # Any other change that cuts the worker off is undone by the device's timer, if one runs.
     elif lacks_rollback and _risks_access(write, changes, blocks):
-        yield WriteObstacle("ManagementChange", f"this changes management access without a rollback, {_NEEDS_CONSENT}")
+        yield _build_consent("ManagementChange", "this changes management access without a rollback")
 
 
 def _forecast_mass_removal(
@@ -119,7 +121,11 @@ def _forecast_mass_removal(
 
     # The limit of `ConfigPlan.is_mass_removal`, with the entries in Git in place of those that the worker owns.
     if removed > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
-        yield WriteObstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {_NEEDS_CONSENT}")
+        yield _build_consent("MassRemoval", f"this removes {removed} of {len(before)} entries")
+
+
+def _build_consent(reason: str, cause: str) -> WriteObstacle:
+    return WriteObstacle(reason, f"{cause}, {_NEEDS_CONSENT}", cause)
 
 
 def _list_lockout_risks(write: PlannedWrite) -> list[str]:

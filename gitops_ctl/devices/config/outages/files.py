@@ -1,45 +1,37 @@
 """Reads the switches of a network from the blobs of a repository. Each blob is summarized once."""
 
+import posixpath
+import stat
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
-from typing import Final, NamedTuple
+from typing import Final
 
 from msgspec import Struct, field
 
 from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import diff_trees, find_entry
+from gitops_ctl.core.repository.tree import diff_trees, find_entry, walk_tree
 from gitops_ctl.core.repository.tree_entries import DIRECTORY, FILE, TreeEntry
 from gitops_ctl.devices.config.declared_cables import read_graph_text, read_identities
+from gitops_ctl.devices.config.declared_facts import read_declared_facts
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
+from gitops_ctl.devices.config.outages.versions import CommitEdit, ConfigVersion, ConfigWrite, SpecEdit, SwitchVersions
+from gitops_ctl.devices.consequences.facts import NO_FACTS, HiddenFacts, add_facts
 from gitops_ctl.devices.consequences.switch import Switch, may_worsen
+from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.tree_documents import load_documents, read_if_named
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, DEVICE_CONFIGS
 
 _RESOURCES: Final = (*DEVICE_CONFIGS.values(), DEVICE, CONFIG_MAP)
+_MAX_COMMITS_READ: Final = 1000
 _PORTS_KEY: Final = "interfaces"
 _KEYS_WITHOUT_PORTS: Final = frozenset({"vlan", "ntp", "logging", "snmp_server", "banner", "clock"})
 """Top-level keys of the data whose part in a summary does not depend on the interfaces."""
-
-
-class ConfigVersion(NamedTuple):
-    """One version of a device configuration: its file, the blob of that, its name, and its CiscoDevice."""
-
-    path: str
-    blob: str
-    name: str
-    device: str
-
-
-class ConfigWrite(NamedTuple):
-    """The version of a configuration that its device has, and the one that it is to get."""
-
-    old: ConfigVersion
-    new: ConfigVersion
 
 
 class ConfigSummary(Struct, frozen=True, gc=False):
@@ -49,6 +41,14 @@ class ConfigSummary(Struct, frozen=True, gc=False):
     name: str
     device: str
     switch: Switch | None
+
+
+class DeviceSummary(Struct, frozen=True):
+    """A CiscoDevice in a file. `facts` is None if they are missing."""
+
+    namespace: str
+    name: str
+    facts: HiddenFacts | None
 
 
 class FileSummary(Struct, frozen=True, omit_defaults=True, gc=False):
@@ -62,20 +62,7 @@ class FileSummary(Struct, frozen=True, omit_defaults=True, gc=False):
     configs: tuple[ConfigSummary, ...] = ()
     identities: dict[str, str] = field(default_factory=dict)
     graph: str = ""
-
-
-class SpecEdit(NamedTuple):
-    """How two versions of a configuration differ.
-
-    Attributes:
-        may_worsen: False if the write can make nothing worse, whatever the rest of the network is like.
-        is_enforced, group: of the newer version. `group` is the name of its `checks.group`.
-    """
-
-    changes_spec: bool = False
-    may_worsen: bool = False
-    is_enforced: bool = False
-    group: str = ""
+    devices: tuple[DeviceSummary, ...] = ()
 
 
 class FileCache:
@@ -85,6 +72,7 @@ class FileCache:
         self.summaries: dict[str, FileSummary] = {}
         self.names: dict[str, frozenset[tuple[str, str]]] = {}
         self.edits: dict[ConfigWrite, SpecEdit] = {}
+        self.devices: dict[str, tuple[DeviceSummary, ...]] = {}
 
     def keep(self, versions: Set[ConfigVersion]) -> None:
         """Forget all but what concerns these versions."""
@@ -94,7 +82,7 @@ class FileCache:
         self.edits = {write: edit for write, edit in self.edits.items() if write.new in versions}
 
 
-class NetworkFiles:
+class NetworkFiles(SwitchVersions):
     """Reads versions of device configurations from one repository. `summaries` keeps the results by blob."""
 
     def __init__(self, store: ObjectStore, documents: DocumentCache, cache: FileCache | None = None) -> None:
@@ -103,6 +91,7 @@ class NetworkFiles:
         self.summaries = self._cache.summaries
         self._documents = documents
         self._listings: dict[tuple[str, str], dict[bytes, str]] = {}
+        self._devices: dict[str, Mapping[str, Sequence[tuple[str, DeviceSummary]]]] = {}
 
     def preload(self, files: Iterable[tuple[str, str]]) -> None:
         """Parse, on several cores, those of the files that have no summary yet. Each is a path and a blob."""
@@ -115,7 +104,9 @@ class NetworkFiles:
         if (summary := self.summaries.get(blob)) is None:
             documents = self._load(path, blob)
             configs = tuple(_summarize_config(item) for item in documents if item.id.kind in DEVICE_CONFIGS)
-            summary = FileSummary(configs, read_identities(documents), read_graph_text(documents))
+            summary = FileSummary(
+                configs, read_identities(documents), read_graph_text(documents), _list_devices(documents)
+            )
             self.summaries[blob] = summary
         return summary
 
@@ -126,10 +117,99 @@ class NetworkFiles:
             configs = self.summarize(version.path, version.blob).configs
             return next((item.switch for item in configs if item.name == version.name), None)
 
+        return self._read_merged(versions, NO_FACTS)
+
+    def _read_merged(self, versions: Sequence[ConfigVersion], facts: HiddenFacts) -> Switch | None:
         # Each has top-level keys of its own.
         objects = [document.tree for version in versions if (document := self.find_document(version))]
         merged = {key: value for obj in objects for key, value in get_inline(view_config(obj)).items()}
-        return _read_switch(objects[0], merged) if objects else None
+        return _read_switch(objects[0], merged, facts) if objects else None
+
+    def read_with_facts(self, versions: Sequence[ConfigVersion], commit: str) -> Switch | None:
+        facts = self._find_facts(versions[0], commit)
+        switch = self._read_merged(versions, facts) if facts and facts.ports else self.read_switch(versions)
+        return add_facts(switch, facts) if switch is not None else None
+
+    def _find_facts(self, version: ConfigVersion, commit: str) -> HiddenFacts | None:
+        """A repository may have one name for several clusters. The CiscoDevice in the nearest file then counts."""
+        if commit not in self._devices:
+            self._devices[commit] = self._index_devices(commit)
+        configs = self.summarize(version.path, version.blob).configs
+        namespace = next((item.namespace for item in configs if item.name == version.name), "")
+
+        def rank(found: tuple[str, DeviceSummary]) -> tuple[bool, int]:
+            path, device = found
+            return device.namespace == namespace, len(posixpath.commonpath([path, version.path]))
+
+        candidates = self._devices[commit].get(version.device)
+        return max(candidates, key=rank)[1].facts if candidates else NO_FACTS
+
+    def _index_devices(self, commit: str) -> Mapping[str, Sequence[tuple[str, DeviceSummary]]]:
+        """Return the CiscoDevices of a commit by their name, each with its path."""
+        by_name = defaultdict(list)
+        by_blob = {}
+        for entry in walk_tree(self.store, self.find_tree(commit)):
+            if not stat.S_ISREG(entry.mode) or not is_document_name(entry.path):
+                continue
+            summary = self.summaries.get(entry.id)
+            devices = summary.devices if summary else self._cache.devices.get(entry.id)
+            if devices is None:
+                documents = load_documents(self.store, entry.path, _to_entry(entry.id), (DEVICE,), self._documents)
+                devices = _list_devices(documents)
+            by_blob[entry.id] = devices
+            for device in devices:
+                by_name[device.name].append((entry.path, device))
+        self._cache.devices = by_blob
+        return by_name
+
+    def find_tree(self, commit: str) -> str:
+        return self.store.links(commit).tree
+
+    def list_edits(self, version: ConfigVersion, *, base: str, commit: str) -> Iterator[CommitEdit]:
+        commits = list_file_commits(self.store, version.path, old=base, new=commit)
+        if not commits:  # without the history of a moved file, the whole revision counts as one commit
+            yield CommitEdit(commit, may_worsen=True)
+
+        for own in commits:
+            links = self.store.links(own)
+            new = self.find_version(own, version, tree=links.tree)
+            old = self.find_version(links.parents[0], version, tree=links.tree)
+            if old is None or new is None:
+                yield CommitEdit(own, may_worsen=True)
+            elif (edit := self.compare(ConfigWrite(old, new))).changes_spec:
+                yield CommitEdit(own, edit.may_worsen)
+
+    def is_return(self, write: ConfigWrite, written: Sequence[str]) -> bool:
+        if not written or not self.store.contains(written[0]):
+            return False
+        if len(written) > 1:
+            earlier = self.find_version(written[1], write.old, tree=self.find_tree(written[0]))
+        else:
+            earlier = self._find_unenforced(write.old, written[0])
+        return earlier is not None and self._read_data(earlier) == self._read_data(write.new)
+
+    def _find_unenforced(self, like: ConfigVersion, commit: str) -> ConfigVersion | None:
+        """Return what a device had before its first write, in `commit`: the last version that was only compared.
+
+        An enforced version between the two was held, or differed in nothing that is written.
+        """
+        found = None
+        for _ in range(_MAX_COMMITS_READ):
+            parents = self.store.links(commit).parents
+            entry = None
+            if parents and self.store.contains(parents[0]):
+                entry = find_entry(self.store, self.find_tree(parents[0]), like.path)
+            if entry is None:  # it was enforced from its start
+                return found
+            commit = parents[0]
+            if found is None or found.blob != entry.id:
+                found = like._replace(blob=entry.id)
+                if get_str(self.read_object(found), "spec", "driftPolicy") != "revert":
+                    return found
+        return None
+
+    def _read_data(self, version: ConfigVersion) -> JsonObject:
+        return get_object(self.read_object(version), "spec", "source")
 
     def find_document(self, version: ConfigVersion) -> Document | None:
         documents = self._load(version.path, version.blob)
@@ -196,10 +276,6 @@ class NetworkFiles:
     def _load(self, path: str, blob: str) -> list[Document]:
         return list(load_documents(self.store, path, _to_entry(blob), _RESOURCES, self._documents))
 
-    def may_worsen(self, write: ConfigWrite) -> bool:
-        """Return False if a write can make nothing worse, whatever the rest of the network is like."""
-        return self.compare(write).may_worsen
-
     def compare(self, write: ConfigWrite) -> SpecEdit:
         if write.old.blob == write.new.blob:
             return SpecEdit()
@@ -234,25 +310,6 @@ class NetworkFiles:
             after = self.read_switch([write.new])
         return before is not None and after is not None and may_worsen(before, after)
 
-    def read_states(
-        self, versions: Iterable[ConfigVersion], writes: Iterable[ConfigWrite]
-    ) -> tuple[dict[str, Switch], dict[str, Switch]]:
-        """Return all switches of a network before some writes, and the written ones after them.
-
-        `versions` has each configuration of the network as it is after the writes.
-        """
-        old_versions = {write.new.name: write.old for write in writes}
-        by_device: dict[str, list[ConfigVersion]] = defaultdict(list)
-        for version in versions:
-            by_device[version.device].append(version)
-
-        before = {device: [old_versions.get(item.name, item) for item in own] for device, own in by_device.items()}
-        after = {device: own for device, own in by_device.items() if own != before[device]}
-        return dict(self._read_switches(before)), dict(self._read_switches(after))
-
-    def _read_switches(self, versions: Mapping[str, Sequence[ConfigVersion]]) -> Iterator[tuple[str, Switch]]:
-        return ((device, switch) for device, own in versions.items() if (switch := self.read_switch(own)) is not None)
-
 
 def _only_adds_vlans(old: JsonObject, new: JsonObject) -> bool:
     """Return True if the VLAN sections of two versions differ only in further VLANs with a number and a name."""
@@ -276,13 +333,21 @@ def _summarize_config(document: Document) -> ConfigSummary:
     return ConfigSummary(document.id.namespace, document.id.name, _get_device(document), switch)
 
 
+def _list_devices(documents: Iterable[Document]) -> tuple[DeviceSummary, ...]:
+    devices = (item for item in documents if item.id.kind == DEVICE.gvk.kind)
+    return tuple(DeviceSummary(item.id.namespace, item.id.name, read_declared_facts(item)) for item in devices)
+
+
 def _get_device(config: Document) -> str:
     return get_str(config.tree, "spec", "deviceRef", "name")
 
 
-def _read_switch(obj: JsonObject, configuration: JsonObject) -> Switch | None:
+def _read_switch(obj: JsonObject, configuration: JsonObject, facts: HiddenFacts = NO_FACTS) -> Switch | None:
     # A manager without device configurations should not pay for the YANG engine, which this import loads.
     from gitops_ctl.devices.config.driver import build_profile, describe_unusable_driver  # noqa: PLC0415
 
     driver = get_driver_name(obj)
-    return None if describe_unusable_driver(driver) else build_profile(driver).dialect.read_switch(configuration)
+    if describe_unusable_driver(driver):
+        return None
+    dialect = build_profile(driver).dialect
+    return dialect.read_switch(dialect.add_hidden_ports(configuration, facts.ports))

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 
 from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.devices.config.plan.order import WriteWait
-from gitops_ctl.devices.consequences.model import Consequence
+from gitops_ctl.devices.consequences.model import Consequence, Level
 from gitops_ctl.devices.consequences.text import describe_consequences, fold_consequences
 
 
@@ -13,6 +13,8 @@ def describe_outages(outages: Sequence[Consequence]) -> str:
     first, *others = fold_consequences(outages)
     headline, *causes = describe_consequences(first, lambda _cause: "")
     text = ", ".join(line.strip() for line in (headline, *causes[:1]))
+    if first[0].level is not Level.OUTAGE:
+        text = f"outage, unless this doubt is settled:{text.removeprefix(f'{first[0].level}:')}"
     return f"{text} (and {pluralize(len(others), 'more outage')})" if others else text
 
 

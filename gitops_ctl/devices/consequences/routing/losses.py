@@ -170,7 +170,7 @@ class RouteJudge:
 
 
 def _is_lesser_loss(item: Consequence) -> bool:
-    return item.level is not Level.OUTAGE and item.effect in NEED_NAMES
+    return not item.needs_consent and item.effect in NEED_NAMES
 
 
 def _locate(cause: Cause) -> tuple[str, str, str]:
@@ -182,7 +182,7 @@ def _follow_groups(needs: SwitchNeeds, device: str, groups: Sequence[ServerGroup
 
 
 def _build_consequence(device: str, effect: Effect, loss: Loss) -> Consequence:
-    return Consequence(loss.level, effect, device, causes=loss.causes, doubt=loss.doubt)
+    return Consequence(loss.level, effect, device, causes=loss.causes, doubt=loss.doubt, remedy=loss.remedy)
 
 
 def _select_routed(switch: Switch) -> tuple[object, ...]:

@@ -120,9 +120,13 @@ def _doubt_hosts(gateways: Sequence[Gateway], subnet: Prefix, *, is_secondary: b
 
 
 def _select_worst(findings: Iterator[_Finding], doubt: str) -> list[_Finding]:
-    """Return all outages, or else one lesser finding, since the needs of a subnet mostly fail together."""
+    """Return all that needs a consent, or else one lesser finding, since the needs of a subnet mostly fail together."""
     found = list(findings)
     outages = [item for item in found if item.loss.level is Level.OUTAGE]
+    doubts = [item for item in found if item.loss.level is Level.UNKNOWN and item.loss.needs_consent]
+    if doubts and not doubt:
+        return [*outages, *doubts]
+    found = [item._replace(loss=item.loss._replace(remedy="")) for item in found]
     if outages and doubt:
         return [outages[0]._replace(loss=outages[0].loss._replace(level=Level.RISK, doubt=doubt))]
     return outages or sorted(found, key=lambda item: item.loss.level is not Level.RISK)[:1]
@@ -133,7 +137,9 @@ def _name_ports(
 ) -> Iterator[Consequence]:
     effect, loss, detail = finding
     vlans = 1 << segment.vlan
-    found = Consequence(loss.level, effect, gateway.device, vlans, (), loss.causes, detail, loss.doubt)
+    found = Consequence(
+        loss.level, effect, gateway.device, vlans, (), loss.causes, detail, loss.doubt, remedy=loss.remedy
+    )
     devices = [node for node in state.segments.list_nodes(segment) if node in state.network.switches]
     ports = {device: hosts.group(device).get(segment.vlan) for device in devices}
     for device, own in ports.items():
@@ -141,7 +147,7 @@ def _name_ports(
             yield found._replace(device=device, ports=own)
     if not any(ports.values()):
         level = Level.RISK if loss.level is Level.OUTAGE else loss.level
-        yield found._replace(level=level, effect=Effect.SUBNET_CUT, detail=NEED_NAMES[effect])
+        yield found._replace(level=level, effect=Effect.SUBNET_CUT, detail=NEED_NAMES[effect], remedy="")
 
 
 class _SubnetJudge:
@@ -233,7 +239,7 @@ class _SubnetJudge:
         if loss is None or not self._before.may_leave:
             return
         is_by_lists = all(cause.fault == Fault.LIST_DENIES for cause in loss.causes)
-        if loss.level is Level.OUTAGE and is_by_lists and loss.is_aimed:
+        if loss.needs_consent and is_by_lists and loss.is_aimed:
             loss = loss._replace(level=Level.RISK, doubt="the entry names addresses, so that may be meant")
         yield _Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
 
@@ -244,7 +250,7 @@ class _SubnetJudge:
         outcome = self._after.follow_internet()
         loss = self._judge(Need({0: outcome}, lambda: {0: self._before.follow_internet()})) if outcome.drops else None
         if loss is None or loss.level is not Level.OUTAGE:
-            return loss
+            return loss._replace(remedy="") if loss else None
         return loss._replace(level=Level.RISK, doubt="traffic to private addresses still passes")
 
     def _name_way_out(self) -> str:

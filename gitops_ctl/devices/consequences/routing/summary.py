@@ -107,6 +107,7 @@ class Member(SummaryPart, frozen=True):
         area: empty in EIGRP.
         prefixes: what the process announces of it.
         passive_pointer: of the setting that makes it passive; empty if it sends hellos.
+        is_declared_active: the data says that it is not passive, or lists the exceptions of its process.
         is_tuned: it has a setting that only makes sense with a neighbor, such as a key.
         agreed: by their names in messages.
         key_ids: of its MD5 keys, of which two neighbors need one in common. None if it uses no such keys.
@@ -116,6 +117,7 @@ class Member(SummaryPart, frozen=True):
     area: str = ""
     prefixes: tuple[Prefix, ...] = ()
     passive_pointer: str = ""
+    is_declared_active: bool = False
     is_tuned: bool = False
     agreed: dict[str, Agreed] = field(default_factory=dict)
     key_ids: tuple[int, ...] | None = None

@@ -9,7 +9,7 @@ from gitops_ctl.devices.consequences.filters.packets import PacketSet, build_pac
 from gitops_ctl.devices.consequences.flood import Hop, Reach
 from gitops_ctl.devices.consequences.host_ports import group_hosts
 from gitops_ctl.devices.consequences.links import End
-from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Level
+from gitops_ctl.devices.consequences.model import SETTLE_PATH, Cause, Consequence, Effect, Level
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.routing.host_needs import DISCOVER, select_beyond
@@ -46,7 +46,9 @@ def list_trunk_losses(paths: VlanPaths) -> Iterator[Consequence]:
                 found = Consequence(Level.OUTAGE, effect, device, 1 << vlan, ports, causes)
                 if any(has_vlan(port.allowed, vlan) for _, port in change.after.list_silent_trunks(device)):
                     found = found._replace(
-                        level=Level.UNKNOWN, doubt="a path may remain through a trunk without a neighbor"
+                        level=Level.UNKNOWN,
+                        doubt="a path may remain through a trunk without a neighbor",
+                        remedy=SETTLE_PATH,
                     )
                 yield found
 

@@ -11,15 +11,26 @@ from gitops_ctl.devices.consequences.routing.host_needs import Servers
 from gitops_ctl.devices.consequences.routing.summary import format_address
 
 _NAMED_DROPS: Final = 4
+_SETTLE_ROUTE: Final = "keep a route or a permit that does not depend on it, or check it on the switch and consent"
 
 
 class Loss(NamedTuple):
-    """A need that gets worse. `is_aimed`: entries that name its addresses cause all of it."""
+    """A need that gets worse.
+
+    Attributes:
+        is_aimed: entries that name its addresses cause all of it.
+        remedy: as in `Consequence`.
+    """
 
     level: Level
     causes: tuple[Cause, ...]
     doubt: str = ""
     is_aimed: bool = False
+    remedy: str = ""
+
+    @property
+    def needs_consent(self) -> bool:
+        return self.level is Level.OUTAGE or (self.level is Level.UNKNOWN and bool(self.remedy))
 
 
 class Need(NamedTuple):
@@ -65,7 +76,7 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
         return loss if was_met else loss._replace(level=Level.UNKNOWN, doubt=working[0].doubt)
     if found[0].doubt or not any(item.is_certain for item in after.values()):
         doubt = found[0].doubt or max(item.doubt for item in after.values())
-        return loss._replace(level=Level.UNKNOWN, doubt=doubt)
+        return loss._replace(level=Level.UNKNOWN, doubt=doubt, remedy=_choose_remedy(working, after))
     lost_servers = [server for server in drops if not after[server].is_possible]
     return loss._replace(level=Level.RISK, doubt=_describe_rest(need, lost_servers, found[0]))
 
@@ -74,7 +85,15 @@ def _judge_withdrawals(working: Sequence[Outcome], after: Servers, differences: 
     """Judge a need whose paths are all in doubt. They look the same without a route that is no longer announced."""
     if any(item.is_certain for item in after.values()) or not (causes := differences.explain_withdrawals(working)):
         return None
-    return Loss(Level.UNKNOWN, tuple(causes), max(item.doubt for item in after.values()))
+    return Loss(
+        Level.UNKNOWN, tuple(causes), max(item.doubt for item in after.values()), remedy=_choose_remedy(working, after)
+    )
+
+
+def _choose_remedy(working: Sequence[Outcome], after: Servers) -> str:
+    """Return what would settle a doubt, if the need had a certain path and keeps none."""
+    is_weakened = any(item.is_certain for item in working) and not any(item.is_certain for item in after.values())
+    return _SETTLE_ROUTE if is_weakened else ""
 
 
 def _leaves_by_static_route(outcome: Outcome) -> bool:

@@ -47,6 +47,7 @@ class ImportCoverage:
         left_out: the rest, in the order of the device and without secrets. It has the words of the YANG model, which
             are close to the commands.
         text_only: the lines that only `show running-config` has. Each counts as one of the `leaves`.
+        hidden_facts: the annotation with what the judge of outages needs of those lines, and of `left_out`.
     """
 
     leaves: int
@@ -54,6 +55,7 @@ class ImportCoverage:
     repeated: int
     left_out: tuple[ConfigLine, ...]
     text_only: tuple[LinePath, ...] = ()
+    hidden_facts: str = ""
 
     def add_text_only(self, paths: Sequence[LinePath]) -> "ImportCoverage":
         return replace(self, leaves=self.leaves + len(paths), text_only=tuple(paths))

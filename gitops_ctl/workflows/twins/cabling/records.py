@@ -100,6 +100,7 @@ class CableSources:
         sheets: the spreadsheets among those files in which a row names a twin and one of its ports.
         planned: the cables that a table lists as not connected.
         skipped: for each file that is neither a backup nor about cables, why it is not.
+        damaged: those of them that are spreadsheets, and could not be read.
     """
 
     files: set[Path] = field(default_factory=set)
@@ -108,6 +109,7 @@ class CableSources:
     planned: list[ListedCable] = field(default_factory=list)
     hosts: list[ListedHosts] = field(default_factory=list)
     skipped: dict[Path, str] = field(default_factory=dict)
+    damaged: set[Path] = field(default_factory=set)
     problems: list[CablingProblem] = field(default_factory=list)
 
 

@@ -26,7 +26,7 @@ def describe_cabling(twins: Sequence[TwinPorts], cabling: TwinCabling) -> Iterat
         yield f"  No backup, so taken for a switch or router that is not managed: {format_list(sorted(set(routers)))}"
 
     if alone := list_uncabled(twins, cabling):
-        yield f"  No cable is known for {format_list(alone)}, so a change that cuts such a switch off is not found."
+        yield f"  No cable is known for {format_list(alone)}, so a change that cuts such a switch off is only a doubt."
         yield "  Add `show cdp neighbors detail` to the files, or a sheet with the columns device,port,neighbor,neighbor port."
 
     unlinked = []

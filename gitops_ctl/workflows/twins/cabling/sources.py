@@ -18,7 +18,7 @@ from gitops_ctl.workflows.twins.cabling.records import (
     ListedHosts,
     ProblemKind,
 )
-from gitops_ctl.workflows.twins.cabling.table import OTHER_WORKBOOKS, read_cable_table
+from gitops_ctl.workflows.twins.cabling.table import OTHER_WORKBOOKS, is_spreadsheet, read_cable_table
 
 
 def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSources:
@@ -34,6 +34,8 @@ def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSourc
                 read_cable_table(file, twins, sources)
         except Refused as error:
             sources.skipped[file] = error.message
+            if is_spreadsheet(file):
+                sources.damaged.add(file)
     sources.skipped = {
         file: sources.skipped.get(file, cause) for file, cause in folder.skipped.items() if file not in sources.files
     }

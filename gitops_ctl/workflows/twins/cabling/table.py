@@ -17,7 +17,6 @@ from gitops_ctl.workflows.twins.cabling.columns import PORT_HEADING, CableColumn
 from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
 from gitops_ctl.workflows.twins.cabling.records import (
     TABLE,
-    TABLE_HINT,
     CableSources,
     CablingProblem,
     ListedCable,
@@ -60,9 +59,12 @@ def read_cable_table(file: Path, twins: TwinDirectory, sources: CableSources) ->
     else:
         _add_sheets(file, [_split_text(file, twins)], twins, sources)
     if suffix in _SHEET_SUFFIXES and file not in sources.files:
-        raise Refused(
-            "no row names a switch of this folder and one of its ports", code=ErrorCode.USAGE, hint=TABLE_HINT
-        )
+        sources.skipped[file] = "no row names a switch of this folder and one of its ports"
+
+
+def is_spreadsheet(file: Path) -> bool:
+    """Return True for a spreadsheet of any kind."""
+    return file.suffix.lower() in (*_SHEET_SUFFIXES, *OTHER_WORKBOOKS)
 
 
 def _split_text(file: Path, twins: TwinDirectory) -> list[CsvRow]:

@@ -1,6 +1,7 @@
 """`gitops-ctl try`, on copies of the example folder."""
 
 import json
+import re
 import shutil
 import socket
 
@@ -151,7 +152,7 @@ def test_a_second_text_that_cannot_be_read_or_is_cut_off_is_refused(candidate, t
 @pytest.mark.parametrize("row", ["dist-1,Te1/0/22,access-2,Te1/1/1", "dist1,Te1/0/2,acces-2,Te1/1/1"])
 def test_a_mistyped_row_does_not_make_its_trunks_spare(folder, try_json, row):
     edit(folder / "cables.csv", "dist-1,Te1/0/2,access-2,Te1/1/1", row)
-    result = try_json(*FORGOT_ADD, code=0)
+    result = try_json(*FORGOT_ADD, code=2)
     assert result["portsWithoutLink"] == []
     assert {item["level"] for item in result["consequences"]} == {"unknown"}
 
@@ -168,7 +169,7 @@ def test_a_cable_of_the_second_folder_counts(folder, candidate, try_json):
         edit(own / "dist-1.cfg", "interface Vlan10", f"{SPARE.format('1/0/3')}{state}interface Vlan10")
         edit(own / "access-2.cfg", "interface Vlan99", f"{SPARE.format('1/1/2')}{state}interface Vlan99")
     edit(candidate / "dist-1.cfg", " description access-2\n", " shutdown\n")
-    assert {item["level"] for item in try_json("--after", candidate, code=0)["consequences"]} == {"unknown"}
+    assert {item["level"] for item in try_json("--after", candidate, code=2)["consequences"]} == {"unknown"}
 
     edit(candidate / "cables.csv", "dist-1,Te1/0/24", "dist-1,Te1/0/3,access-2,Te1/1/2\ndist-1,Te1/0/24")
     assert "unknown" not in {item["level"] for item in try_json("--after", candidate, code=0)["consequences"]}
@@ -209,7 +210,7 @@ def test_what_was_not_read_and_the_missing_cables_are_named(folder, try_json):
     (folder / "cables.csv").unlink()
     (folder / "notes.txt").write_text("dist-1 Te1/0/1 was cleaned on Monday\n")
     edit(folder / "dist-1.cfg", "ip routing", "ip routing\nenergywise importance 7")
-    result = try_json(*FORGOT_ADD, code=0)
+    result = try_json(*FORGOT_ADD, code=2)
 
     assert result["withoutCables"] == ["access-1", "access-2", "dist-1"]
     assert [item["file"] for item in result["skipped"]] == [str(folder / "notes.txt")]
@@ -249,16 +250,31 @@ def test_a_vtp_server_loses_a_vlan_that_its_text_does_not_show(folder, try_json)
 @pytest.mark.parametrize(
     ("lines", "levels"),
     [
-        (("interface Et0/1", "shutdown"), [("unknown", "iol")]),
-        (("no vlan 10",), [("unknown", "iol")]),
-        (("interface Et0/1", "description uplink"), []),
+        (("interface Gi0/1", "shutdown"), [("unknown", "other")]),
+        (("no vlan 10",), [("unknown", "other")]),
+        (("interface Gi0/1", "description uplink"), []),
     ],
 )
 def test_a_change_of_a_port_whose_switchport_lines_are_not_read_is_unknown(folder, try_json, lines, levels):
-    port = "interface Ethernet0/1\n switchport mode trunk\n"
-    (folder / "iol.cfg").write_text(f"version 17.15\nhostname iol\nvtp mode transparent\nvlan 10\n{port}end\n")
+    port = "interface GigabitEthernet0/1\n switchport mode private-vlan trunk promiscuous\n"
+    (folder / "other.cfg").write_text(f"version 17.15\nhostname other\nvtp mode transparent\nvlan 10\n{port}end\n")
 
-    assert list_levels(try_json("iol", *lines, code=0)) == levels
+    assert list_levels(try_json("other", *lines, code=0)) == levels
+
+
+@pytest.mark.parametrize("ticket", [FORGOT_ADD, ("dist-1", "interface Vlan10", "shutdown")])
+def test_the_ports_of_iol_give_the_verdict_of_any_others(folder, try_json, ticket):
+    def rename(text):
+        text = re.sub(r"(?:TenGigabitEthernet|Te)1/([01])/", r"Ethernet\1/", text)
+        return text.replace("GigabitEthernet1/0/", "Ethernet2/")
+
+    outages = list_outages(try_json(*ticket, code=2))
+    for file in folder.iterdir():
+        file.write_text(rename(file.read_text()))
+    result = try_json(*map(rename, ticket), code=2)
+
+    assert list_outages(result) == outages
+    assert [line for item in result["backups"] for line in item["leftOut"]] == []
 
 
 @pytest.mark.parametrize(
@@ -267,7 +283,7 @@ def test_a_change_of_a_port_whose_switchport_lines_are_not_read_is_unknown(folde
 def test_a_change_that_may_lock_people_out_is_named(folder, try_json, line, levels):
     edit(folder / "access-1.cfg", "\nend", "\nline vty 0 4\n transport input ssh\nend")
 
-    assert list_levels(try_json("access-1", "line vty 0 4", line, code=0)) == levels
+    assert list_levels(try_json("access-1", "line vty 0 4", line, code=2 if levels else 0)) == levels
 
 
 def test_the_type_of_the_far_end_is_its_role(folder, try_json):
@@ -315,7 +331,10 @@ def test_a_ticket_can_wake_a_link_that_is_passive_by_default(folder, try_json, l
     write_routed_pair(folder, "ospf")
     edit(folder / "core.cfg", PASSIVE, "")
 
-    assert not list_outages(try_json("acc", "router ospf 1", line, "interface Te1/1/1", "shutdown", code=0))
+    result = try_json("acc", "router ospf 1", line, "interface Te1/1/1", "shutdown", code=0)
+    assert not list_outages(result)
+    # Only the `no` form of the default can be sent.
+    assert len(result["devices"][0]["notes"]) == ("default" not in line)
 
 
 def test_a_second_folder_that_only_adds_the_passive_default_is_an_outage(folder, candidate, try_json):

@@ -5,7 +5,8 @@ import pytest
 import yaml
 
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, NetworkFiles
+from gitops_ctl.devices.config.outages.files import NetworkFiles
+from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.consequences.switch import may_worsen
 from gitops_ctl.documents.revision_cache import DocumentCache
 from tests.support.devices.config.nac_checkout import build_config

@@ -35,6 +35,7 @@ def device(**spec):
 
 
 CERTIFIED = device() | {"metadata": {"name": "one", "annotations": {"gitops-ctl.dev/allow-certificate": DIGEST}}}
+WITH_FACTS = device() | {"metadata": {"name": "one", "annotations": {"config.cisco.vk/facts": "{}"}}}
 REVERT = config(driftPolicy="revert")
 CASES = {
     "a new object reports": (None, config(), {"edit"}),
@@ -81,6 +82,8 @@ CASES = {
     "a device opts in": (device(), device(allowUnconfirmedWrites=True), {"unconfirmed"}),
     "a device allows SHA-1": (device(), device(allowSshSha1=True), {"endpoint"}),
     "a device stops allowing SHA-1": (device(allowSshSha1=True), device(), {"edit"}),
+    "new facts": (device(), WITH_FACTS, {"topology"}),
+    "removed facts": (WITH_FACTS, device(), {"topology"}),
     "consent to a certificate": (device(), CERTIFIED, {"topology"}),
     "a removed consent to a certificate": (CERTIFIED, device(), {"edit"}),
     "a device gets a jump host": (device(), device(jumpHost={"address": "192.0.2.2"}), {"edit"}),

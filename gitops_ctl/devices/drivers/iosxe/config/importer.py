@@ -1,12 +1,13 @@
 """Reads an IOS-XE configuration, `native` and its telemetry subscriptions, for an import, and measures coverage."""
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.consequences.facts import format_facts
 from gitops_ctl.devices.drivers.importing import NetconfImporter
 from gitops_ctl.devices.drivers.iosxe.config.driver import IosXeDriver
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_MODULE, NATIVE_TAG, OTHER_ROOT_TAGS, load_facts
@@ -19,6 +20,7 @@ from gitops_ctl.devices.drivers.iosxe.config.older_nodes import (
 )
 from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import list_text_only
+from gitops_ctl.devices.drivers.iosxe.config.text.hidden import read_facts
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
 from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage, get_name, list_leaves, list_left_out
@@ -60,6 +62,11 @@ class NativeImporter(NetconfImporter):
 
     def list_text_only(self, text: str, running: etree._Element, profile: DeviceProfile) -> list[LinePath]:
         return list(dict.fromkeys(line.path for line in list_text_only(text, running, profile)))
+
+    def read_facts(
+        self, running: etree._Element, profile: DeviceProfile, imported: JsonObject, hidden: Sequence[LinePath] | None
+    ) -> str:
+        return format_facts(read_facts(running, profile, imported, hidden).facts)
 
     def check_import(self, configuration: JsonObject) -> Iterable[ObjectDiagnostic]:
         yield from check_addresses(configuration, self._driver.profile_type.dialect)

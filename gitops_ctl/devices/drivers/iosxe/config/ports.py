@@ -1,12 +1,16 @@
 """Reads ports and their VLANs from `nac-iosxe` data that has passed the mapping tables."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
+from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES, KEPT_VLANS, format_vlans, parse_vlans
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import ALL_VLANS
+
+HIDDEN_PORT_KEYS: Final = ("switchport", "spanning_tree", "port_channel_id", "port_channel_mode")
+"""Cisco's model has these for no port of the type `Ethernet`, which IOL and Cisco Modeling Labs have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +33,35 @@ def list_ports(configuration: JsonObject, kind: str, *, having: str = "id") -> I
         if having in item and item.get("managed") is not False:
             prefix = get_str(item, "type") or "Port-channel"
             yield DeclaredPort(f"{ALIASES.get(prefix, prefix)}{item.get('id')}", f"/interfaces/{kind}/{position}", item)
+
+
+def add_hidden_ports(configuration: JsonObject, hidden: Mapping[str, JsonObject]) -> JsonObject:
+    """Return data whose ports also have the settings in `hidden`, by their names. A value of the data counts first."""
+    if not hidden:
+        return configuration
+    ports = []
+    for port in get_objects(configuration, "interfaces", "ethernets"):
+        own = hidden.get(f"{port.get('type')}{port.get('id')}", {})
+        switchport = {**get_object(own, "switchport"), **get_object(port, "switchport")}
+        ports.append({**own, **port, "switchport": switchport} if "switchport" in own else {**own, **port})
+    return _replace_ports(configuration, ports)
+
+
+def drop_hidden_ports(configuration: JsonObject) -> JsonObject:
+    """Return data without the settings that NETCONF could not send to its `Ethernet` ports."""
+    ports = list(get_objects(configuration, "interfaces", "ethernets"))
+    if all(port.get("type") != "Ethernet" for port in ports):
+        return configuration
+    for position, port in enumerate(ports):
+        if port.get("type") == "Ethernet":
+            kept = {key: value for key, value in port.items() if key not in HIDDEN_PORT_KEYS}
+            is_routed = get_object(port, "switchport").get("enable") is False
+            ports[position] = {**kept, "switchport": {"enable": False}} if is_routed else kept
+    return _replace_ports(configuration, ports)
+
+
+def _replace_ports(configuration: JsonObject, ports: Sequence[JsonObject]) -> JsonObject:
+    return {**configuration, "interfaces": {**get_object(configuration, "interfaces"), "ethernets": ports}}
 
 
 def read_allowed_vlans(switchport: JsonObject, base: frozenset[int] = ALL_VLANS) -> frozenset[int]:

@@ -1,7 +1,7 @@
 """The `DeviceProfile` and `Dialect` of IOS-XE: what `nac-iosxe` data needs beyond the mapping tables and the schema."""
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final
 
@@ -27,6 +27,7 @@ from gitops_ctl.devices.drivers.iosxe.config.port_channels.data import (
 )
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import copy_to_members
 from gitops_ctl.devices.drivers.iosxe.config.port_import import complete_switchports
+from gitops_ctl.devices.drivers.iosxe.config.ports import add_hidden_ports
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import read_secret_setting
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import (
     check_repeated_entries,
@@ -132,6 +133,9 @@ class _IosXeDialect(Dialect):
 
     def read_switch(self, configuration: JsonObject) -> Switch:
         return read_switch(configuration)
+
+    def add_hidden_ports(self, configuration: JsonObject, hidden: Mapping[str, JsonObject]) -> JsonObject:
+        return add_hidden_ports(configuration, hidden)
 
     def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterator[UnjudgedEdit]:
         return list_unjudged(before, after)

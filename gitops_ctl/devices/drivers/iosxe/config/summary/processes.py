@@ -143,6 +143,7 @@ class ProcessReader:
             area=area.value,
             prefixes=tuple(prefixes),
             passive_pointer=_find_passive(process, pointer, interface.name),
+            is_declared_active=process.get("passive_interface_default") is False or "non_passive_interfaces" in process,
             is_tuned=bool(ospf.keys() - {"process_ids", "cost"}) or _has_passive_interfaces(process),
             agreed=agreed,
             key_ids=key_ids if uses_key_ids else None,
@@ -220,6 +221,7 @@ class ProcessReader:
                 parse_subnet(item.text) for item in interface.ipv4 if _is_in_eigrp(process, parse_address(item.ip))
             ),
             passive_pointer=where if is_passive else _find_passive(process, pointer, interface.name),
+            is_declared_active=settings.get("passive_interface", process.get("passive_interface_default")) is False,
             is_tuned=bool(named or classic) or _has_passive_interfaces(process),
             agreed=agreed,
         )
