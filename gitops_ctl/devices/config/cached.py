@@ -137,6 +137,8 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     # An undo takes a spec back, so it says nothing of how that spec was written. Its result is in `status.undo`.
     writes = [write for write in status.history if write.trigger != "Undo"]
 
+    applied = dict.fromkeys(write.commit for write in writes if write.result == "Applied" and write.commit)
+
     # Failures come from the history, newest first, so a halt is found even if the failed spec was replaced since.
     failures = [write for write in writes if write.result in ("Failed", "RolledBack")]
     failed_write = None
@@ -159,6 +161,7 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         failed_commits=frozenset(write.commit or "" for write in failures),
         changed_at=changed_at,
         applied_commit=status.last_applied_commit or "",
+        written_commits=tuple(applied)[:2],
         missed_specs=_count_missed_specs(status, generation),
         secret_values=tuple(filter(None, (parse_or_none(SecretValue, get_json(item)) for item in values))),
         unready_since=_find_unready_time(status) if plan is not None and plan.new_secrets else "",

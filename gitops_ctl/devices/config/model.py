@@ -108,6 +108,7 @@ class ConfigState:
     changed_at: str = ""
     is_checked: bool = False
     applied_commit: str = ""
+    written_commits: tuple[str, ...] = ()
     missed_specs: int = 0
     secret_values: tuple[SecretValue, ...] = ()
     unready_since: str = ""

@@ -9,8 +9,9 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
-from gitops_ctl.devices.config.outages.files import ConfigVersion, NetworkFiles
+from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages, format_revert
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.order import MutualWrites
 from gitops_ctl.devices.consequences.encoding import encode_consequence
 from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
@@ -135,7 +136,7 @@ class NetworkReport:
         return [self._encode(item, namespaces[id(item)]) for item in self.consequences]
 
     def _encode(self, item: Consequence, namespace: str) -> JsonObject:
-        consent = self._consent_states.get(item.name) if item.level is Level.OUTAGE else None
+        consent = self._consent_states.get(item.name) if item.needs_consent else None
         return encode_consequence(item, self._places.find, namespace=namespace, consent=consent)
 
     @cached_property

@@ -18,7 +18,7 @@ from gitops_ctl.api.cisco.network_checks import is_undoing
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.devices.consequences.model import Consequence
+from gitops_ctl.devices.consequences.model import Consequence, Level
 
 CONSENT_COMMAND: Final = "gitops-ctl consent waiting --only outage"
 _MAX_NAMES_LENGTH: Final = 64 * 1024
@@ -26,10 +26,18 @@ _MAX_NAMES_LENGTH: Final = 64 * 1024
 
 
 class WriteTerms(NamedTuple):
-    """Whether the controller holds the write of a device for an outage, and the outages that its consent names."""
+    """Whether the controller holds the write of a device for an outage, and the outages that its consent names.
+
+    Attributes:
+        holds_doubts: it is also held for a doubt. A return to the data from before the last write is not.
+    """
 
     is_guarded: bool = False
     consented: frozenset[str] = frozenset()
+    holds_doubts: bool = False
+
+    def guards(self, outage: Consequence) -> bool:
+        return self.is_guarded if outage.level is Level.OUTAGE else self.holds_doubts
 
 
 def is_guarded(config: JsonObject) -> bool:
@@ -68,7 +76,9 @@ def join_terms(terms: Iterable[tuple[str, WriteTerms]]) -> dict[str, WriteTerms]
     joined: dict[str, WriteTerms] = defaultdict(WriteTerms)
     for device, own in terms:
         joined[device] = WriteTerms(
-            joined[device].is_guarded or own.is_guarded, joined[device].consented | own.consented
+            joined[device].is_guarded or own.is_guarded,
+            joined[device].consented | own.consented,
+            joined[device].holds_doubts or own.holds_doubts,
         )
     return dict(joined)
 
@@ -89,7 +99,7 @@ def group_by_culprit(outages: Iterable[Consequence], written: Collection[str]) -
 
 def select_guarded(outages: Iterable[Consequence], terms: Mapping[str, WriteTerms]) -> list[Consequence]:
     """Return the outages that need a consent. `terms` has the devices whose write may make something worse."""
-    return [item for item in outages if any(terms[device].is_guarded for device in list_culprits(item, terms))]
+    return [item for item in outages if any(terms[device].guards(item) for device in list_culprits(item, terms))]
 
 
 def select_unconsented(outages: Sequence[Consequence], terms: Mapping[str, WriteTerms]) -> list[Consequence]:

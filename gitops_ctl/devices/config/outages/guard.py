@@ -17,10 +17,11 @@ from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import OUTAGE, ConfigState, DeclaredConfig, OutageHold, WriteWindow
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, get_consent
-from gitops_ctl.devices.config.outages.files import ConfigVersion, FileCache, NetworkFiles
+from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
 from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling

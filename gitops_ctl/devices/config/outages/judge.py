@@ -1,16 +1,14 @@
 """The one judge of outages: what each switch has, which writes are due, which are held, and which wait for others.
 
-It reads only Git objects. The manager, `consent waiting`, `plan` and the pull request differ in the commit that they
-pass.
+The manager, `consent waiting`, `plan` and the pull request differ in the commit that they pass. `try` passes backups in
+the place of Git objects.
 """
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property
-from typing import NamedTuple
 
-from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.devices.config.outages.consent import (
     WriteTerms,
     format_consent,
@@ -20,13 +18,13 @@ from gitops_ctl.devices.config.outages.consent import (
     read_terms,
     select_guarded,
 )
-from gitops_ctl.devices.config.outages.files import ConfigVersion, ConfigWrite, NetworkFiles
 from gitops_ctl.devices.config.outages.status import SwitchStatus
+from gitops_ctl.devices.config.outages.versions import CommitEdit, ConfigVersion, ConfigWrite, SwitchVersions
 from gitops_ctl.devices.config.plan.order import WriteOrder, plan_order
 from gitops_ctl.devices.config.plan.outages import CommitHold, DueWrites, plan_holds
 from gitops_ctl.devices.consequences.analysis import find_consequences
 from gitops_ctl.devices.consequences.cabling import NetworkCabling
-from gitops_ctl.devices.consequences.model import Consequence, Level
+from gitops_ctl.devices.consequences.model import Consequence
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,7 +64,7 @@ class NetworkJudgement:
         consequences: all of them, if the question asked for risks.
     """
 
-    files: NetworkFiles
+    files: SwitchVersions
     writes: Sequence[ConfigWrite] = ()
     kept: Sequence[ConfigWrite] = ()
     unjudged: Sequence[ConfigVersion] = ()
@@ -122,14 +120,7 @@ class NetworkJudgement:
         }
 
 
-class _Edit(NamedTuple):
-    """One commit's own change of a spec."""
-
-    commit: str
-    may_worsen: bool
-
-
-def judge_network(files: NetworkFiles, question: NetworkQuestion) -> NetworkJudgement:
+def judge_network(files: SwitchVersions, question: NetworkQuestion) -> NetworkJudgement:
     """Return what each switch has, which writes are due, which of them are held, and which wait for others."""
     history = _SpecHistory(files, question)
 
@@ -158,7 +149,7 @@ def judge_network(files: NetworkFiles, question: NetworkQuestion) -> NetworkJudg
     consequences = []
     if question.with_risks:
         consequences = find_consequences(due.before, due.after, due.cabling, declared=due.declared)
-        due.known_outages[frozenset(due.after)] = [item for item in consequences if item.level is Level.OUTAGE]
+        due.known_outages[frozenset(due.after)] = [item for item in consequences if item.needs_consent]
 
     holds = plan_holds(due)
     return NetworkJudgement(
@@ -184,10 +175,10 @@ def _describe_obstacle(question: NetworkQuestion, version: ConfigVersion) -> str
 class _SpecHistory:
     """Finds the earlier versions of the configurations in a question."""
 
-    def __init__(self, files: NetworkFiles, question: NetworkQuestion) -> None:
+    def __init__(self, files: SwitchVersions, question: NetworkQuestion) -> None:
         self._files = files
         self._question = question
-        self._tree = files.store.links(question.commit).tree
+        self._tree = files.find_tree(question.commit)
         self._choose_base = cache(question.choose_base)
 
     def find_present(self, version: ConfigVersion) -> ConfigVersion | None:
@@ -203,26 +194,14 @@ class _SpecHistory:
         failed = self._files.find_version(commit, version, tree=self._tree) if commit else None
         return failed is not None and not self._files.compare(ConfigWrite(failed, version)).changes_spec
 
-    def list_edits(self, version: ConfigVersion) -> Iterator[_Edit]:
+    def list_edits(self, version: ConfigVersion) -> Iterator[CommitEdit]:
         """Yield the commits that changed the spec of a configuration since its device had it, newest first."""
-        files = self._files
         base = self._choose_base(self._question.statuses[version.name].base)
-        commits = list_file_commits(files.store, version.path, old=base, new=self._question.commit)
-        if not commits:  # without the history of a moved file, the whole revision counts as one commit
-            yield _Edit(self._question.commit, may_worsen=True)
-
-        for commit in commits:
-            links = files.store.links(commit)
-            new = files.find_version(commit, version, tree=links.tree)
-            old = files.find_version(links.parents[0], version, tree=links.tree)
-            if old is None or new is None:
-                yield _Edit(commit, may_worsen=True)
-            elif (edit := files.compare(ConfigWrite(old, new))).changes_spec:
-                yield _Edit(commit, edit.may_worsen)
+        return self._files.list_edits(version, base=base, commit=self._question.commit)
 
 
 def _build_due_writes(
-    files: NetworkFiles,
+    files: SwitchVersions,
     question: NetworkQuestion,
     history: _SpecHistory,
     *,
@@ -235,16 +214,18 @@ def _build_due_writes(
         by_device[new.device].append(new)
 
     @cache
-    def list_edits(device: str) -> list[_Edit]:
+    def list_edits(device: str) -> list[CommitEdit]:
         return [edit for version in by_device[device] for edit in history.list_edits(version)]
 
     unwritten = {new: old for old, new in kept}
     compared = {new.device for _, new in kept}
-    before, after = files.read_states((unwritten.get(item, item) for item in sorted(question.versions)), writes)
+    present = (unwritten.get(item, item) for item in sorted(question.versions))
+    before, after = files.read_states(present, writes, question.commit)
+    only_compared = (item for item in question.versions if item.device in compared)
     return DueWrites(
         before=before,
         after=after,
-        compared=files.read_states((item for item in question.versions if item.device in compared), kept)[1],
+        compared=files.read_states(only_compared, kept, question.commit)[1],
         stalled={new.device for _, new in writes if history.has_failed(new)},
         obstructed=obstructed,
         delayed=set(obstructed) - {new.device for _, new in writes if question.statuses[new.name].obstacle},
@@ -257,9 +238,11 @@ def _build_due_writes(
 
 
 def _list_terms(
-    files: NetworkFiles, question: NetworkQuestion, writes: Sequence[ConfigWrite]
+    files: SwitchVersions, question: NetworkQuestion, writes: Sequence[ConfigWrite]
 ) -> Iterator[tuple[str, WriteTerms]]:
     for old, new in filter(files.may_worsen, writes):
         config = files.read_object(new)
         is_signed = question.is_signed(new, get_consent(config))
-        yield new.device, read_terms(files.read_object(old), config, is_signed=is_signed)
+        terms = read_terms(files.read_object(old), config, is_signed=is_signed)
+        is_return = files.is_return(ConfigWrite(old, new), question.statuses[new.name].written)
+        yield new.device, terms._replace(holds_doubts=terms.is_guarded and not is_return)

@@ -23,6 +23,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
 
     Attributes:
         base: the commit whose spec the device has.
+        written: the commits of its last two writes, the newer one first.
         failed_commit: that of the live spec, if this has failed or is halted.
         obstacle: why no spec is written until somebody acts, such as a pause.
         delay: the same for a cause that may pass by itself, such as a lock or an upgrade.
@@ -36,6 +37,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
     delay: str = ""
     closed_window: str = ""
     void_consent: str = ""
+    written: tuple[str, ...] = ()
 
 
 def read_status(config: ConfigState) -> SwitchStatus:
@@ -45,6 +47,7 @@ def read_status(config: ConfigState) -> SwitchStatus:
     has_live_spec = config.is_settled or config.is_in_sync
     return SwitchStatus(
         base=live_commit if has_live_spec and live_commit else config.base_commit,
+        written=config.written_commits,
         failed_commit=live_commit if config.has_failed or config.is_halted else "",
         obstacle=_describe_obstacle(config),
         delay=f"it waits with {grant.reason}" if grant and grant.reason in _PASSING_REASONS else "",

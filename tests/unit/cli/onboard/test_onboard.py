@@ -10,7 +10,7 @@ import pytest
 import yaml
 from lxml import etree
 
-from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, POLICY_PATH
+from gitops_ctl.api.names import ANNOTATION_FACTS, ANNOTATION_MODEL, ANNOTATION_SITE, POLICY_PATH
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.nac.options import load_project
@@ -112,7 +112,11 @@ def test_a_device_keeps_the_site_of_the_list_and_the_model_that_it_reports(check
     (tmp_path / "list.csv").write_text(f"name,host,port,site\nsw1,127.0.0.1,{port},North Campus\n")
     onboard(checkout, "--csv", str(tmp_path / "list.csv"))
     device = yaml.safe_load((checkout.root / "clusters/network/inventory/sw1.yaml").read_text())
-    assert device["metadata"]["annotations"] == {ANNOTATION_SITE: "North Campus", ANNOTATION_MODEL: "C9300-48UXM"}
+    assert device["metadata"]["annotations"] == {
+        ANNOTATION_SITE: "North Campus",
+        ANNOTATION_MODEL: "C9300-48UXM",
+        ANNOTATION_FACTS: "{}",
+    }
     assert checkout.check() == []
 
 
