@@ -25,6 +25,7 @@ from gitops_ctl.devices.access.operational.health import NOT_REPORTED, ChangeImp
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.network.gaps import GapList
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.network.reader import read_with_expected
 from gitops_ctl.devices.drivers.base import ConfigSession
@@ -114,6 +115,8 @@ class NetworkCheck:
         losses += (text for name, text in unmet.items() if name not in self._tolerated)
         if not losses and self.neighbors is not None:
             losses = await self.neighbors.list_losses(comparison)
+            if self.neighbors.suspects:
+                return self._leave_undecided(losses, self.neighbors.suspects)
         if losses := list(map(self.hide_secrets, losses)):
             self._record("Degraded", losses)
             return TransactionReason.NETWORK_DEGRADED, format_list(losses)
@@ -128,6 +131,13 @@ class NetworkCheck:
         )
         self._record("Passed", [*unmet.values(), *notes], proven=tuple(states))
         return None
+
+    def _leave_undecided(self, losses: Sequence[str], suspects: Sequence[LiveWrite]) -> tuple[TransactionReason, str]:
+        """Return a cause for which the change is sent again. It is neither proven nor known to be at fault."""
+        self.result = None
+        others = format_list(sorted(other.device for other in suspects))
+        message = f"{format_list(losses)}; the write of {others} is the likelier cause, so this one is sent after it"
+        return TransactionReason.INTERRUPTED, self.hide_secrets(message)
 
     def _list_slow_timers(self) -> list[str]:
         """Name the neighbors that would still be up after the wait, even if the change had silenced them."""

@@ -10,6 +10,7 @@ import math
 from collections.abc import Iterator, Set
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 
 @dataclass(eq=False, slots=True)
@@ -54,11 +55,23 @@ class LiveWrite:
         return other.device in (self.asked if other.is_harmless else self.dependents)
 
 
+class Doubt(NamedTuple):
+    """The devices that a check lost during another write, and until when the next try waits for them to answer."""
+
+    silent: Set[str]
+    until_s: float
+
+
 class LiveWrites:
-    """The writes of one worker, in the order in which they asked for their turn."""
+    """The writes of one worker, in the order in which they asked for their turn.
+
+    Attributes:
+        doubts: by the device whose write was taken back for it.
+    """
 
     def __init__(self) -> None:
         self._writes: list[LiveWrite] = []
+        self.doubts: dict[str, Doubt] = {}
 
     def __iter__(self) -> Iterator[LiveWrite]:
         return iter(self._writes)

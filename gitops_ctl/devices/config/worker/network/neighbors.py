@@ -11,6 +11,7 @@ from functools import cached_property
 from ipaddress import ip_address
 from typing import Final
 
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.devices.access.operational.compare import ROUTING_TYPES, LossExcuses, NetworkComparison, is_ignored
@@ -22,10 +23,12 @@ from gitops_ctl.devices.access.operational.gateway_groups import (
 )
 from gitops_ctl.devices.access.operational.health import SHUT, ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import InterfaceIntent, NetworkState
+from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.model import ConfigBlocked, RetryDelays
 from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, NeighborQuery
 from gitops_ctl.devices.config.worker.network.gaps import GapList
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network.live_writes import Doubt, LiveWrite
 from gitops_ctl.devices.config.worker.network.neighbor_reader import NeighborReader
 from gitops_ctl.devices.config.worker.network.scope import CheckScope, plan_scope
 from gitops_ctl.devices.model.device import Device
@@ -34,6 +37,9 @@ from gitops_ctl.devices.model.neighbors import DeviceDirectory
 
 _SPARE_S: Final = 60.0
 """How long a check may wait for another write. The shortest rollback timer then still leaves time to ask and confirm."""
+_DOUBT_S: Final = 600.0
+"""A device that is still silent after this long has not come back by a rollback, and is a gap like any other."""
+_DOUBT_RETRY_S: Final = RetryDelays(10.0, 30.0)
 
 
 class ManagedNeighbors:
@@ -56,6 +62,8 @@ class ManagedNeighbors:
         self._rejecting: set[str] = set()
         self._has_failed = False
         self._wait_until_s = 0.0
+        self.suspects: list[LiveWrite] = []
+        """After `list_losses`: the other writes that may have caused all of the losses."""
 
     def choose(self, own: NetworkState, ignore: Sequence[str], impact: ChangeImpact) -> None:
         """Decide whom to ask, and tell the other writes. `own` is the device's state, and `ignore` is `checks.ignore`."""
@@ -89,6 +97,7 @@ class ManagedNeighbors:
         answers = await self._reader.ask(queries)
 
         self._answered = {name for name, answer in answers.items() if answer.has_login}
+        self._require_doubts_cleared()
         self._untried = {name for name, answer in answers.items() if answer.is_held}
         self._before = {name: answer.state for name, answer in answers.items() if answer.state is not None}
         self._wait_until_s = self._deps.worker.clock.boot_s() + _SPARE_S
@@ -171,13 +180,36 @@ class ManagedNeighbors:
             self._has_failed = True
             answers |= await self._ask_again(failed)
 
+        # Another write that is closer to a silent device is the likelier cause, and is undone first.
         failed = self._list_failed(answers)
-        if await self._wait_for_suspects(failed):
+        if suspects := self._find_suspects(failed):
+            await self._wait_for(suspects)
             answers |= await self._ask_again(failed)
 
         self._gaps.add("NoAccess", self._answered - answers.keys())
         judged = {name: answer for name, answer in answers.items() if name in self._answered}
-        return [f"on {name}, {text}" for name, answer in judged.items() for text in self._judge(name, answer, own)]
+        losses = [(name, text) for name, answer in judged.items() for text in self._judge(name, answer, own)]
+
+        self._note_suspects({name for name, _ in losses}, silent=set(self._list_failed(answers)))
+        return [f"on {name}, {text}" for name, text in losses]
+
+    def _note_suspects(self, losers: Set[str], *, silent: Set[str]) -> None:
+        """Note the other writes that may have caused all losses. Their rollback timers can outlast ours."""
+        self.suspects = self._find_suspects(losers) if losers <= silent else []
+        if self.suspects:
+            self._deps.writes.doubts[self._write.device] = Doubt(losers, self._deps.worker.clock.boot_s() + _DOUBT_S)
+
+    def _require_doubts_cleared(self) -> None:
+        """Raise ConfigBlocked while the devices that the last try lost are silent. This try could not ask them."""
+        doubts = self._deps.writes.doubts
+        if (doubt := doubts.get(self._write.device)) is None:
+            return
+
+        silent = sorted((doubt.silent & self._write.asked) - self._answered)
+        if silent and self._deps.worker.clock.boot_s() < doubt.until_s:
+            message = f"waiting for {format_list(silent)} to answer again after another write"
+            raise ConfigBlocked(ConfigReason.NEIGHBOR_CHANGING, message, retry_s=_DOUBT_RETRY_S)
+        del doubts[self._write.device]
 
     def _list_failed(self, answers: Mapping[str, NeighborAnswer]) -> list[str]:
         return [name for name, answer in answers.items() if answer.problem and name in self._answered]
@@ -196,20 +228,18 @@ class ManagedNeighbors:
             self._gaps.add("NoAccess", self._rejecting)
         return answers
 
-    async def _wait_for_suspects(self, silent: Collection[str]) -> bool:
-        """Wait for the other writes that are closer to the `silent` devices, and return True if there are such.
-
-        They are the likelier cause, and are undone first. A check that has lost a dependent of its own does not wait.
-        """
+    def _find_suspects(self, silent: Collection[str]) -> list[LiveWrite]:
+        """Return the other writes that are closer to the `silent` devices than this one, if each has such a write."""
         others = [other for other in self._write.concurrent if not other.is_in_group_of(self._write)]
         suspects = [[other for other in others if name == other.device or name in other.dependents] for name in silent]
-        if not silent or not all(suspects) or not self._write.dependents.isdisjoint(silent):
-            return False
+        if not all(suspects) or not self._write.dependents.isdisjoint(silent):
+            return []
+        return list(dict.fromkeys(other for closer in suspects for other in closer))
 
+    async def _wait_for(self, suspects: Sequence[LiveWrite]) -> None:
         clock = self._deps.worker.clock
-        for other in {other for closer in suspects for other in closer}:
+        for other in suspects:
             await wait_for_event(other.ended, clock=clock, timeout_s=max(0.0, self._wait_until_s - clock.boot_s()))
-        return True
 
     def _judge(self, name: str, answer: NeighborAnswer, own: NetworkComparison) -> list[str]:
         """Describe what one device has lost through the change. A loss that may have another cause is a gap."""

@@ -62,9 +62,13 @@ async def finish(rig, name=DEVICE):
     return status["outcome"]["result"], status["outcome"]["reason"]
 
 
+def has_routing(switch):
+    return "routing" in str(switch.peek_running()["native"].get("ip"))
+
+
 def cut_off(switch, by):
     """Keep new connections from `switch` for as long as `by` has the change."""
-    switch.is_reachable = lambda: "routing" not in str(by.peek_running()["native"].get("ip"))
+    switch.is_reachable = lambda: not has_routing(by)
 
 
 async def start_upgrade(rig, name):
@@ -170,6 +174,27 @@ def test_a_distant_outage_is_blamed_on_the_change_next_to_it(tmp_path):
         await rig.wait_for_reason("Checking")
         await declare(rig, "b", settleSeconds=20)
         assert (await finish(rig), await finish(rig, "b")) == (APPLIED, UNDONE)
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("is_own_fault", [False, True])
+def test_a_write_that_overlaps_a_distant_loss_of_management_is_sent_again_after_it(tmp_path, is_own_fault):
+    async def scenario(rig):
+        switches = await cable(rig, ("core", DEVICE), ("core", "b"), ("core", "c"))
+        await declare(rig, DEVICE)
+        await rig.wait_for_reason("Checking")
+        cut_off(switches["b"], by=switches["b"])
+        rig.on_point = lambda _point: switches["b"].end_sessions() if has_routing(switches["b"]) else None
+        await declare(rig, "b")
+
+        await rig.wait_for_reason("NeighborChanging", within_s=200)
+        if is_own_fault:
+            changed = (rig.switch, switches["b"])
+            switches["b"].is_reachable = lambda: not any(map(has_routing, changed))
+        assert await finish(rig, "b") == ("RolledBack", "ManagementPathLost")
+        assert await finish(rig) == (UNDONE if is_own_fault else APPLIED)
+        assert (await rig.read_status())["history"][1]["reason"] == "Interrupted"
 
     run_with_worker(tmp_path, scenario)
 
