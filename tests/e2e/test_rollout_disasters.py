@@ -89,6 +89,19 @@ async def test_a_backup_from_before_the_approval_repeats_nothing_either(site: Si
     await site.assert_each_is_upgraded_once()
 
 
+async def test_a_switch_that_has_booted_before_the_restored_rollout_goes_on_is_committed(site: Site) -> None:
+    site.back_up()
+    site.delay_reboot(SECOND)
+    await site.approve()
+    await site.until_sent(SECOND, "Activate")
+    await site.keepers[WORKER].stop()
+    await site.restore()
+    site.reboot(SECOND)
+    await site.keepers[WORKER].start()
+    await site.harness.push()
+    await site.assert_each_is_upgraded_once()
+
+
 async def test_after_a_restore_without_the_journal_the_switch_is_blocked_and_nothing_is_sent(site: Site) -> None:
     await outrun_a_backup(site)
     await site.keepers[WORKER].stop(graceful=False)

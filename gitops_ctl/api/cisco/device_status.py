@@ -347,6 +347,8 @@ class Preflight(CiscoModel):
     """Applications on the device that gitops-ctl does not run. The approval must accept their restart."""
     removals: Annotated[tuple[Annotated[str, Field(max_length=128)], ...], Field(max_length=32)] = ()
     """What the upgrade removes from flash first: its own earlier copies, and versions that the approval must accept."""
+    reload_sent: bool | None = None
+    """True if the worker's journal shows that this rollout has told the device to reload. Failed checks then hold nothing."""
 
 
 class Retirement(CiscoModel):

@@ -209,6 +209,12 @@ class Preflight(Record, frozen=True):
     checks: tuple[PreflightCheck, ...]
     hosted_apps: tuple[str, ...] = ()
     removals: tuple[str, ...] = ()
+    reload_sent: bool = False
+
+    @property
+    def has_passed(self) -> bool:
+        """Whether the device may be admitted. One that the rollout has reloaded must be, so that it gets finished."""
+        return self.result in ("Passed", "Warned") or self.reload_sent
 
     @property
     def acceptable_reasons(self) -> set[str]:
@@ -220,7 +226,7 @@ class Preflight(Record, frozen=True):
     def is_approvable(self) -> bool:
         """Whether the device passes once an approval accepts the restart of `hosted_apps`, and the `removals`."""
         reasons = {check.reason for check in self.checks if check.status in ("Fail", "Unknown")}
-        return self.result != "Failed" or (bool(reasons) and reasons <= self.acceptable_reasons)
+        return self.result != "Failed" or self.reload_sent or (bool(reasons) and reasons <= self.acceptable_reasons)
 
 
 class Retirement(Record, frozen=True):

@@ -34,7 +34,7 @@ def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) ->
     preflight = device.get_preflight(rollout.uid) if device is not None else None
     if preflight is None or preflight.plan_hash != rollout.plan_hash:
         return Blocker(RolloutBlockReason.PREFLIGHT, f"the preflight of {name} for this plan has not run yet")
-    if preflight.result in {"Passed", "Warned"}:
+    if preflight.has_passed:
         return None
     failed = [check for check in preflight.checks if check.status in {"Fail", "Unknown"}]
     by_message = {item.message: [other.name for other in failed if other.message == item.message] for item in failed}

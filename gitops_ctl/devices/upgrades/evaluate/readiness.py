@@ -87,9 +87,13 @@ def needs_all_preflights(rollout: FrozenRollout) -> bool:
 
 
 def _list_current(rollout: FrozenRollout, devices: Mapping[str, Device | None]) -> list[str]:
-    preflights = collect_preflights(rollout, devices)
+    """Return the targets that run the version, unless this rollout gave it to them before the cluster was restored."""
     version = rollout.plan.target_version
-    return sorted(name for name, result in preflights.items() if matches_target(result.running_version, version))
+    return sorted(
+        name
+        for name, result in collect_preflights(rollout, devices).items()
+        if matches_target(result.running_version, version) and not result.reload_sent
+    )
 
 
 def _describe_canaries(rollout: FrozenRollout, current: Collection[str], cohorts: Collection[str]) -> str:

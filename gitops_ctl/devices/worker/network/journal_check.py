@@ -8,11 +8,13 @@ from collections.abc import Iterable
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.access.journal.records import build_claim_key, list_claim_times
+from gitops_ctl.devices.access.journal.records import ClaimKey, build_claim_key, list_claim_times
 from gitops_ctl.devices.access.journal.store import ClaimHistoryLost, ClaimJournal, ReportedJournal
 from gitops_ctl.devices.access.operational.model import InstallState
 from gitops_ctl.devices.model.device import JOURNAL_READY, Device
-from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.model.identity import reservation_id
+from gitops_ctl.devices.model.upgrade import ACTIVATIONS, Upgrade
+from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
 
 UNKNOWN_JOURNAL_ID: Final = "00000000-0000-0000-0000-000000000000"
 """The id reported for a reserved device whose journal is unknown. No real journal has it."""
@@ -34,6 +36,14 @@ def list_unknown_claims(journal: ClaimJournal, upgrades: Iterable[Upgrade]) -> t
         for stage in list_claim_times(upgrade)
         if build_claim_key(upgrade, stage) not in known
     )
+
+
+def has_sent_reload(journal: ClaimJournal, request: PreflightRequest, device: Device) -> bool:
+    """Return True if the rollout of a preflight may have activated its image on a device. The cluster may not know."""
+    if request.prepares:
+        return False  # its activation needs a receipt, which a device that runs the image cannot get again
+    reservation = reservation_id(request.rollout_uid, device.uid)
+    return any(journal.find_sent(ClaimKey(device.uid, request.plan_hash, reservation, stage)) for stage in ACTIVATIONS)
 
 
 def may_be_activating(install: InstallState, *, version: str) -> bool:

@@ -57,6 +57,7 @@ from gitops_ctl.devices.model.versions import matches_target
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.network.images import ImageChecker, ImageCheckResult
+from gitops_ctl.devices.worker.network.journal_check import has_sent_reload
 from gitops_ctl.devices.worker.network.rollout_requests import (
     CachedRollouts,
     PreflightRequest,
@@ -174,6 +175,8 @@ class PreflightRunner:
             entry["removals"] = removals[:_MAX_REMOVALS]
         if apps := _list_foreign_apps(observed.apps.value, request):
             entry["hostedApps"] = apps[:_MAX_APPS]
+        if has_sent_reload(self._deps.journal, request, device):
+            entry["reloadSent"] = True
         entry["checks"] = [_encode_check(check) for check in checks]
         await self._write(device, entry)
         has_failed = entry["result"] == "Failed"

@@ -39,6 +39,28 @@ async def test_an_approved_plan_whose_canary_runs_the_version_admits_nothing():
     assert read_standing(rollout) is RolloutStanding.HALTED
 
 
+@pytest.mark.parametrize("reloading", [{}, {"reloadSent": True, **FAILED}], ids=["alone", "before a reloading one"])
+async def test_a_restored_plan_takes_up_the_canary_that_it_has_reloaded_itself(reloading):
+    rollout = PipelineHarness(targets={"devices": NAMES, "maxTargets": 3})
+    run_target(rollout, "edge-1")
+    report(rollout, "edge-1", reloadSent=True)
+    report(rollout, "edge-2", **reloading)
+
+    await rollout.once()
+
+    assert rollout.reserved == ["edge-1"]
+
+
+@pytest.mark.parametrize(("is_sent", "reserved"), [(True, ["edge-1"]), (False, [])])
+async def test_failed_checks_keep_out_only_a_device_that_got_no_reload(is_sent, reserved):
+    rollout = PipelineHarness()
+    report(rollout, "edge-1", reloadSent=is_sent, **FAILED)
+
+    await rollout.once()
+
+    assert rollout.reserved == reserved
+
+
 async def test_such_a_plan_does_not_wait_for_an_approval():
     rollout = PipelineHarness()
     rollout.harness.change(ROLLOUTS, "spring", "status", "approval", to={})

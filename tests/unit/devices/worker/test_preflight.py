@@ -7,13 +7,15 @@ import pytest
 
 from gitops_ctl.core.json_fields import decode_record
 from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES
+from gitops_ctl.devices.access.journal.records import ClaimKey, JournalClaim
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import get_app_name
 from gitops_ctl.devices.model.device import Preflight
+from gitops_ctl.devices.model.identity import reservation_id
 from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
 from gitops_ctl.devices.worker.device_context import DeviceWorkerIntervals
 from gitops_ctl.devices.worker.network.preflight import MAX_ENTRIES, merge_entry
-from tests.support.api.rollouts import a_plan, an_approval, an_upgrade
+from tests.support.api.rollouts import a_frozen_plan, a_plan, an_approval, an_upgrade
 from tests.support.devices.access.workers import IMAGE, ROLLOUTS, SHA256, WorkerHarness, in_planes
 from tests.support.devices.nodes.harness import UPGRADES
 
@@ -50,6 +52,30 @@ def test_a_target_of_a_frozen_plan_is_checked_before_anybody_approves(tmp_path: 
         assert [check["name"] for check in entry["checks"]] == CHECKS
         assert set(checks(entry).values()) == {"Pass"}
         assert entry["workerPodUID"] == (await planes.status("workerReport"))["podUID"]
+
+    in_planes(tmp_path, scenario)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    ("stage", "is_own", "is_reported"),
+    [("PrimaryActivation", True, True), ("PrimaryActivation", False, False), ("PrimaryInstall", True, False)],
+)
+def test_a_reload_that_only_the_journal_knows_is_reported_to_its_rollout(tmp_path: Path, stage, is_own, is_reported):
+    async def scenario(planes: WorkerHarness) -> None:
+        await planes.switch()
+        await planes.network()
+        made: Any = await planes.rollout()
+        seen: Any = await planes.harness.seen("access-1")
+        device = seen["metadata"]["uid"]
+        reservation = reservation_id(made["metadata"]["uid"] if is_own else "another", device)
+        key = ClaimKey(device, a_frozen_plan()["hash"], reservation, stage)
+        assert planes.journal is not None
+        planes.journal.record_intent(JournalClaim(key, "serial", "upgrade", "2026-01-01T00:00:00Z", 1, 0))
+        planes.journal.record_claim(key)
+
+        entry = await until_preflight(planes, result="Passed")
+        assert decode_record(Preflight, entry).reload_sent == is_reported
 
     in_planes(tmp_path, scenario)
 
