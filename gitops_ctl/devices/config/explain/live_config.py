@@ -28,6 +28,7 @@ _NO_PLAN: Final = view_as(PublishedPlan, None)
 _NO_OUTCOME: Final = view_as(Outcome, None)
 _NO_UNDO: Final = view_as(UndoStatus, None)
 _NO_DRIFT: Final = view_as(DriftStatus, None)
+_STEPS_AFTER_EDIT: Final = ("Verifying", "Checking", "Confirming", "Saving")
 
 
 def is_present(part: Model | None) -> bool:
@@ -94,6 +95,11 @@ class LiveConfig:
     def has_blocker(self) -> bool:
         """True if the worker last found that it cannot write. The grant follows that with a delay."""
         return self.outcome.result == "Blocked" or bool(self.last_plan.blockers)
+
+    @property
+    def is_proving_write(self) -> bool:
+        """True while a write is on the device, and only its checks, its confirmation or its save are left."""
+        return bool(self.status.attempt) and self.last_ready.reason in _STEPS_AFTER_EDIT
 
     @property
     def awaits_save(self) -> bool:

@@ -10,11 +10,13 @@ content, so it is right whether or not the edit arrived. The final record replac
 
 import dataclasses
 
+import msgspec
 from msgspec.structs import replace
 
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, list_edit_changes
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
+from gitops_ctl.devices.yang.plan.left_values import list_left_values
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.originals import (
     collect_originals,
@@ -76,7 +78,9 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
         declared=declared,
         desired=wanted,
         ownership=Ownership(plans.owned, originals=tuple(originals), forms=tuple(forms)),
-        pending_ownership=Ownership(plans.pending, originals=tuple(pending_originals.values()), forms=ownership.forms),
+        pending_ownership=Ownership(
+            plans.pending, originals=tuple(pending_originals.values()), forms=ownership.forms, left=ownership.left
+        ),
         previous_ownership=ownership,
         owned_entries=planner.owned_entries,
         removed_entries=planner.removed_entries + restored.released_entries,
@@ -104,7 +108,10 @@ def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
 def settle_ownership(plan: ConfigPlan, observed: ConfigNode) -> Ownership:
     """Return the ownership record to store after a successful write, given the configuration that was read back."""
     owned = record_write_effects(plan, plan.ownership, observed)
-    return release_restored(owned, plan.desired, plan.desired.mask)
+    owned = release_restored(owned, plan.desired, plan.desired.mask)
+    if not owned.children:  # a device that Git has given up keeps no record
+        return owned
+    return msgspec.structs.replace(owned, left=list_left_values(plan.previous_ownership, plan.changes))
 
 
 def record_write_effects(plan: ConfigPlan, owned: Ownership, observed: ConfigNode) -> Ownership:

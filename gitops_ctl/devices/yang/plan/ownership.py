@@ -119,6 +119,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         removals: in the root only: the digests of the items of `spec.removals` that the device has had.
         lists: in the root only: by the id of each list.
         claims: in the root only: the records of entries that were declared, and that no write has owned yet.
+        left: in the root only: the values that were restored, and so stay on the device; see `plan.left_values`.
     """
 
     children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
@@ -139,6 +140,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     removals: tuple[str, ...] = msgspec.field(default=(), name="m")
     lists: dict[str, ListRecord] = msgspec.field(default_factory=dict, name="l")
     claims: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="u")
+    left: tuple[tuple[str, str], ...] = msgspec.field(default=(), name="b")
 
 
 def encode_ownership(ownership: Ownership) -> str:
