@@ -1839,6 +1839,10 @@ spec:
                         type: string
                       maxItems: 32
                       type: array
+                    reloadSent:
+                      type: boolean
+                      description: True if the worker's journal shows that this rollout has told the device to reload. Failed
+                        checks then hold nothing.
                   required:
                   - rolloutUID
                   - planHash

@@ -25,6 +25,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
+from gitops_ctl.devices.config.explain.left_values import mark_left_values
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.long_values import complete_texts
 from gitops_ctl.devices.config.explain.observation import (
@@ -61,6 +62,9 @@ _OPT_IN_NOTE: Final = (
     "has to be undone at its console"
 )
 RELEASED_NOTE: Final = "this commit releases the write of an earlier commit to this device"
+_PROVING_NOTE: Final = (
+    "an earlier write is on the device and is being checked; if it is rolled back, this one includes it"
+)
 _WRITE_S: Final = 5
 """The seconds that one write takes, with its second login and its save."""
 
@@ -157,6 +161,7 @@ def build_diffs(
         live = view.configs.get(key, EMPTY)
         shown = complete_texts(shown, histories[spec.id])
         shown = judge_removals(shown, spec, histories[spec.id], live, is_replaced=key in replaced)
+        shown = shown if is_unknown else mark_left_values(shown, spec, LiveConfig(live))
         shown = add_foreign_entries(shown, spec, live)
         device = devices.get(NamespacedName(key.namespace, spec.device)) or view.devices.get(key, EMPTY)
         write = PlannedWrite(before.get(spec.id), spec, shown, live, device)
@@ -272,7 +277,9 @@ def add_released_writes(
             notes.append(RELEASED_NOTE)
         is_enforced = view_as(IOSXEConfig, live).spec.drift_policy == "revert"
         waiting = read_observation(parse_config(live)) if is_enforced else None
-        if waiting and waiting.changes:
+        if LiveConfig(live).is_proving_write:
+            notes.append(_PROVING_NOTE)
+        elif waiting and waiting.changes:
             diff = replace(diff, pending=waiting)
             notes += describe_waiting_write(diff, LiveConfig(live))
         elif not live or (waiting and not waiting.is_empty):
