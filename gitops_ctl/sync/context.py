@@ -153,6 +153,7 @@ class ReconcileContext:
         )
         return ApplyContext(
             sync_state=sync_state,
+            revision=revision,
             state=self.state,
             cluster=self.cluster,
             target=target,

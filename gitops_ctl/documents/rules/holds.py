@@ -44,11 +44,13 @@ class HoldInputs:
         new: the object as Git declares it.
         old: the accepted version, or None for a new object.
         authors: who committed each value, or None if that is not known.
+        before_restore: the pointers of a new object's authorizing values that were in Git when a backup was restored.
     """
 
     new: JsonObject
     old: JsonObject | None
     authors: FieldAuthors | None = None
+    before_restore: frozenset[str] = frozenset()
 
 
 HoldCheck: TypeAlias = Callable[[HoldInputs], ObjectDiagnostic | None]

@@ -56,6 +56,7 @@ from gitops_ctl.git.source.plan import (
     get_stale_threshold_s,
 )
 from gitops_ctl.git.source.restore import (
+    fetch_last_restore,
     parse_acceptance,
     parse_first_seen,
     parse_observed,
@@ -219,6 +220,8 @@ class GitSourceReconciler:
         # Start from the stored status: another manager may have accepted a commit since the last poll.
         state.follow_spec(source.spec)
         snapshot = self._restore_snapshot(source, state=state, requested=get_reconcile_request(context.obj))
+        if snapshot.observed is None and snapshot.restored is None:
+            snapshot = replace(snapshot, restored=await fetch_last_restore(self._deps.client))
 
         # Fetch the ref, and verify each commit above the accepted revision (`trust.chain.judge_range`). A rejected
         # commit is part of the result. Without the server, only the accepted revision is verified, in the local clone.

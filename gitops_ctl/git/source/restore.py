@@ -6,19 +6,22 @@ from datetime import datetime
 from itertools import accumulate
 from typing import Final
 
+from gitops_ctl.api.base import parse_or_none
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops import git_source
 from gitops_ctl.api.gitops.kinds import GitSourceStatus
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import ANNOTATION_RESTORED_AT, POLICY_PATH
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.canonical import canonical_json
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.git.source.expiring_keys import parse_keys_condition
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.model import Acceptance, CommitRejection, GitSourceSnapshot, ObservedTip
 from gitops_ctl.git.source.plan import compute_initial_silence_s
 from gitops_ctl.git.source.status import IN_FORCE, LAST_IN_FORCE, NOTHING_IN_FORCE, format_in_force
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.first_uid import CLUSTER_ID_PATH
 from gitops_ctl.trust.ranges import RecoveryRecord
 from gitops_ctl.trust.verify.first_seen import FirstSeen, SeenTip
 from gitops_ctl.trust.verify.reviews import PullInspection, Review, ReviewEvidence
@@ -29,6 +32,17 @@ MAX_EVIDENCE: Final = 100
 MAX_NEEDED_EVIDENCE: Final = 400
 MAX_NEEDED_BYTES: Final = 200 * 1024
 """Within these limits, the evidence of older merges is stored too, while their reviewers introduce a value."""
+
+
+async def fetch_last_restore(client: KubeClient) -> git_source.RestoreRecord | None:
+    """Return the record for a new GitSource if a backup was restored into this cluster.
+
+    The former installation may have had that source, and have written its devices, after the backup was made.
+    """
+    backup_time = get_str(
+        await client.find(CLUSTER_ID_PATH) or EMPTY, "metadata", "annotations", ANNOTATION_RESTORED_AT
+    )
+    return parse_or_none(git_source.RestoreRecord, {"backupTime": backup_time})
 
 
 def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:

@@ -15,11 +15,15 @@ def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
     """Return an error if a NetworkControllerConfig restored from a backup may not enter apply mode yet; else None.
 
     It may once its spec, apart from the mode, is that of the backup, and a comparison with the controller has found no
-    drift.
+    drift. One that the backup lacks, and whose spec is older than the restore, is not created in apply mode.
     """
+    if get_str(question.new, "spec", "mode") != "apply":
+        return None
+    if "/spec" in question.before_restore:
+        return _build_unreviewed("the restored backup does not have it")
+
     live = question.old or EMPTY
-    is_restored = get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT)
-    if not is_restored or get_str(question.new, "spec", "mode") != "apply":
+    if not get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT):
         return None
     reason = get_str(get_condition(get_object(live, "status"), "Ready") or EMPTY, "reason")
     if not _has_same_spec(question.new, live):
@@ -33,9 +37,12 @@ def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
     else:
         message = "it was restored from a backup, and stays in report mode until it is compared with the controller"
         return ObjectDiagnostic(ErrorCode.DEPENDENCY_NOT_READY, message, "/spec/mode")
+    return _build_unreviewed(f"it was restored from a backup, and {cause}")
+
+
+def _build_unreviewed(cause: str) -> ObjectDiagnostic:
     message = (
-        f"it was restored from a backup, and {cause}, so a write may be repeated; commit mode: report, review the "
-        "differences, and then commit mode: apply"
+        f"{cause}, so a write may be repeated; commit mode: report, review the differences, and then commit mode: apply"
     )
     return ObjectDiagnostic(ErrorCode.RESTORE_UNREVIEWED, message, "/spec/mode")
 

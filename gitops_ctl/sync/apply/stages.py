@@ -46,6 +46,7 @@ from gitops_ctl.sync.model import (
 from gitops_ctl.sync.plan import lacks_order
 from gitops_ctl.sync.prune.plan import freeze_prune_base
 from gitops_ctl.sync.state import AttemptKey, SyncState
+from gitops_ctl.trust.provenance import AcceptedRevision
 
 CRD_ESTABLISHED_TIMEOUT_S: Final = 10.0
 """How long a reconcile waits for a CRD. After that, its custom resources are held and retried."""
@@ -68,6 +69,7 @@ class ApplyContext:
     """
 
     sync_state: SyncState
+    revision: AcceptedRevision
     state: DesiredState
     cluster: LiveCluster
     target: ApplyTarget
@@ -277,7 +279,7 @@ async def _add_order(context: ApplyContext, desired: DesiredManifest, observed: 
 async def _check_and_apply(context: ApplyContext, actions: Sequence[ApplyAction], outage: OutageDetector) -> None:
     """Apply objects that do not depend on each other. Hold those that a dependency, a rule or a dry run stops."""
     ready = [action for action in actions if not _hold_if_waiting(context, action, find_missing_dependency)]
-    checked = await evaluate_holds(ready, target=context.target)
+    checked = await evaluate_holds(ready, target=context.target, revision=context.revision)
     ready = _drop_rejected(context, checked.ready, checked.held)
     ready = [action for action in ready if not _hold_if_waiting(context, action, _find_replaced_device)]
     if context.dry_run:

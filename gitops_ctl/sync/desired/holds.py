@@ -20,6 +20,8 @@ from gitops_ctl.kube.errors import KindNotServed, NamespaceMissing
 from gitops_ctl.sync.apply.ssa import ApplyTarget
 from gitops_ctl.sync.consents import build_missing_consent
 from gitops_ctl.sync.model import ApplyAction, ApplyResult, DesiredManifest, HeldObject
+from gitops_ctl.trust.attribution.restored import predates_restore
+from gitops_ctl.trust.provenance import AcceptedRevision
 
 TRANSIENT_HOLDS: Final = frozenset(
     {ErrorCode.SWITCH_IN_PROGRESS, ErrorCode.DEVICE_LOCKED, ErrorCode.ROLLOUT_STATE, ErrorCode.DEPENDENCY_NOT_READY}
@@ -35,14 +37,16 @@ class HoldResult:
     held: list[ApplyResult] = field(default_factory=list)
 
 
-async def evaluate_holds(actions: Iterable[ApplyAction], *, target: ApplyTarget) -> HoldResult:
+async def evaluate_holds(
+    actions: Iterable[ApplyAction], *, target: ApplyTarget, revision: AcceptedRevision
+) -> HoldResult:
     """Split applies into those that may be sent and those that a rule of their kind holds back.
 
     Objects of kinds with such rules are read from the server. Nothing is written.
     """
     result = HoldResult()
     for action in actions:
-        outcome = await _evaluate_action(action, target) if has_rules(action.id.group_kind) else action
+        outcome = await _evaluate_action(action, target, revision) if has_rules(action.id.group_kind) else action
         if isinstance(outcome, ApplyAction):
             result.ready.append(outcome)
         else:
@@ -50,7 +54,9 @@ async def evaluate_holds(actions: Iterable[ApplyAction], *, target: ApplyTarget)
     return result
 
 
-async def _evaluate_action(action: ApplyAction, target: ApplyTarget) -> ApplyAction | ApplyResult:
+async def _evaluate_action(
+    action: ApplyAction, target: ApplyTarget, revision: AcceptedRevision
+) -> ApplyAction | ApplyResult:
     desired = action.desired
     try:
         resource = await target.mapper.get_resource(desired.gvk)
@@ -64,12 +70,19 @@ async def _evaluate_action(action: ApplyAction, target: ApplyTarget) -> ApplyAct
         )
         return ApplyResult(action, held=held, retry=True, transient=isinstance(error, TransientError))
 
-    result = evaluate_hold(desired, live=live)
+    before_restore = await _list_before_restore(desired, revision) if live is None else frozenset[str]()
+    result = evaluate_hold(desired, live=live, before_restore=before_restore)
     if isinstance(result, DesiredManifest):
         return replace(action, desired=result)
     consent = build_missing_consent(desired, *result.consent) if result.consent else None
     held = HeldObject(desired.id, result.code, result.message, desired.file, desired.line, consent=consent)
     return ApplyResult(action, held=held, retry=result.code in TRANSIENT_HOLDS)
+
+
+async def _list_before_restore(desired: DesiredManifest, revision: AcceptedRevision) -> frozenset[str]:
+    """Return the authorizing fields on which the installation of a restored backup may have acted."""
+    origins = desired.authorization.introduced.items()
+    return frozenset([pointer for pointer, origin in origins if await predates_restore(revision, origin.commit)])
 
 
 def fill_from_live(desired: DesiredManifest, *, live: JsonObject | None) -> DesiredManifest:
@@ -84,7 +97,11 @@ def fill_from_live(desired: DesiredManifest, *, live: JsonObject | None) -> Desi
 
 
 def evaluate_hold(
-    desired: DesiredManifest, *, live: JsonObject | None, introducer: IntroducerLookup | None = None
+    desired: DesiredManifest,
+    *,
+    live: JsonObject | None,
+    introducer: IntroducerLookup | None = None,
+    before_restore: frozenset[str] = frozenset(),
 ) -> DesiredManifest | ObjectDiagnostic:
     """Check an object against the rules of its kind. Return the manifest to apply, or the reason to hold it back.
 
@@ -100,7 +117,9 @@ def evaluate_hold(
     if isinstance(filled, ObjectDiagnostic):
         return filled
 
-    diagnostic = find_hold(HoldInputs(filled, live, desired.authorization if introducer is None else None))
+    diagnostic = find_hold(
+        HoldInputs(filled, live, desired.authorization if introducer is None else None, before_restore)
+    )
     if diagnostic is not None:
         return diagnostic
 

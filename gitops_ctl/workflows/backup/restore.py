@@ -10,7 +10,14 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import ADMISSION, ANNOTATION_FIRST_UID, GROUP, LABEL_OWNER, RESTORE_HOLDER
+from gitops_ctl.api.names import (
+    ADMISSION,
+    ANNOTATION_FIRST_UID,
+    ANNOTATION_RESTORED_AT,
+    GROUP,
+    LABEL_OWNER,
+    RESTORE_HOLDER,
+)
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
@@ -147,7 +154,11 @@ async def apply_restore(client: KubeClient, backup: Backup, plan: RestorePlan, *
         for step in plan.steps:
             live = await _write_object(client, step, backup, uids)
             uids[get_str(step.saved, "metadata", "uid")] = get_str(live, "metadata", "uid")
-    marks = {ANNOTATION_FIRST_UID: backup.cluster_id, ANNOTATION_RESTORED: digest}
+    marks = {
+        ANNOTATION_FIRST_UID: backup.cluster_id,
+        ANNOTATION_RESTORED: digest,
+        ANNOTATION_RESTORED_AT: backup.created,
+    }
     await client.patch_merge(CLUSTER_ID_PATH, {"metadata": {"annotations": marks}}, manager=FIELD_MANAGER)
     await start_manager(client, namespace)
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.gitops.kinds import GitSource
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, ANNOTATION_RESTORED_AT, API_VERSION
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.core.canonical import digest_bytes
@@ -31,6 +31,7 @@ from gitops_ctl.git.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, 
 from gitops_ctl.git.source.verify import has_commits
 from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.first_uid import CLUSTER_ID_PATH
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver.api import ApiServer, Snapshot
@@ -421,3 +422,20 @@ async def test_an_expiring_key_is_named_until_the_policy_changes_even_without_a_
     lab.git.is_away = False
     lab.repo.commit({POLICY_PATH: lab.team.policy()}, signer=lab.team["adm"])
     assert "KeysExpiring" not in await lab.look()
+
+
+async def test_a_source_that_a_restored_backup_lacks_counts_as_restored(lab: Lab) -> None:
+    assert "restored" not in await lab.look()
+    marks = {ANNOTATION_RESTORED_AT: "2026-01-01T00:00:00Z"}
+    await lab.client.apply(
+        CLUSTER_ID_PATH,
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "annotations": marks}},
+        manager="tests",
+    )
+    tip = lab.commit()
+    await lab.create("later")
+
+    assert (await lab.look("later"))["restored"] == {"backupTime": "2026-01-01T00:00:00Z", "tip": tip}
+    lab.commit()
+    assert (await lab.look("later"))["restored"]["tip"] == tip
+    assert "restored" not in await lab.look()
