@@ -162,7 +162,9 @@ def build_plane_worker(
         freshness_s=settings.evidence_freshness,
         allowed_networks=settings.image_source_allow,
     )
-    return NetworkWorker(deps, executor=None if settings.read_only else UpgradeExecutor(deps))
+    executor = UpgradeExecutor(deps, lambda device: worker.fetch_secrets(device))  # noqa: PLW0108  it is built next
+    worker: NetworkWorker = NetworkWorker(deps, executor=None if settings.read_only else executor)
+    return worker
 
 
 def _build_netconf_client(settings: DeviceWorkerSettings, max_sessions: int = MAX_SESSIONS) -> NetconfClient:
@@ -244,6 +246,7 @@ class NetworkPlane:
         if commands is not None:
             self._parts.append(self._build_diagnostics(config_deps, commands))
         worker.on_new_login = self.configs.retry_device
+        worker.fetch_secrets = self.configs.fetch_secrets
         if deps.accounts is not None:
             deps.accounts.check_device = self.configs.check_device
         metrics.count_configs = self.configs.count_phases

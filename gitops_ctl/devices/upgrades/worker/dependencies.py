@@ -4,7 +4,7 @@ The worker process injects real clients. Tests inject an in-memory API server an
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Protocol, TypeAlias
 
@@ -92,6 +92,7 @@ class UpgradeDependencies:
         stable_s: how long observations must stay the same before a missing effect counts as absent. A switch that
             accepted a request shows the effect later, and may not report an operation in between.
         block_on_unsaved: unsaved configuration blocks an upgrade instead of causing a warning.
+        fetch_secrets: returns the values that a device, given its name, takes from Secrets; raises GitopsError.
     """
 
     client: KubeClient
@@ -100,6 +101,7 @@ class UpgradeDependencies:
     gnoi: SoftwareSessionFactory
     netconf: NetconfSessionFactory
     spool: ImageSpool
+    fetch_secrets: Callable[[str], Awaitable[Sequence[str]]]
     poll_s: float = 15.0
     stable_s: float = 600.0
     block_on_unsaved: bool = True

@@ -4,6 +4,7 @@ Secrets are read again for every action. The gate compares the loaded revision w
 session uses a rotated credential.
 """
 
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final
 
@@ -32,7 +33,9 @@ _STABLE_POLLS: Final = 40
 class UpgradeExecutor:
     """Executes the upgrades of one namespace. There is one per worker process."""
 
-    def __init__(self, deps: NetworkWorkerDependencies) -> None:
+    def __init__(
+        self, deps: NetworkWorkerDependencies, fetch_secrets: Callable[[str], Awaitable[Sequence[str]]]
+    ) -> None:
         self._deps = deps
         self._reconciler = UpgradeReconciler(
             UpgradeDependencies(
@@ -42,6 +45,7 @@ class UpgradeExecutor:
                 gnoi=deps.gnoi,
                 netconf=deps.netconf,
                 spool=deps.spool,
+                fetch_secrets=fetch_secrets,
                 poll_s=deps.intervals.worker_poll_s,
                 stable_s=_STABLE_POLLS * deps.intervals.worker_poll_s,
                 block_on_unsaved=deps.block_on_unsaved,

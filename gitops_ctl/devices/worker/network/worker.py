@@ -5,7 +5,7 @@ reports, but changes no device.
 """
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from functools import partial
 from typing import Final, Protocol
 
@@ -41,6 +41,9 @@ class UpgradeRunner(Protocol):
 
 class NetworkWorker:
     """The network worker of one namespace. It serves its share of the devices until `stop` is called."""
+
+    fetch_secrets: Callable[[str], Awaitable[Sequence[str]]]
+    """Returns the values that a device takes from Secrets. Whoever runs the configurations beside this worker sets it."""
 
     def __init__(
         self, deps: NetworkWorkerDependencies, *, executor: UpgradeRunner | None, timing: InformerTiming | None = None

@@ -128,6 +128,9 @@ class UpgradeHarness(AdmissionHarness):
     def _open_journal(self) -> ClaimJournal:
         return ClaimJournal.open(self.directory / "journal", new_id="journal-id")
 
+    async def fetch_secrets(self, _device):
+        return ()
+
     def _lifecycle(self) -> UpgradeReconciler:
         client = direct_client(self.api, component="worker", clock=self.clock, point=self._written)
         ports: Any = UpgradeDependencies(
@@ -137,6 +140,7 @@ class UpgradeHarness(AdmissionHarness):
             gnoi=self.gnoi,
             netconf=self.netconf,  # type: ignore[arg-type]  the double has the methods
             spool=self.spool,
+            fetch_secrets=self.fetch_secrets,
             poll_s=POLL_S,
         )
         self._client = client

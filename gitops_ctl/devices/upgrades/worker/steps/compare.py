@@ -1,17 +1,18 @@
 """Reads a device before its reload, and compares it with that baseline before the install commit. It changes nothing."""
 
 import asyncio
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Final
 
 import msgspec
 
 from gitops_ctl.api.cisco.network_checks import MAX_FINDING_LENGTH, MAX_FINDINGS
-from gitops_ctl.core.conditions import format_list, truncate
+from gitops_ctl.core.conditions import format_list, pluralize, truncate
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.journal.store import JournalUnavailable
 from gitops_ctl.devices.drivers.operations import require_capability
@@ -24,6 +25,7 @@ from gitops_ctl.devices.upgrades.worker.model import ClaimDenial
 from gitops_ctl.devices.upgrades.worker.snapshot import DeviceSnapshot, build_snapshot, list_losses
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import NETWORK_UNREADABLE
 from gitops_ctl.devices.upgrades.worker.steps.observe import connect_netconf
+from gitops_ctl.devices.yang.secret_mask import compile_search
 
 _NO_BASELINE: Final = "the worker has lost what it read before the reload"
 
@@ -65,10 +67,20 @@ async def compare_with_baseline(ctx: StepContext, upgrade: Upgrade) -> JsonObjec
 
     if losses := list_losses(before, after, get_strings(get_object(upgrade.spec, "comparison"), "ignore")):
         is_converging = ctx.now < await _find_last_boot(ctx, upgrade, started) + get_convergence_time(upgrade)
-        return _build_status("Converging" if is_converging else "Degraded", started, losses)
+        findings = await _hide_secrets(ctx, upgrade, losses)
+        return _build_status("Converging" if is_converging else "Degraded", started, findings)
     if gaps := [gap for part, gap in after.gaps.items() if part not in before.gaps]:
         return _build_status("Unreadable", started, gaps)
     return _build_status("Passed", started, before.gaps.values())
+
+
+async def _hide_secrets(ctx: StepContext, upgrade: Upgrade, losses: Sequence[str]) -> list[str]:
+    """Return the losses without the names and addresses that come from Secrets. If those are unknown, only count them."""
+    try:
+        search = compile_search(await ctx.deps.fetch_secrets(upgrade.device_name))
+    except GitopsError as error:
+        return [f"{pluralize(len(losses), 'finding')} not shown, since the values to mask are unknown: {error.message}"]
+    return [search.sub(REDACTED, loss) for loss in losses]
 
 
 def _is_required(upgrade: Upgrade) -> bool:

@@ -10,6 +10,7 @@ from functools import cache, partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, Final
+from unittest.mock import AsyncMock
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.gnoi.install_stream import ImageContent, InstallLimits, InstallParameters
@@ -238,7 +239,7 @@ class Worker:
             new_id=harness.new_uuid,
             **doubles,
         )
-        self._executor = UpgradeExecutor(self._equipment)
+        self._executor = UpgradeExecutor(self._equipment, AsyncMock(return_value=()))
         reconciler = self._executor._reconciler
         self.sights, self.answers = reconciler._stability.states, reconciler._unrecorded
 

@@ -4,6 +4,8 @@ from copy import deepcopy
 
 import pytest
 
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.lab.simulators.iosxe.state import commit
 from tests.support.devices.upgrades.admission_harness import UPGRADES
 from tests.support.devices.upgrades.crash_walk import CrashWalk
@@ -223,3 +225,20 @@ async def test_a_kill_during_the_claim_of_the_abort_never_sends_two(build, point
     assert walk.begins == 2
     assert harness.mutations() == RELOADED + ["Abort"] * aborts
     assert harness.switch.read()["running"] == OLD
+
+
+@pytest.mark.parametrize("is_readable", [True, False])
+async def test_a_finding_does_not_show_a_name_that_comes_from_a_secret(build, is_readable):
+    async def fetch_secrets(device):
+        if not is_readable:
+            raise Unavailable("the API server does not answer")
+        return {"edge-1": ["core-2"]}[device]
+
+    harness = build(plan=comparing())
+    harness.fetch_secrets = fetch_secrets
+    await reload(harness, lose_neighbor)
+    harness.restart()
+    await harness.run()
+    assert get_end(harness) == ("RolledBack", "NetworkDegraded")
+    assert "core-2" not in str(harness.status)
+    assert (REDACTED in harness.status["message"]) == is_readable

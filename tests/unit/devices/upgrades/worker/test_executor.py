@@ -107,7 +107,10 @@ class ExecutorHarness(UpgradeHarness):
         )
         key = NamespacedName(NAMESPACE, "edge-1")
         place = equipment.create_context(key, get_cached=lambda: self.cached or self.get_object(DEVICES, "edge-1"))
-        executor, upgrade = UpgradeExecutor(equipment), NamespacedName(NAMESPACE, self.target().child_name)
+        executor, upgrade = (
+            UpgradeExecutor(equipment, self.fetch_secrets),
+            NamespacedName(NAMESPACE, self.target().child_name),
+        )
 
         async def step(times=1):
             for _ in range(times):
