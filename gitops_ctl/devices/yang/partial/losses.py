@@ -9,6 +9,7 @@ from gitops_ctl.devices.yang.partial.entries import find_partial_entries, has_le
 from gitops_ctl.devices.yang.partial.groups import find_lost_groups, list_lost_definitions
 from gitops_ctl.devices.yang.partial.modes import CommandModes, is_sequence
 from gitops_ctl.devices.yang.partial.moves import find_edited_moves
+from gitops_ctl.devices.yang.partial.words import format_words, list_unmapped_remarks
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode, WordLoss
@@ -35,7 +36,8 @@ def guard_plan(plan: ConfigPlan, modes: CommandModes) -> ConfigPlan:
     """Return the plan with its `losses`, and with the device's partial entries in its ownership records."""
     entries = find_partial_entries(plan.desired, plan.observed, plan.previous_ownership, modes)
     staying = [entry for entry in entries if entry.kind != "neighbor" or entry.path not in plan.foreign]
-    return replace(remember_entries(plan, staying), losses=tuple(find_losses(plan, entries)))
+    losses = find_losses(plan, entries) or list(_find_lost_remarks(plan, plan.edit, ()))
+    return replace(remember_entries(plan, staying), losses=tuple(losses))
 
 
 def find_losses(plan: ConfigPlan, entries: Sequence[PartialEntry]) -> list[WordLoss]:
@@ -43,6 +45,26 @@ def find_losses(plan: ConfigPlan, entries: Sequence[PartialEntry]) -> list[WordL
     if not entries:
         return []
     return list(_LossFinder(plan, entries).visit(plan.edit, ()))
+
+
+def _find_lost_remarks(plan: ConfigPlan, edit: EditNode, above: Trail) -> Iterator[WordLoss]:
+    """Yield each numbered entry that would move without its remarks, which the device deletes with the old number."""
+    mask = plan.desired.mask
+    changed = [child for child in edit.children if is_sequence(child.node.schema) and is_change(child)]
+    written = {hash_content(child.desired): child.desired for child in changed if child.desired is not None}
+    for child in changed:
+        old = child.observed
+        if old is None or not (remarks := list_unmapped_remarks(old)):
+            continue
+        new = written.get(hash_content(old))
+        if new is not None and new.node_id != old.node_id:
+            trail = (*above, new)
+            shown = hide_referenced_keys(format_owned_path(trail, plan.previous_ownership, mask), mask)
+            yield WordLoss(shown, new.pointer, format_words(remarks, trail, mask))
+
+    for child in edit.children:
+        if child.desired is not None and child.observed is not None and child.children:
+            yield from _find_lost_remarks(plan, child, (*above, child.desired))
 
 
 def find_replacement_losses(

@@ -57,6 +57,12 @@ def list_unmapped_words(entry: ConfigNode, owned: Ownership | None = None) -> li
     return words
 
 
+def list_unmapped_remarks(entry: ConfigNode) -> list[CommandWord]:
+    """Return the comment lines above a device's entry that the data does not have."""
+    shown = (elements for tag, elements in (entry.unmapped or {}).items() if etree.QName(tag).localname == _REMARKS)
+    return [word for elements in shown for element in elements for word in _read_element(parse_stored(element), (), ())]
+
+
 def is_whole(observed: ConfigNode, desired: ConfigNode) -> bool:
     """Return True if `desired` has every word of a device's command."""
     return not list_unmapped_words(observed) and not _drop_repeats(_list_undeclared(observed, desired, ()), desired)

@@ -183,7 +183,7 @@ def test_a_router_does_not_import_a_range_of_vlans_as_its_first(more, is_importe
     assert ("3000" in str(imported.configuration)) == is_imported
 
 
-def test_remarks_above_an_entry_keep_it_neither_out_of_the_data_nor_in_its_place():
+def test_remarks_above_an_entry_do_not_keep_it_out_of_the_data_and_are_not_lost_in_a_move():
     device = parse(
         "<ip><access-list><extended @acl><name>EDGE</name><access-list-seq-rule><sequence>10</sequence>"
         "<remarks>guests</remarks><remarks>no DNS</remarks><ace-rule><action>deny</action><protocol>udp</protocol>"
@@ -194,7 +194,11 @@ def test_remarks_above_an_entry_keep_it_neither_out_of_the_data_nor_in_its_place
 
     assert imported.configuration == declare_acl({10: "udp"})
     assert [path.rpartition("/")[2] for path in imported.unmapped] == ["remarks"]
-    assert list_lost(declare_acl({100: "udp"}), device, store(imported.configuration, device)) == []
+    owned = store(imported.configuration, device)
+    for moved in ({100: "udp"}, {10: "tcp", 20: "udp"}):
+        assert list_lost(declare_acl(moved), device, owned) == ["remarks guests, remarks no DNS"]
+    for kept_or_deleted in ({10: "udp", 20: "tcp"}, {20: "tcp"}):
+        assert list_lost(declare_acl(kept_or_deleted), device, owned) == []
 
 
 LOSING_EDITS = {

@@ -1,6 +1,7 @@
 """`nac adopt --missing`."""
 
 import difflib
+import json
 
 import pytest
 
@@ -125,3 +126,15 @@ def test_nothing_is_taken_from_a_device_that_was_not_read_again(site, monkeypatc
 def test_it_needs_a_device_or_the_flag_alone(checkout, arguments):
     done = checkout.run("nac", "adopt", *arguments)
     assert (bool(done.code), "--missing" in done.err) == (True, True)
+
+
+def test_the_remarks_above_a_declared_entry_are_adopted(site):
+    entry = {"sequence": 10, "action": "deny", "protocol": "udp", "source": {"any": True}, "destination": {"any": True}}
+    lists = {"extended": [{"name": "EDGE", "entries": [entry]}]}
+    site.write({DEVICES: f"{OWN}      configuration: {json.dumps({'access_lists': lists})}\n"})
+    site.resolve()
+    entry["remarks"] = ["guests"]
+    record_state(site.history, {"vlan": VLANS, "access_lists": lists}, device="net/sw2", release="17.18")
+
+    assert adopt(site, "sw2").code == 0
+    assert read_data(site, "sw2")["access_lists"] == lists
