@@ -4,7 +4,7 @@ import os
 import sys
 import tempfile
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TextIO
 
@@ -52,6 +52,16 @@ class _BranchRewrite:
     is_damaged: bool = False
 
 
+@dataclass(frozen=True, slots=True, repr=False)
+class _SecretSources:
+    """The cluster, the checkout and the further values that say what to mask. `gaps` collects what stays unknown."""
+
+    target: ClusterTarget
+    directory: Path
+    values: Sequence[str]
+    gaps: list[str] = field(default_factory=list)
+
+
 @click.command("mask-history")
 @click.argument("device", required=False, default="")
 @location_option
@@ -74,22 +84,25 @@ def command(  # noqa: PLR0913 - one parameter per option
     location: str,
     directory: Path,
     target: ClusterTarget,
-) -> None:
+) -> int:
     """Rewrite the configuration history of a device, or of all, without the values of Secrets.
 
     It masks the values that the Secrets have now, and whatever stood at a place that the data fills from a Secret or
     did in an applied commit. Entries keep their time and cause, and get new ids. A history on a Git server is
     replaced by a forced push, with your Git credentials. No device is contacted.
 
-    A device with a damaged history is left out, and the exit code is then 1.
+    Exit code: 1 if a value may be left, as in a damaged history or with an unreadable Secret. The rest is masked.
     """
     values = [line.strip() for line in values_file or ()]
     wanted = NamespacedName(target.namespace or "*", build_object_name(device) if device else "")
+    sources = _SecretSources(target, directory, values)
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
         rewrites = []
         for place in require_locations(location, directory, target.kubeconfig):
             repository, remote = _open_for_rewrite(place, wanted, Path(scratch))
-            rewrites += _plan_rewrites(repository, remote, wanted, values, target=target, directory=directory)
+            if not remote and (lost := repository.path / LOST_DIRECTORY).exists():
+                sources.gaps.append(f"the files that a repair left in {lost} are not masked; delete them")
+            rewrites += _plan_rewrites(repository, remote, wanted, sources)
         if not rewrites:
             raise NotFound(
                 f"the history has no device {device}".strip(), hint="check the name, --namespace and --history"
@@ -98,7 +111,7 @@ def command(  # noqa: PLR0913 - one parameter per option
         damaged = [str(rewrite.device) for rewrite in rewrites if rewrite.is_damaged]
         due = [rewrite for rewrite in rewrites if rewrite.contents]
         echo(*(f"{item.device}: a secret is in {', '.join(entry[:12] for entry in item.contents)}" for item in due))
-        if not due and not damaged:
+        if not (due or damaged or sources.gaps):
             echo(f"No entry has the value of a Secret. Devices checked: {len(rewrites)}.")
         if not dry_run:
             _rewrite(due, yes=yes)
@@ -106,9 +119,11 @@ def command(  # noqa: PLR0913 - one parameter per option
             for repository in {rewrite.repository for rewrite in rewrites if not rewrite.remote}:
                 repository.purge_replaced()
 
+    echo(*(f"error: a secret may be left: {gap}" for gap in dict.fromkeys(sources.gaps)), err=True)
     if damaged:
         message = f"the history of {format_list(damaged)} was left out: {DAMAGE_MESSAGE}"
         raise HistoryDamaged(message, hint=f"{REPAIR_HINT}; then run this command again")
+    return 1 if sources.gaps else 0
 
 
 def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> tuple[HistoryRepository, str]:
@@ -121,8 +136,6 @@ def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> t
             message = "the history belongs to another user, who could not write to it afterwards"
             hint = f"run the command as that user, with `sudo -u '#{owner}'`"
             raise Refused(message, code=ErrorCode.USAGE, subject=location, hint=hint)
-        if (lost := repository.path / LOST_DIRECTORY).exists():
-            echo(f"warning: the files that a repair left in {lost} are not masked; delete them", err=True)
         return repository, ""
     if os.path.isdir(Path(location, ".git")):
         hint = "give the URL that the worker pushes to, and clone it again afterwards"
@@ -135,24 +148,21 @@ def _plan_rewrites(
     repository: HistoryRepository,
     remote: str,
     wanted: NamespacedName,
-    values: Sequence[str],
-    *,
-    target: ClusterTarget,
-    directory: Path,
+    sources: _SecretSources,
 ) -> list[_BranchRewrite]:
     devices = [
         device
         for device in repository.list_devices()
         if wanted.namespace in ("*", device.namespace) and wanted.name in ("", device.name)
     ]
-    places = _load_applied_places(repository, devices, directory)
+    places = _load_applied_places(repository, devices, sources)
     rewrites = []
     for namespace in sorted({device.namespace for device in devices}):
-        key, origins = run_async(_fetch_secrets(target, namespace, wanted.name))
+        key, origins = run_async(_fetch_secrets(sources, namespace, wanted.name))
         for device in devices:
             if device.namespace != namespace:
                 continue
-            known = origins.get(device.name, SecretOrigins()).extend(values, places[device])
+            known = origins.get(device.name, SecretOrigins()).extend(sources.values, places[device])
             tip = repository.find_tip(device)
             try:
                 contents = plan_rewrite(repository, device, known, key=key)
@@ -163,16 +173,18 @@ def _plan_rewrites(
     return rewrites
 
 
-async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> tuple[bytes, dict[str, SecretOrigins]]:
+async def _fetch_secrets(
+    sources: _SecretSources, namespace: str, device: str
+) -> tuple[bytes, dict[str, SecretOrigins]]:
     """Return the key with which the worker fingerprints secrets, and by device the values that come from Secrets.
 
     With that key, the rewritten history entries get the same fingerprints as later ones. An empty `device` means all.
     Raises NotFound if the cluster lacks the key.
     """
-    async with connect(target) as client:
+    async with connect(sources.target) as client:
         origins, unread = await fetch_origins(client, namespace, device)
         secret = await SecretReader(client, namespace=namespace).read(WORKER_KEY_SECRET)
-    echo(*(f"warning: {name} cannot be read, so its value is masked only at its place" for name in unread), err=True)
+    sources.gaps.extend(f"{name} cannot be read, so its value is masked only at its place" for name in unread)
     if secret is None or not secret.data.get(KEY_FILE):
         message = f"Secret {namespace}/{WORKER_KEY_SECRET} does not have the key of the fingerprints"
         raise NotFound(message, hint="use the cluster whose worker writes this history, or choose one with --namespace")
@@ -180,11 +192,11 @@ async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> 
 
 
 def _load_applied_places(
-    repository: HistoryRepository, devices: Sequence[NamespacedName], directory: Path
+    repository: HistoryRepository, devices: Sequence[NamespacedName], sources: _SecretSources
 ) -> dict[NamespacedName, list[SecretPlaces]]:
     """Return, by device, which configuration keys were filled from Secrets in the commits that its history names.
 
-    The current data may no longer have those keys. A commit that the checkout lacks is skipped, with a warning.
+    The current data may no longer have those keys. A commit that the checkout lacks is a gap.
     """
     applied: dict[str, set[NamespacedName]] = {}
     for device, entries, _ in repository.walk_branches(devices, since=None, limit=sys.maxsize):
@@ -192,7 +204,7 @@ def _load_applied_places(
             applied.setdefault(commit, set()).add(device)
     places: dict[NamespacedName, list[SecretPlaces]] = {device: [] for device in devices}
     try:
-        with open_checkout(directory) as checkout:
+        with open_checkout(sources.directory) as checkout:
             for commit in [commit for commit in applied if commit in checkout.repository]:
                 specs = read_device_specs(
                     load_per_sync(checkout.store, tree=checkout.store.links(commit).tree, root="")
@@ -203,7 +215,7 @@ def _load_applied_places(
         echo(f"warning: {error.message}", err=True)
     if applied:
         problem = f"applied commits such as {min(applied)[:12]} are not here, so keys that only they filled are missed"
-        echo(f"warning: {problem}; run this in an up-to-date checkout of the data", err=True)
+        sources.gaps.append(f"{problem}; run this in an up-to-date checkout of the data")
     return places
 
 

@@ -2,6 +2,7 @@
 
 import base64
 import os
+import shutil
 import subprocess
 from types import SimpleNamespace
 
@@ -14,7 +15,7 @@ from gitops_ctl.api.names import WORKER_KEY_SECRET
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.devices.config.history.remote import HistoryRemote
-from gitops_ctl.devices.config.history.repair import apply_repair, plan_repair
+from gitops_ctl.devices.config.history.repair import LOST_DIRECTORY, apply_repair, plan_repair
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.worker.masking import KEY_FILE
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -131,7 +132,20 @@ def test_a_damaged_device_is_named_and_the_others_are_masked(site, part):
 
     repository = HistoryRepository(site.history)
     apply_repair(repository, plan_repair(repository))
+    if (lost := site.history / LOST_DIRECTORY).exists():
+        assert site.run(*command).code == 1
+        shutil.rmtree(lost)
     assert (site.run(*command).code, find_marks(site.history)) == (0, [])
+
+
+def test_the_rest_is_masked_and_the_command_fails_if_an_applied_commit_is_unknown(site):
+    record_state(site.history, build_names("later"), trigger="Change", commit="1" * 40)
+    command = (*site.command, f"--history={site.history}", "--yes")
+
+    done = site.run(*command)
+    assert (done.code, "1" * 12 in done.err, find_marks(site.history)) == (1, True, [])
+    again = site.run(*command)
+    assert (again.code, "No entry" in again.out) == (1, False)
 
 
 def test_a_device_that_the_history_lacks_is_an_error(site):

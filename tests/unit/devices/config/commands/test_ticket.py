@@ -188,3 +188,15 @@ def test_a_warning_for_all_ports_of_a_range_is_shown_once(site):
 def test_the_refusal_of_a_shared_value_names_the_variable(site):
     done = site.run("ticket", "sw1", "vlan 10", "name guests")
     assert (done.code, "${NAME}" in done.err, "`variables`" in done.err) == (1, True, True)
+
+
+@pytest.mark.ci
+def test_a_ticket_with_a_secret_is_refused_while_git_tracks_its_file(site):
+    site.write({"change.txt": "vlan 30\n"})
+    site.commit()
+    before = read_data(site)
+    site.write({"change.txt": f"enable secret {SECRET}\n", "untracked.txt": f"enable secret {SECRET}\n"})
+
+    refused = site.run("ticket", "sw1", "-f", "change.txt")
+    assert (refused.code, "GC1024" in refused.err, read_data(site)) == (1, True, before)
+    assert site.run("ticket", "sw1", "-f", "untracked.txt").code == 0
