@@ -79,15 +79,19 @@ class SyncHolds:
     def from_sync(cls, sync: JsonObject) -> Self:
         return cls(NamespacedName.from_object(sync) if get_bool(sync, "spec", "suspend") else None, parse_pauses(sync))
 
-    def find(self, target: NamespacedName, now: datetime) -> WriteHold | None:
-        """Return the suspension or pause that blocks writes to a device, controller or cluster now, or None."""
+    def find(self, target: NamespacedName, now: datetime, former_name: str = "") -> WriteHold | None:
+        """Return the suspension or pause that blocks writes to a device, controller or cluster now, or None.
+
+        A pause that was set while a rename waited for its review has only the device's `former_name`.
+        """
         if self.suspended is not None:
             namespace, name = self.suspended
             message = f"the Sync {name} is suspended; to go on, run `gitops-ctl resume gsync/{name} -n {namespace}`"
             return WriteHold(ErrorCode.SUSPENDED.reason, message)
         for pause in self.pauses:
-            if pause.is_active(now) and pause.covers(target):
-                command = f"gitops-ctl resume {f'{target.name} ' if pause.names else ''}-n {target.namespace}"
+            named = target._replace(name=former_name) if former_name in pause.names else target
+            if pause.is_active(now) and pause.covers(named):
+                command = f"gitops-ctl resume {f'{named.name} ' if pause.names else ''}-n {target.namespace}"
                 return WriteHold(WRITES_PAUSED, f"writes are {pause.describe()}; to go on, run `{command}`")
         return None
 

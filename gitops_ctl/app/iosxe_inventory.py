@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
@@ -122,5 +123,6 @@ class TopologyInventory:
             is_upgrading="topologyLock" in status or session is not None,
             allows_unconfirmed_writes=get_bool(obj, "spec", "allowUnconfirmedWrites"),
             access=digest_device_access(obj),
+            former_name=get_str(obj, "metadata", "annotations", ANNOTATION_RENAMED_FROM),
         ).with_neighbors(obj)
         return _Device(_get_form(entry.value), state, OwnedObject(entry.uid, parse_owner(obj)), session)

@@ -45,22 +45,24 @@ def _parse_duration(_context: click.Context, _option: click.Parameter, text: str
 @click.option("--for", "duration", callback=_parse_duration, help="Resume after this time, such as 4h. Default: never.")
 @click.option("--reason", default="", help="Why, for whoever sees the pause.")
 @cluster_options
-def pause(*, devices: tuple[str, ...], duration: timedelta | None, reason: str, target: ClusterTarget) -> None:
+def pause(*, devices: tuple[str, ...], duration: timedelta | None, reason: str, target: ClusterTarget) -> int:
     """Stop all writes to each DEVICE, or to all devices, without a commit.
 
     Changes, repairs and upgrades wait until `gitops-ctl resume`. A write in progress ends as usual. Devices are still
     compared with Git, and their history is kept. A DEVICE can also be a network controller or a Talos cluster.
+
+    Exit code: 1 if a part could not be paused. The rest is paused all the same.
     """
     # An emergency stop is not refused for its reason.
     reason = " ".join(reason.split())[:_MAX_REASON_LENGTH]
-    run_with_client(
+    return run_with_client(
         target, partial(_pause, namespace=target.namespace, names=devices, duration=duration, reason=reason)
     )
 
 
 async def _pause(
     client: "KubeClient", *, namespace: str, names: Sequence[str], duration: timedelta | None, reason: str
-) -> None:
+) -> int:
     scope, user = await asyncio.gather(read_scope(client, namespace), fetch_user_info(client))
     selected = scope.select(names)
     now = client.clock.wall().replace(microsecond=0)
@@ -83,12 +85,10 @@ async def _pause(
         hint = f"you may not list {format_list(scope.hidden)}" if scope.hidden else "see `gitops-ctl status`"
         raise NotFound(f"found no device{place} that comes from Git, so nothing was paused", hint=hint)
     echo(f"Writes to {describe_targets(pauses[0])} in {format_list(sorted(namespaces))} are {pauses[0].describe()}.")
-    if scope.hidden:
-        echo(f"warning: you may not list {format_list(scope.hidden)}, so those may not be paused", err=True)
-    if scope.unowned:
-        configs = format_list(sorted(map(str, scope.unowned)))
-        echo(f"warning: not paused, because no Sync manages it: {configs}; set spec.paused of its controller", err=True)
     command = " ".join(
         ("gitops-ctl resume", *(target.name for target in selected), *(("-n", namespace) * bool(namespace)))
     )
     echo(f"A write in progress ends as usual; `gitops-ctl status` shows it. To go on: `{command}`.")
+    gaps = scope.list_gaps(selected)
+    echo(*(f"error: some writes may go on: {gap}" for gap in gaps), err=True)
+    return 1 if gaps else 0

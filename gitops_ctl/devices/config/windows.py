@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import DeviceInventory
-from gitops_ctl.devices.config.model import ConfigState, Pace, WriteWindow
+from gitops_ctl.devices.config.model import ConfigState, DeviceState, Pace, WriteWindow
 from gitops_ctl.devices.config.plan.pace import compute_limit, read_devices_at_once
 from gitops_ctl.devices.config.plan.state import holds_slot
 from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing
@@ -68,10 +68,14 @@ class WindowReader:
 
         # A pause or a suspension comes before the window.
         now = self._client.clock.wall()
+        devices = inventory.list_devices() if syncs else {}
         windows = {}
         for config, sync in syncs:
             device_holds = known[device_syncs.get(config.device, sync)].holds
-            if hold := known[sync].holds.find(config.device, now) or device_holds.find(config.device, now):
+            former = _get_former_name(config.device, devices)
+            if hold := known[sync].holds.find(config.device, now, former) or device_holds.find(
+                config.device, now, former
+            ):
                 windows[config.key] = WriteWindow(hold.message, hold_reason=hold.reason)
             else:
                 windows[config.key] = known[sync].window
@@ -109,6 +113,12 @@ def _list_writable(
         if owner is not None and (is_due or (may_undo and config.state.changed_at)):
             writable.append((config.state, NamespacedName(owner.namespace, owner.sync)))
     return writable
+
+
+def _get_former_name(device: NamespacedName, devices: Mapping[NamespacedName, DeviceState]) -> str:
+    """Return the name that a device had before its rename, unless another device has it now."""
+    name = devices[device].former_name if device in devices else ""
+    return "" if device._replace(name=name) in devices else name
 
 
 def _find_device_syncs(

@@ -28,13 +28,28 @@ class PauseScope:
         targets: each with the Sync that owns it.
         syncs: those that own a target, or an object that writes to one.
         unowned: the configs of network controllers that were made by hand. No Sync can hold their writes.
+        controllers: the targets that are network controllers.
         hidden: the kinds that the user may not list.
     """
 
     targets: Mapping[NamespacedName, NamespacedName | None]
     syncs: frozenset[NamespacedName]
     unowned: frozenset[NamespacedName]
+    controllers: frozenset[NamespacedName]
     hidden: Sequence[str]
+
+    def list_gaps(self, selected: Sequence[NamespacedName]) -> list[str]:
+        """Say what may still write to the `selected` targets, or to any if none is, while the Syncs are paused."""
+        gaps = []
+        # A target that was selected is known, so only what writes to it can be hidden.
+        writers = {kind.gvk.kind for kind in _WRITERS}
+        if hidden := [kind for kind in self.hidden if not selected or kind in writers]:
+            gaps.append(f"you may not list {format_list(hidden)}; ask an administrator to run this command too")
+        controllers = self.controllers.intersection(selected)
+        namespaces = {controller.namespace for controller in controllers}
+        if unowned := sorted(str(key) for key in self.unowned if not selected or key.namespace in namespaces):
+            gaps.append(f"no Sync manages {format_list(unowned)}; set spec.paused of its controller")
+        return gaps
 
     def select(self, names: Sequence[str], *, also: Iterable[NamespacedName] = ()) -> list[NamespacedName]:
         """Return the targets with these names, each an object name or a name as the data spells it.
@@ -89,5 +104,6 @@ async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
         targets={key: sync for kind in _TARGETS for key, sync in owners[kind].items()},
         syncs=frozenset(sync for by_key in owners.values() for sync in by_key.values() if sync is not None),
         unowned=frozenset(key for key, sync in owners[resources.NETWORK_CONTROLLER_CONFIG].items() if sync is None),
+        controllers=frozenset(owners[resources.NETWORK_CONTROLLER]),
         hidden=sorted(hidden),
     )

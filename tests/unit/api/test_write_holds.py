@@ -33,6 +33,16 @@ def test_a_pause_covers_what_it_names_until_it_ends(members, held):
     assert (parse_pauses(sync), list_held(sync), list_held(sync, pause.until)) == ((pause,), held, [])
 
 
+def test_only_a_pause_that_names_the_former_name_holds_a_renamed_device():
+    def find(**members):
+        sync = a_paused_sync(Pause(by="oncall", **members))
+        return SyncHolds.from_sync(sync).find(NamespacedName("net", "new"), NOW, "old")
+
+    assert "`gitops-ctl resume old -n net`" in find(namespace="net", names=frozenset({"old"})).message
+    assert find(namespace="lab", names=frozenset({"old"})) is None
+    assert find(namespace="net", resumed=frozenset({"new"})) is None
+
+
 def test_a_suspended_sync_holds_everything_and_an_ordinary_one_nothing():
     assert SyncHolds.from_sync(a_sync(suspend=True)).find(TARGETS[0], NOW).reason == "Suspended"
     assert (len(list_held(a_sync(suspend=True))), list_held(a_sync()), list_held({})) == (3, [], [])

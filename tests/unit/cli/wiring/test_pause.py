@@ -1,12 +1,15 @@
 """What the options of `pause`, `resume` and `reconcile` store in the cluster."""
 
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITH_LOGIN
 from gitops_ctl.api.write_holds import parse_pauses
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.resources import IOSXE_CONFIG, SYNC
+from gitops_ctl.workflows.pause.scope import PauseScope, read_scope
 
 pytestmark = pytest.mark.quick
 
@@ -23,6 +26,22 @@ def test_a_pause_has_the_named_switches_the_duration_and_the_reason(site):
     named, whole = list_pauses(site)
     assert (named.names, named.until - named.at, named.reason) == ({"sw1"}, timedelta(hours=4), "incident")
     assert (whole.names, whole.until) == (set(), None)
+
+
+def test_a_pause_that_cannot_stop_every_write_stops_the_rest_and_fails(site, monkeypatch):
+    async def read_partly(client, namespace):
+        return replace(await read_scope(client, namespace), hidden=["TalosCluster"])
+
+    monkeypatch.setattr("gitops_ctl.cli.commands.pause.read_scope", read_partly)
+    site.run("pause", "sw1")
+    assert "TalosCluster" in site.refuse("pause").err
+    assert [pause.names for pause in list_pauses(site)] == [{"sw1"}, set()]
+
+
+def test_a_config_without_a_sync_is_a_gap_for_its_controller_and_not_for_a_switch():
+    switch, controller, config = (NamespacedName("net", name) for name in ("sw1", "catalyst", "by-hand"))
+    scope = PauseScope({}, frozenset(), unowned=frozenset({config}), controllers=frozenset({controller}), hidden=[])
+    assert [len(scope.list_gaps(selected)) for selected in ([], [controller], [switch])] == [1, 1, 0]
 
 
 def test_resume_lets_a_write_go_on_only_with_yes_and_only_for_the_named_switch(site):
