@@ -153,7 +153,7 @@ class ReconcileContext:
         )
         return ApplyContext(
             sync_state=sync_state,
-            revision=revision,
+            predates_restore=lambda commit: self.deps.predates_restore(revision, commit),
             state=self.state,
             cluster=self.cluster,
             target=target,

@@ -6,7 +6,7 @@ revision also interrupts a reconcile of an older one.
 
 import asyncio
 import random
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import datetime
 from types import TracebackType
@@ -38,7 +38,11 @@ from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
 from gitops_ctl.sync.reconciler import SyncReconciler
-from gitops_ctl.trust.provenance import AcceptedRevisions
+from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
+
+
+async def _know_no_restore(_revision: AcceptedRevision, _commit: str) -> bool:
+    return False
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +56,7 @@ class SyncOptions:
         draw: returns a number in [0, 1), for jitter.
         render, forget_render: render a Sync that has `spec.render`, and drop the output of a deleted one.
         list_changes: lets a Sync keep its desired state across commits that do not touch its path.
+        predates_restore: returns True if a backup was restored, and a commit of the revision was in Git by then.
         system_namespace: that of the manager, which is never pruned.
     """
 
@@ -65,6 +70,7 @@ class SyncOptions:
     render: RenderLoader = refuse_render
     forget_render: Callable[[NamespacedName], None] = lambda _key: None
     list_changes: ChangeLister | None = None
+    predates_restore: Callable[[AcceptedRevision, str], Awaitable[bool]] = _know_no_restore
     system_namespace: str = SYSTEM_NAMESPACE
 
 
@@ -144,6 +150,7 @@ class SyncController(ManagedController):
             clusters=self.clusters,
             emit=self._options.emit,
             enqueue=self.enqueue,
+            predates_restore=self._options.predates_restore,
             require_leader=self._options.require_leader,
             forget_render=self._options.forget_render,
             is_stopping=self.queue.closed.is_set,

@@ -1,6 +1,6 @@
 """The dependencies and state that all Sync reconciles share, and the handlers that enqueue Syncs."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
@@ -21,6 +21,7 @@ from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
 from gitops_ctl.sync.shards.view import ShardView
 from gitops_ctl.sync.state import SyncState
+from gitops_ctl.trust.provenance import AcceptedRevision
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +41,7 @@ class SyncDependencies:
     Attributes:
         require_leader: raises LeadershipLost if the manager may not write.
         enqueue: enqueues a Sync.
+        predates_restore: see `SyncOptions`.
         forget_render: drops the cached output of a deleted Sync.
         is_stopping: returns True once the process is shutting down.
         shards: what is known about the Syncs of other replicas.
@@ -56,6 +58,7 @@ class SyncDependencies:
     clusters: ClusterPool
     emit: Emit
     enqueue: Callable[[NamespacedName], None]
+    predates_restore: Callable[[AcceptedRevision, str], Awaitable[bool]]
     require_leader: Callable[[], None] = lambda: None
     forget_render: Callable[[NamespacedName], None] = lambda _key: None
     is_stopping: Callable[[], bool] = lambda: False

@@ -20,7 +20,7 @@ from gitops_ctl.sync.apply.ssa import ApplyTarget, apply_batch, dry_run_batch
 from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY
 from gitops_ctl.sync.desired.build import is_consented
 from gitops_ctl.sync.desired.expiry import get_final_health, has_ttl
-from gitops_ctl.sync.desired.holds import evaluate_holds
+from gitops_ctl.sync.desired.holds import RestoreTest, evaluate_holds
 from gitops_ctl.sync.desired.order import CRD, order_applies
 from gitops_ctl.sync.desired.waves import list_implicit_dependencies
 from gitops_ctl.sync.drift.backoff import record_repair
@@ -46,7 +46,6 @@ from gitops_ctl.sync.model import (
 from gitops_ctl.sync.plan import lacks_order
 from gitops_ctl.sync.prune.plan import freeze_prune_base
 from gitops_ctl.sync.state import AttemptKey, SyncState
-from gitops_ctl.trust.provenance import AcceptedRevision
 
 CRD_ESTABLISHED_TIMEOUT_S: Final = 10.0
 """How long a reconcile waits for a CRD. After that, its custom resources are held and retried."""
@@ -69,7 +68,7 @@ class ApplyContext:
     """
 
     sync_state: SyncState
-    revision: AcceptedRevision
+    predates_restore: RestoreTest
     state: DesiredState
     cluster: LiveCluster
     target: ApplyTarget
@@ -279,7 +278,7 @@ async def _add_order(context: ApplyContext, desired: DesiredManifest, observed: 
 async def _check_and_apply(context: ApplyContext, actions: Sequence[ApplyAction], outage: OutageDetector) -> None:
     """Apply objects that do not depend on each other. Hold those that a dependency, a rule or a dry run stops."""
     ready = [action for action in actions if not _hold_if_waiting(context, action, find_missing_dependency)]
-    checked = await evaluate_holds(ready, target=context.target, revision=context.revision)
+    checked = await evaluate_holds(ready, target=context.target, predates_restore=context.predates_restore)
     ready = _drop_rejected(context, checked.ready, checked.held)
     ready = [action for action in ready if not _hold_if_waiting(context, action, _find_replaced_device)]
     if context.dry_run:

@@ -5,7 +5,7 @@ rules are read from the server. Rules compare against the live object, so a held
 fixed, and identity fields that are already stored stay unchanged.
 """
 
-from collections.abc import Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -20,13 +20,14 @@ from gitops_ctl.kube.errors import KindNotServed, NamespaceMissing
 from gitops_ctl.sync.apply.ssa import ApplyTarget
 from gitops_ctl.sync.consents import build_missing_consent
 from gitops_ctl.sync.model import ApplyAction, ApplyResult, DesiredManifest, HeldObject
-from gitops_ctl.trust.attribution.restored import predates_restore
-from gitops_ctl.trust.provenance import AcceptedRevision
 
 TRANSIENT_HOLDS: Final = frozenset(
     {ErrorCode.SWITCH_IN_PROGRESS, ErrorCode.DEVICE_LOCKED, ErrorCode.ROLLOUT_STATE, ErrorCode.DEPENDENCY_NOT_READY}
 )
 """Holds that can clear without a new commit."""
+
+RestoreTest = Callable[[str], Awaitable[bool]]
+"""Returns True if a backup was restored, and a commit was in Git by then."""
 
 
 @dataclass(slots=True)
@@ -38,7 +39,7 @@ class HoldResult:
 
 
 async def evaluate_holds(
-    actions: Iterable[ApplyAction], *, target: ApplyTarget, revision: AcceptedRevision
+    actions: Iterable[ApplyAction], *, target: ApplyTarget, predates_restore: RestoreTest
 ) -> HoldResult:
     """Split applies into those that may be sent and those that a rule of their kind holds back.
 
@@ -46,7 +47,9 @@ async def evaluate_holds(
     """
     result = HoldResult()
     for action in actions:
-        outcome = await _evaluate_action(action, target, revision) if has_rules(action.id.group_kind) else action
+        outcome = (
+            await _evaluate_action(action, target, predates_restore) if has_rules(action.id.group_kind) else action
+        )
         if isinstance(outcome, ApplyAction):
             result.ready.append(outcome)
         else:
@@ -55,7 +58,7 @@ async def evaluate_holds(
 
 
 async def _evaluate_action(
-    action: ApplyAction, target: ApplyTarget, revision: AcceptedRevision
+    action: ApplyAction, target: ApplyTarget, predates_restore: RestoreTest
 ) -> ApplyAction | ApplyResult:
     desired = action.desired
     try:
@@ -70,7 +73,7 @@ async def _evaluate_action(
         )
         return ApplyResult(action, held=held, retry=True, transient=isinstance(error, TransientError))
 
-    before_restore = await _list_before_restore(desired, revision) if live is None else frozenset[str]()
+    before_restore = await _list_before_restore(desired, predates_restore) if live is None else frozenset[str]()
     result = evaluate_hold(desired, live=live, before_restore=before_restore)
     if isinstance(result, DesiredManifest):
         return replace(action, desired=result)
@@ -79,10 +82,10 @@ async def _evaluate_action(
     return ApplyResult(action, held=held, retry=result.code in TRANSIENT_HOLDS)
 
 
-async def _list_before_restore(desired: DesiredManifest, revision: AcceptedRevision) -> frozenset[str]:
+async def _list_before_restore(desired: DesiredManifest, predates_restore: RestoreTest) -> frozenset[str]:
     """Return the authorizing fields on which the installation of a restored backup may have acted."""
     origins = desired.authorization.introduced.items()
-    return frozenset([pointer for pointer, origin in origins if await predates_restore(revision, origin.commit)])
+    return frozenset([pointer for pointer, origin in origins if await predates_restore(origin.commit)])
 
 
 def fill_from_live(desired: DesiredManifest, *, live: JsonObject | None) -> DesiredManifest:

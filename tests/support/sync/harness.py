@@ -31,6 +31,7 @@ from gitops_ctl.kube.config import ClusterConfig, load_cluster
 from gitops_ctl.kube.runtime.informer import InformerTiming
 from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
+from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin, Provenance
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.core.repository.repositories import RepoBuilder
@@ -178,6 +179,7 @@ class SyncHarness:
             emit=lambda _tree, kind, reason, note: self.events.append((kind, reason, note)),
             timing=timing,
             list_changes=list_changes,
+            predates_restore=predates_restore,
             **options,
         )
         self.checked = CheckedLoader(self.loader)
