@@ -10,7 +10,6 @@ from gitops_ctl.clusters.operations.plan.sequence import STEPS
 from gitops_ctl.clusters.operations.worker import cluster
 from gitops_ctl.core.conditions import get_condition
 from tests.support.clusters.operations.simulation import helm_jobs
-from tests.support.clusters.operations.simulation.environment import API
 from tests.support.clusters.operations.simulation.maintenance import hold, patches
 from tests.support.clusters.operations.simulation.patch_history import judge_cluster
 from tests.support.clusters.operations.simulation.real_worker import scripted_target
@@ -218,11 +217,18 @@ def test_the_verdict_fails_with_the_first_probe_after_the_removal_and_names_the_
     end_of(Scenario("outage", "replaced", play))
 
 
-def test_the_way_back_names_the_pods_with_a_host_port():
+def test_the_way_back_proposes_to_close_a_host_port_only_once_the_user_accepts_that():
     async def play(harness):
         harness.live.add_host_port("ingress", 443)
         harness.live.add_host_port("exporter", 9100, hostNetwork=True)
         harness.commit()
+        await harness.until(lambda: harness.phase == "Paused")
+        verdict = judge_cluster(harness)
+        assert (verdict.reason, "kube-system/ingress (443)" in verdict.message) == ("FeatureNeedsReplacement", True)
+        assert (harness.live.proxy, bool(harness.get("proposals"))) == (True, False)
+
+        harness.git.ignored_features.append("hostPort")
+        harness.commit(steering={"resume": 1})
         await harness.until(lambda: bool(harness.get("proposals")))
         (proposal,) = harness.get("proposals").values()
         for text in (json.dumps(proposal), json.dumps(harness.operation["status"]["conditions"])):
@@ -242,8 +248,7 @@ def test_no_helm_job_closes_a_host_port_until_the_user_accepts_that():
         assert (verdict.reason, "kube-system/ingress (443)" in verdict.message) == ("FeatureNeedsReplacement", True)
         assert (harness.live.is_replacing, harness.live.proxy) == (True, True)
 
-        accepted = {"spec": {"cni": {"ignoredFeatures": ["hostPort"]}}}
-        harness.ask("PATCH", f"{API}/talosclusters/north", accepted, media="application/merge-patch+json")
+        harness.git.ignored_features.append("hostPort")
         harness.commit(steering={"resume": 1})
         await harness.until(lambda: harness.phase == "Succeeded")
         assert not harness.live.is_replacing

@@ -12,15 +12,15 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.ids import NamespacedName, sort_names
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.devices.access.pasted_secrets import convert_secret, name_type, read_pasted_secret
 from gitops_ctl.devices.access.secret_forms import CLEAR_TEXT
 from gitops_ctl.devices.config.driver import describe_unusable_driver
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.yang.tables.engine import find_secret_setting
-from gitops_ctl.kube.resources import DEVICE_CONFIGS
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, SECRET
 from gitops_ctl.workflows.logins.users import LocalUser, find_login_password
 
 if TYPE_CHECKING:
@@ -126,6 +126,18 @@ def convert_for_uses(text: str, uses: Sequence[SecretUse]) -> tuple[str, str]:
     if given.encryption == declared:
         return value, ""
     return value, f"The value is taken as {name_type(given.encryption)}, and stored as {name_type(declared)}."
+
+
+async def list_kept_communities(
+    client: "KubeClient", secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
+) -> list[str]:
+    """Return the devices on which the stored SNMP community would stay valid beside `value`, since Git does not own it."""
+    unowned = sort_names(use.device for use in uses if use.keeps_old_community)
+    if not unowned:
+        return []
+
+    stored = get_str(await client.find(SECRET.path(*secret)) or EMPTY, "data", key)
+    return [] if stored in ("", b64encode(value).decode()) else unowned
 
 
 async def store_value(client: "KubeClient", secret: NamespacedName, key: str, value: bytes) -> None:

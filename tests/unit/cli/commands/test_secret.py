@@ -66,6 +66,21 @@ def test_a_paused_device_is_named_with_the_command_that_resumes_it(client, capsy
     assert "gitops-ctl resume access-1 -n campus" in capsys.readouterr().err
 
 
+@pytest.mark.parametrize(("stored", "is_owned", "code"), [("eA==", False, 1), ("eA==", True, 0), ("", False, 0)])
+def test_a_community_is_replaced_only_once_git_owns_the_present_one(client, stored, is_owned, code):
+    config = build_config("access-1", "report", "east", "SNMP")
+    config["spec"]["secretRefs"][0]["pointer"] = "/snmp_server/communities/0/name"
+    config["metadata"]["generation"] = 1
+    config["status"] = {"observedGeneration": 1, "ownership": "record" if is_owned else ""}
+    client.collect.side_effect = lambda path, keep, **_: SimpleNamespace(
+        items=[keep(config)] if path == IOSXE_CONFIG.path("campus") else []
+    )
+    client.find.return_value = {"type": CONFIG_SECRET_TYPE, "data": {"SNMP": stored}}
+
+    assert store("SNMP", "--yes") == code
+    assert client.patch_merge.called == (code == 0)
+
+
 def test_only_the_key_of_an_existing_secret_is_set(client):
     client.find.return_value = {"type": CONFIG_SECRET_TYPE, "data": {"OTHER": "eA=="}}
     assert store("SNMP", "--secret", "west") == 0

@@ -6,8 +6,8 @@ from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import FAILED
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import format_live_value, is_configured_for
 from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import check_before_change
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import (
-    FEATURE_NEEDS_REPLACEMENT,
     check_features,
+    check_host_ports,
 )
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_cni import await_cni, wait_for_helm, wait_if_unreadable
 from gitops_ctl.clusters.operations.kube_proxy.plan.steps_objects import (
@@ -17,15 +17,12 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.steps_objects import (
     request_action,
     wait_for_receipt,
 )
-from gitops_ctl.clusters.operations.messages import describe_host_ports
 from gitops_ctl.clusters.operations.model import Action, Mode, Receipt, RequestResult
-from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedCilium
+from gitops_ctl.clusters.operations.observed import ClusterObservation, ObservedCilium
 from gitops_ctl.clusters.operations.plan.checks import check_kube_proxy
 from gitops_ctl.clusters.operations.plan.step import StepInputs, StepOutcome, StepVerdict, pass_step, pause_step
-from gitops_ctl.core.json_value import get_str
 
 _NOT_STARTED: Final = "HelmJobNotStarted"
-_HOST_PORT: Final = "hostPort"
 
 
 def change_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:  # noqa: PLR0911  ordered checks
@@ -84,20 +81,9 @@ def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcom
         return StepOutcome(StepVerdict.BACK)
 
     if inputs.target is Mode.ENABLED:
-        problem = check_features(inputs.cluster, observed) or _check_host_ports(inputs, observed)
+        problem = check_features(inputs.cluster, observed) or check_host_ports(inputs.cluster, observed)
     else:
         problem = next(check_before_change(inputs.cluster, observed), None)
     if problem is not None:
         return pause_step(problem.reason, problem.message)
     return None
-
-
-def _check_host_ports(inputs: StepInputs, observed: ClusterObservation) -> ClusterProblem | None:
-    """Return a problem if the Job would close hostPorts. Nobody reviews its change, so the user must accept that."""
-    helm = inputs.cluster.helm
-    is_chained = helm is not None and get_str(helm.values, "cni", "chainingMode") == "portmap"
-    effect = describe_host_ports(observed)  # also if the Pods could not be listed
-    if is_chained or not effect or _HOST_PORT in inputs.cluster.ignored_features:
-        return None
-    accept = f"to accept this, add {_HOST_PORT} to spec.cni.ignoredFeatures"
-    return ClusterProblem(FEATURE_NEEDS_REPLACEMENT, f"{effect}; {accept}")
