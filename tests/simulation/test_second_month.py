@@ -181,7 +181,7 @@ def test_a_community_that_the_data_never_had_is_revoked_for_good(tmp_path):
         assert team.read_communities()["access-1"] == {FIRST_COMMUNITY}
 
 
-def test_secret_warns_that_a_switch_which_is_only_compared_keeps_its_community(tmp_path):
+def test_secret_stops_if_a_switch_which_is_only_compared_would_keep_its_community(tmp_path):
     with open_second_month(tmp_path) as team:
         team.onboard(enforces=False)
-        assert "no snmp-server community OLD" in team.store("SNMP_COMMUNITY_1", "another-one").text
+        assert "no snmp-server community OLD" in team.store("SNMP_COMMUNITY_1", "another-one", codes=(1,)).text

@@ -10,7 +10,6 @@ from datetime import datetime
 from types import MappingProxyType
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
@@ -183,16 +182,10 @@ class RolloutPipeline:
         for target in self._rollout.targets:
             before = self._before.get(target.device_uid)
             key = NamespacedName(namespace, target.device_name)
-            hold = self._auth.holds.find(key, now, self._find_former_name(key))
+            hold = self._auth.holds.find(key, now, self._deps.find_former_name(key) if self._auth.holds.pauses else "")
             if hold is not None and (before is None or before.phase is not TargetPhase.SUCCEEDED):
                 return hold
         return None
-
-    def _find_former_name(self, key: NamespacedName) -> str:
-        """Return the name that a device had before its rename, unless another device has it now."""
-        device = self._deps.get_cached_device(key)
-        name = device.annotations.get(ANNOTATION_RENAMED_FROM, "") if device else ""
-        return "" if not name or self._deps.get_cached_device(key._replace(name=name)) else name
 
     def _should_halt(self) -> bool | None:
         """Return True if upgrades must start no step for lack of approval in Git. None if unknown or cancelled."""

@@ -3,6 +3,7 @@
 from collections.abc import Awaitable, Callable, Mapping, Set
 from dataclasses import dataclass, field
 
+from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Refused, ReplyLost, TransientError
 from gitops_ctl.core.ids import NamespacedName
@@ -64,6 +65,12 @@ class StepDependencies:
     get_cached_node: Callable[[NamespacedName], DeviceNode | None] = lambda _device: None
     find_removal_commit: Callable[[NamespacedName, str], Awaitable[str]] = _find_no_commit
     ledger_size: LedgerSize = field(default_factory=LedgerSize)
+
+    def find_former_name(self, key: NamespacedName) -> str:
+        """Return the name that a device had before its rename, unless another device has it now."""
+        device = self.get_cached_device(key)
+        name = device.annotations.get(ANNOTATION_RENAMED_FROM, "") if device else ""
+        return "" if not name or self.get_cached_device(key._replace(name=name)) else name
 
     @property
     def locks(self) -> DeviceLocks:

@@ -93,11 +93,11 @@ class SecondMonthTeam:
         self.run("follow", *_LONG_ENOUGH)
         return preview
 
-    def store(self, key: str, value: str) -> CommandResult:
+    def store(self, key: str, value: str, *, codes: tuple[int, ...] = (0,)) -> CommandResult:
         file = self.system.checkout.parent / "value"
         file.write_text(value)
         self._secrets.append(value)
-        return self.run("secret", key, "--value-file", str(file), "--yes")
+        return self.run("secret", key, "--value-file", str(file), "--yes", codes=codes)
 
     def type_secret_line(self, targets: str, line: str, value: str) -> str:
         """Give `ticket` a line with a secret, store that as it says, and return its key."""

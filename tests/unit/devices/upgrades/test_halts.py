@@ -5,13 +5,14 @@ from dataclasses import replace
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.api.write_holds import Pause, SyncHolds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.claim_gate import BindingProblems, ClaimGate, evaluate_gate
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
 from tests.support.devices.nodes.objects import NAMESPACE
-from tests.support.devices.upgrades.admission_harness import ROLLOUTS
+from tests.support.devices.upgrades.admission_harness import DEVICES, ROLLOUTS
 from tests.support.devices.upgrades.authorization import by
 from tests.support.devices.upgrades.harness import RolloutHarness, with_rollout_harness
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
@@ -249,6 +250,13 @@ async def test_a_pause_of_a_target_stops_the_rollout_and_that_of_another_device_
     rollout.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"core-1"})),))
     await rollout.once()
     assert (gate(rollout), rollout.status["phase"]) == (FREE, "Executing")
+
+
+async def test_a_pause_of_the_former_name_of_a_target_stops_the_rollout(rollout):
+    rollout.harness.change(DEVICES, "edge-1", "metadata", "annotations", ANNOTATION_RENAMED_FROM, to="lobby")
+    rollout.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"lobby"})),))
+    await rollout.once()
+    assert (gate(rollout), rollout.status["phase"]) == (ClaimGate("Paused"), "Paused")
 
 
 async def test_a_suspended_sync_admits_no_device():
