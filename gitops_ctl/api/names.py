@@ -67,7 +67,7 @@ ANNOTATION_FIRST_UID: Final = f"{GROUP}/first-uid"
 """Set by a restore on an object whose UID is part of stored values: the UID that it had before any restore."""
 
 ANNOTATION_RESTORED_AT: Final = f"{GROUP}/restored-at"
-"""On a restored NetworkControllerConfig, until its Sync first applies it: the time of the backup."""
+"""On a restored NetworkControllerConfig, until its Sync first applies it, and on kube-system: the backup's time."""
 
 HISTORY_IMPORT_SECRET: Final = "gitops-ctl-history-import"  # noqa: S105  a name
 """Carries the history from `restore` to the network worker, one part at a time."""

@@ -45,6 +45,7 @@ from gitops_ctl.kube.runtime.informer import InformerTiming
 from gitops_ctl.network_controllers.options import NetworkOptions
 from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
+from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from gitops_ctl.workflows.follow.judge import WatchedConfig, trim_object
 
@@ -200,6 +201,7 @@ def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering, system
         render=rendering,
         forget_render=rendering.forget,
         list_changes=shared.reader.list_changes,
+        predates_restore=predates_restore,
         system_namespace=system_namespace,
         namespace=shared.namespace,
         timing=shared.timing,

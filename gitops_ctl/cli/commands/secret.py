@@ -21,7 +21,13 @@ from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.write_holds import fetch_holds
-from gitops_ctl.workflows.changes.secret_values import SecretUse, convert_for_uses, fetch_secret_uses, store_value
+from gitops_ctl.workflows.changes.secret_values import (
+    SecretUse,
+    convert_for_uses,
+    fetch_secret_uses,
+    list_kept_communities,
+    store_value,
+)
 from gitops_ctl.workflows.pause.scope import list_owners
 
 if TYPE_CHECKING:
@@ -57,18 +63,17 @@ def secret(*, key: str, value_file: BinaryIO | None, name: str, yes: bool, targe
         echo(_describe_uses(key, uses, listed), err=True)
         if enforced := [use for use in uses if use.drift_policy == "revert"]:
             echo(*session.run(lambda client: _describe_writes(client, target.namespace, enforced)), err=True)
-        if unowned := sort_names(use.device for use in uses if use.keeps_old_community):
-            echo(_describe_old_community(unowned), err=True)
         if (enforced or not uses) and not yes:
             confirm("Go on?", hint="in a script, pass --yes", err=True)
         text, note = convert_for_uses(_read_value(key, value_file).decode(), uses)
         if note:
             echo(note, err=True)
         value = text.encode()
+        place = NamespacedName(target.namespace, secret_name)
+        if kept := session.run(lambda client: list_kept_communities(client, place, key, value, uses)):
+            _confirm_kept_community(kept)
         session.run(lambda client: _require_same_login(client, target.namespace, enforced, text))
-        session.run(
-            lambda client: _store_and_announce(client, NamespacedName(target.namespace, secret_name), key, value, uses)
-        )
+        session.run(lambda client: _store_and_announce(client, place, key, value, uses))
     if any(use.is_login for use in enforced):
         command = format_consent_command(["ManagementChange"])
         echo(f"Stored {key} in the Secret {secret_name}. An administrator's new login needs a signed consent.")
@@ -81,12 +86,14 @@ def secret(*, key: str, value_file: BinaryIO | None, name: str, yes: bool, targe
         )
 
 
-def _describe_old_community(devices: Sequence[str]) -> str:
-    return (
-        f"warning: Git does not own the present community of {format_list(devices)} yet, so it may stay beside the "
-        "new one. Run `gitops-ctl commit --enforce` and `gitops-ctl follow` first, or revoke it with "
-        "`gitops-ctl ticket global 'no snmp-server community OLD'`"
+def _confirm_kept_community(devices: Sequence[str]) -> None:
+    """Ask even with --yes, because the old community would stay valid. Only a person knows if it was a typing error."""
+    hint = (
+        "run `gitops-ctl commit --enforce` and `gitops-ctl follow` first, or revoke the old community with "
+        "`gitops-ctl ticket global 'snmp-server community NEW RO' 'no snmp-server community OLD'`"
     )
+    echo(f"Git does not own the present community of {format_list(devices)} yet, so it would stay valid.", err=True)
+    confirm("Store the new one all the same?", hint=hint, err=True)
 
 
 def _describe_uses(key: str, uses: Sequence[SecretUse], listed: Sequence[SecretUse]) -> str:

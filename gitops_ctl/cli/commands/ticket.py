@@ -18,8 +18,11 @@ from gitops_ctl.cli.output import (
     write_result,
 )
 from gitops_ctl.cli.ticket_text import read_ticket_text
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import read_ticket
 from gitops_ctl.devices.yang.data.diff import format_data_changes, format_data_json
@@ -64,14 +67,28 @@ def ticket(
     edit = _create_planner(data, [name.strip() for name in targets.split(",")]).plan(commands)
 
     report_problems(edit.warnings, data.checkout)
+    if edit.secrets and file:
+        _require_untracked(Path(file.name), data.checkout)
     if output.is_table:
         _print_edit(edit)
         data.write(edit.files, dry_run=dry_run, is_complete=not edit.notes)
     else:
         data.save({} if dry_run else edit.files)
         write_result(CommandResult("TicketEdit", _to_json(edit), Table((), ()), tuple(edit.files)), form=output)
-    if edit.secrets and file and Path(file.name).is_file() and Path(file.name).resolve().is_relative_to(data.checkout):
-        echo(f"warning: {file.name} has a secret; move it out of the repository before you commit", err=True)
+
+
+def _require_untracked(file: Path, checkout: Path) -> None:
+    """Refuse a ticket with a secret if the next commit would take its file along. Warn if `git add` could."""
+    if not file.is_file() or not file.resolve().is_relative_to(checkout):
+        return
+    if run_git("ls-files", "--", f":(literal){file.resolve()}", directory=checkout):
+        raise Refused(
+            "this ticket has a secret, and Git tracks its file; nothing was edited",
+            code=ErrorCode.PLAIN_SECRET,
+            subject=str(file),
+            hint="move the file out of the repository, and run this again; if it was committed, rotate the secret",
+        )
+    echo(f"warning: {file} has a secret; `gitops-ctl commit` leaves it out, but `git add` would not", err=True)
 
 
 def _create_planner(data: ProjectData, names: list[str]) -> TicketPlanner:

@@ -276,6 +276,7 @@ class DeviceState:
         has_died: that upgrade has failed, and the device does not answer. It stays held until a person acts.
         allows_unconfirmed_writes: the device opts in to writes without a confirmed commit.
         access: the digest of its identity, address and credential references.
+        former_name: its name before `device rename`, or "".
         neighbors: what it sees by CDP or LLDP, without phones; None unless that was read whole.
         out_of_band: those of them that it sees only on a management port.
         aliases: what it may announce to them.
@@ -289,6 +290,7 @@ class DeviceState:
     has_died: bool = False
     allows_unconfirmed_writes: bool = False
     access: str = ""
+    former_name: str = ""
     neighbors: frozenset[Announcement] | None = None
     out_of_band: frozenset[Announcement] = frozenset()
     aliases: DeviceAliases = field(default_factory=DeviceAliases)

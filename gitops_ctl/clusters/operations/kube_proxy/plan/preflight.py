@@ -21,7 +21,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
     check_kube_prism,
     check_survey,
 )
-from gitops_ctl.clusters.operations.messages import prism_port
+from gitops_ctl.clusters.operations.messages import describe_host_ports, prism_port
 from gitops_ctl.clusters.operations.model import Cluster, Machine, Mode
 from gitops_ctl.clusters.operations.observed import (
     DEFAULT_NAMESPACE,
@@ -38,6 +38,7 @@ from gitops_ctl.clusters.operations.plan.checks import (
 from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import get_str
 
 FEATURE_NEEDS_REPLACEMENT: Final = "FeatureNeedsReplacement"
 _DOCUMENTS_SINCE: Final = (1, 14, 0)
@@ -92,6 +93,16 @@ def check_features(cluster: Cluster, observed: ClusterObservation) -> ClusterPro
     blocking = describe_blocking(features, ignored=cluster.ignored_features)
     remedy = "turn them off before kubeProxyReplacement is changed, or list them in spec.cni.ignoredFeatures"
     return ClusterProblem(FEATURE_NEEDS_REPLACEMENT, f"{blocking}; {remedy}") if blocking else None
+
+
+def check_host_ports(cluster: Cluster, observed: ClusterObservation) -> ClusterProblem | None:
+    """Return a problem if turning the replacement off would close hostPorts, and the user has not accepted that."""
+    is_chained = cluster.helm is not None and get_str(cluster.helm.values, "cni", "chainingMode") == "portmap"
+    effect = describe_host_ports(observed)  # also if the Pods could not be listed
+    if is_chained or not effect or "hostPort" in cluster.ignored_features:
+        return None
+    accept = "to accept this, add hostPort to spec.cni.ignoredFeatures"
+    return ClusterProblem(FEATURE_NEEDS_REPLACEMENT, f"{effect}; {accept}")
 
 
 def is_done_already(

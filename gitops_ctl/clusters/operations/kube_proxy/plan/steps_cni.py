@@ -15,6 +15,7 @@ from gitops_ctl.clusters.operations.kube_proxy.plan.preconditions import (
 from gitops_ctl.clusters.operations.kube_proxy.plan.preflight import (
     FEATURE_NEEDS_REPLACEMENT,
     check_features,
+    check_host_ports,
     check_installation,
     is_done_already,
     run_preflight_checks,
@@ -85,14 +86,14 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Wait until Git and Cilium both have the target mode, whoever changed them and whatever became of the pull request.
 
-    On the way back to kube-proxy, pause if an enabled Cilium feature needs the replacement.
+    On the way back to kube-proxy, pause if an enabled Cilium feature or a hostPort needs the replacement.
     """
     if is_configured_for(observed.cilium, inputs.target) and inputs.git.check(inputs.target) is None:
         return _wait_for_earlier_values(inputs, observed) or pass_step()
 
     # A feature may have been turned on since the preflight, or Cilium may have been removed.
     if inputs.target is Mode.ENABLED:
-        blocked = check_features(inputs.cluster, observed)
+        blocked = check_features(inputs.cluster, observed) or _check_known_host_ports(inputs, observed)
         if blocked is not None:
             return pause_step(blocked.reason, blocked.message)
     if observed.cilium is not None:
@@ -117,6 +118,13 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
     expired = f"the CNI was not changed in time, {impact}; {message}"
     return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired), *timeouts)
+
+
+def _check_known_host_ports(inputs: StepInputs, observed: ClusterObservation) -> ClusterProblem | None:
+    """Return a problem if hostPorts are still to be closed. The wait can last a day, so a failed listing is none."""
+    is_known = observed.host_ports is not None and bool(observed.host_ports.pods)
+    is_open = is_configured_for(observed.cilium, Mode.REPLACED)
+    return check_host_ports(inputs.cluster, observed) if is_known and is_open else None
 
 
 def _wait_for_earlier_values(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
