@@ -51,13 +51,13 @@ async def ensure_site(
 
         await _fetch_programs(site, has_queues=has_queues, progress=progress)
         await stop_lab(site)  # a killed site leaves its switches
-        if kept := clear_directory(site):
+        if kept := _clear_directory(site):
             note(f"the last site has ended; its checkout is now {kept}")
         progress.update("starting the site, which takes a minute or two")
         return await _start(site, has_queues=has_queues, clock=clock)
 
 
-def clear_directory(site: SiteDirectory) -> Path | None:
+def _clear_directory(site: SiteDirectory) -> Path | None:
     """Delete the files of a site that has ended. If anyone could work in its checkout, move that, and return where."""
     kept = None
     if site.ready_file.exists() and site.checkout.exists():

@@ -142,7 +142,10 @@ async def _start_controller(env: DemoEnvironment, image_ca: Path, *, has_queues:
 if __name__ == "__main__":
     if os.getpgrp() != os.getpid():
         os.setsid()
+    directory = SiteDirectory()
+    os.chdir(directory.path)  # the user's directory may be deleted while the site runs
+    os.environ.update(no_proxy="*", NO_PROXY="*")  # the command has made all downloads
     try:
-        asyncio.run(serve(SiteDirectory(), has_queues=sys.argv[1] == "queues"))
+        asyncio.run(serve(directory, has_queues=sys.argv[1] == "queues"))
     except GitopsError as error:
         sys.exit(" ".join(str(error).split()))  # the command shows the log's last line
