@@ -26,12 +26,8 @@ _SECRET_TYPES = ("Opaque", "kubernetes.io/", "bootstrap.kubernetes.io/")
 
 _VALUE_FIELDS = ("value", "data", "inline", "literal", "plaintext", "content")
 """Fields that hold the secret value when their parent has a sensitive name."""
-_URL_PASSWORD = re.compile(r"://[^\s/:]*:\S*@")
-
-
-def has_url_password(text: str) -> bool:
-    """Return True if a text has a URL such as `ftp://user:password@host`."""
-    return _URL_PASSWORD.search(text) is not None
+URL_PASSWORD = re.compile(r"://[^\s/:]*:\S*@")
+"""As in `ftp://user:password@host`."""
 
 
 def redact_text(text: str, *, known: tuple[str, ...] = ()) -> str:

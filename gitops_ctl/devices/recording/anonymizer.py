@@ -20,8 +20,9 @@ from gitops_ctl.devices.access.netconf.reply import BASE, UnusableResponse, pars
 from gitops_ctl.devices.drivers.base import CONFIG
 from gitops_ctl.devices.drivers.registry import find_driver, list_drivers
 from gitops_ctl.devices.recording.text import ADDRESS, INTERFACE_TYPE, TIME, TextAnonymizer, TextKind
-from gitops_ctl.devices.yang.encoding.masking import SENSITIVE, find_child_schema
+from gitops_ctl.devices.yang.encoding.masking import find_child_schema
 from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.text_secrets import SENSITIVE
 from gitops_ctl.devices.yang.values import accepts_text, is_valid_value
 
 T = TypeVar("T")

@@ -6,7 +6,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject, get_object
-from gitops_ctl.core.redact import has_url_password
 from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.devices.config.validation.configuration import find_unresolved_values, is_unresolved
 from gitops_ctl.devices.config.validation.products import find_module_defaults
@@ -15,6 +14,7 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tables.importer import ImportResult, import_configuration
+from gitops_ctl.devices.yang.text_secrets import has_text_secret, list_text_secrets
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.documents.nac.writer import format_yaml
@@ -35,7 +35,7 @@ def import_resolvable(
 ) -> ImportResult:
     """Convert a device's YANG tree into Network as Code data that resolves without changes. It modifies `observed`.
 
-    Text that is unreadable, looks like a template or has a password in a URL is left out and listed as unmapped. So are
+    Text that is unreadable, looks like a template or holds a secret is left out and listed as unmapped. So are
     other keys in which `mask` finds the value of a Secret.
 
     Secret values become `(on device)`, and list entries whose key is a secret are left out. With `env_secrets`, both
@@ -84,27 +84,29 @@ def _keep_secrets(value: Any, pointer: str, secrets: frozenset[str]) -> Any:
 
 
 def _import_readable(observed: ConfigNode, profile: DeviceProfile, mask: SecretMask | None) -> ImportResult:
-    def is_left_out(text: str) -> bool:
-        return is_unresolved(text) or _is_unfit_for_git(text) or (mask is not None and mask.has_referenced(text))
-
     imported = import_configuration(observed, profile, whole_groups=True)
     data = imported.configuration
-    if not (mask or any(find_unresolved_values(data)) or _is_unfit_for_git(str(data))):
+    if not (mask or any(find_unresolved_values(data)) or any(list_text_secrets(data)) or is_unreadable(str(data))):
         return imported
     # The desired tree has only what was imported. A command in it is left out as a whole.
     configuration = import_configuration(observed, profile, keep_secrets=True).configuration
     desired = render_configuration(configuration, profile)
+    with_secret = {leaf.pointer for leaf in list_text_secrets(configuration)}
+
+    def is_unfit(text: str) -> bool:
+        return is_unresolved(text) or is_unreadable(text) or (mask is not None and mask.has_referenced(text))
+
+    def is_left_out(node: ConfigNode) -> bool:
+        has_secret = node.pointer in with_secret or any(has_text_secret(key, "") for key in node.keys)
+        return not node.secret and (has_secret or any(map(is_unfit, (node.value, *node.keys))))
+
     removed = tuple(_remove_nodes(observed, desired, "", is_left_out, profile.dialect.modes))
     imported = import_configuration(observed, profile, whole_groups=True)
     return replace(imported, unmapped=(*imported.unmapped, *removed))
 
 
-def _is_unfit_for_git(text: str) -> bool:
-    return is_unreadable(text) or has_url_password(text)
-
-
 def _remove_nodes(
-    observed: ConfigNode, desired: ConfigNode, path: str, is_left_out: Callable[[str], bool], modes: CommandModes
+    observed: ConfigNode, desired: ConfigNode, path: str, is_left_out: Callable[[ConfigNode], bool], modes: CommandModes
 ) -> Iterator[str]:
     for node_id in [node_id for node_id in desired.children if node_id in observed.children]:
         child = desired.children[node_id]
@@ -116,8 +118,8 @@ def _remove_nodes(
             yield from _remove_nodes(observed.children[node_id], child, below, is_left_out, modes)
 
 
-def _holds_text(node: ConfigNode, matches: Callable[[str], bool], *, deep: bool) -> bool:
-    if not node.secret and any(map(matches, (node.value, *node.keys))):
+def _holds_text(node: ConfigNode, matches: Callable[[ConfigNode], bool], *, deep: bool) -> bool:
+    if matches(node):
         return True
     return deep and any(_holds_text(child, matches, deep=True) for child in node.children.values())
 

@@ -14,6 +14,7 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.catalog import list_secret_leaves
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.table import TableSet
+from gitops_ctl.devices.yang.text_secrets import list_text_secrets
 from gitops_ctl.documents.diagnostic import Severity
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -104,9 +105,11 @@ def check_literal_secrets(
     configuration: JsonObject, profile: DeviceProfile, *, secret_pointers: Collection[str], hint: str
 ) -> Iterator[ObjectDiagnostic]:
     """Yield a warning for each secret whose value is written out. The value is never part of the warning."""
-    for leaf in find_secret_leaves(profile.dialect.tables, configuration):
+    found = {leaf.pointer: (leaf, "holds a secret") for leaf in list_text_secrets(configuration)}
+    found |= {leaf.pointer: (leaf, "is a secret") for leaf in find_secret_leaves(profile.dialect.tables, configuration)}
+    for leaf, what in found.values():
         if leaf.pointer not in secret_pointers and leaf.value != KEPT_SECRET:
-            message = f"{leaf.path} is a secret, and its value is in Git"
+            message = f"{leaf.path} {what}, and its value is in Git, so rotate it"
             yield ObjectDiagnostic(ErrorCode.PLAIN_SECRET, message, leaf.pointer, hint, "warning")
 
 

@@ -14,6 +14,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.tables.syntax import Placeholder
 from gitops_ctl.devices.yang.tables.table import MappingTable, Shape, TableGroup, TableRow, TableSet
+from gitops_ctl.devices.yang.text_secrets import list_text_secrets
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 
 _PLAIN_NAME: Final = re.compile(r'[^\s\[\],"]+')
@@ -110,7 +111,7 @@ def build_data_tree(tables: TableSet, configuration: JsonObject, secrets: Mappin
     `secret/key`, by JSON pointer.
     """
     root = DataNode("mapping")
-    builder = _TreeBuilder(secrets or {})
+    builder = _TreeBuilder(secrets or {}, {leaf.pointer for leaf in list_text_secrets(configuration)})
     for name, value in configuration.items():
         if name in tables.keys:
             builder.add(root, name, value, tables.load(name).shape, find_list_keys(tables.load(name)))
@@ -120,6 +121,7 @@ def build_data_tree(tables: TableSet, configuration: JsonObject, secrets: Mappin
 @dataclass(frozen=True, slots=True)
 class _TreeBuilder:
     secrets: Mapping[str, str]
+    text_secrets: set[str]
 
     def add(self, parent: DataNode, name: str, value: Any, shape: Shape, keys: Mapping[Shape, tuple[str, ...]]) -> None:
         if value is None or value == []:
@@ -192,7 +194,7 @@ class _TreeBuilder:
         # A rendered tree has the placeholder and the pointer in place of a secret that was not read.
         source = self.secrets.get(text.removeprefix(SECRET_PLACEHOLDER).strip() or pointer)
         is_reference = text.startswith(SECRET_PLACEHOLDER) and source is not None
-        if not (is_reference or shape.secret or text == REDACTED):
+        if not (is_reference or shape.secret or text == REDACTED or pointer in self.text_secrets):
             return text
         node.hidden = hash((node.hidden, source if is_reference else text)) or 1
         if KEPT_SECRET in (text, source):

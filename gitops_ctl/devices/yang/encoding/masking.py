@@ -17,13 +17,8 @@ from gitops_ctl.devices.yang.encoding.sections import build_section_key
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import MIN_SUBSTRING_LENGTH, SecretMask, compile_search, is_masked
 from gitops_ctl.devices.yang.sections import SectionCache
+from gitops_ctl.devices.yang.text_secrets import SENSITIVE, has_text_secret
 
-SENSITIVE: Final = re.compile(
-    r"secret|pass(?!ive)|pwd|key|communit|auth(?!oriz)|psk|pmk|cak|token|credential|md5|sha(?![pr])|hash|string|snmp"
-    r"|\b(?:pin|priv|user|hex)\b|^(?:two|ak-[0-9])$|://[^ ]*[@?]",
-    re.IGNORECASE,
-)
-"""In an unknown node, every value at or below such a word is hidden. `two` is RADIUS attribute 2, the password."""
 _IN_COMMAND: Final = re.compile(
     r"\b(?:pass(?:word|wd|phrase)|secret|key(?:-string)?|community|psk|token|md5|auth(?:entication)?|priv|snmp-server +host)\W+\S|://[^ ]*[@?]",
     re.IGNORECASE,
@@ -126,13 +121,14 @@ def find_child_schema(parent: YangNode | None, element: etree._Element) -> YangN
 def _is_named_secret(leaf: etree._Element) -> bool:
     """Return True for a `value` leaf whose sibling `name` suggests a secret, such as `_email_password`."""
     parent = leaf.getparent() if leaf.tag.endswith("}value") else None
-    return parent is not None and SENSITIVE.search(parent.findtext("{*}name", "")) is not None
+    name = "" if parent is None else parent.findtext("{*}name") or parent.findtext("{*}varname", "")
+    return SENSITIVE.search(name) is not None
 
 
 def _is_secret(text: str, node: YangNode | None, *, is_below_word: bool) -> bool:
     if node.secret if node else (is_below_word and text not in ("true", "false")):
         return True
-    if _LOGIN.search(text):
+    if _LOGIN.search(text) or (node is not None and has_text_secret(text, node.tag)):
         return True
     is_free_text = _FREE_TEXT.search(text) is not None
     return is_free_text and (bool((_IN_COMMAND if node else SENSITIVE).search(text)) or redact_text(text) != text)

@@ -1,8 +1,9 @@
 """Lists the changes of a planned edit, or between two rendered configurations, leaf by leaf and without secrets."""
 
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from typing import Literal
+from typing import Final, Literal
 
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
@@ -10,8 +11,11 @@ from gitops_ctl.devices.yang.plan.ordering import is_order_significant
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_record
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.text_secrets import SENSITIVE, has_text_secret
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 from gitops_ctl.devices.yang.values import normalize_value
+
+_VARIABLE_VALUE: Final = re.compile(r"event/manager/(?:environment\[name=(?P<name>.*)\]|applet.*/set)/value$")
 
 
 def list_edit_changes(
@@ -80,13 +84,20 @@ def hide_referenced(change: Change, mask: SecretMask) -> Change:
         steps = tuple(hide_referenced_keys(step, mask) for step in steps)
 
     desired = change.desired
-    if change.restores and mask.has_referenced(desired):
+    if (change.restores and mask.has_referenced(desired)) or _has_text_secret(change, desired):
         desired = REDACTED
 
     observed = change.observed
-    if mask.has_referenced(observed):
+    if mask.has_referenced(observed) or _has_text_secret(change, observed):
         observed = REDACTED
     return replace(change, steps=steps, desired=desired, observed=observed)
+
+
+def _has_text_secret(change: Change, text: str) -> bool:
+    # A path does not show the name of the variable that an action sets.
+    variable = _VARIABLE_VALUE.search(change.path)
+    is_secret_variable = variable is not None and (not variable["name"] or SENSITIVE.search(variable["name"]))
+    return bool(text and is_secret_variable) or has_text_secret(text, change.path)
 
 
 def hide_referenced_keys(path: str, mask: SecretMask) -> str:

@@ -152,6 +152,25 @@ def test_existing_data_is_kept_and_lists_the_devices(checkout, switches):
     assert checkout.check() == []
 
 
+def test_a_password_in_an_applet_of_the_switch_is_not_committed(checkout, switches):
+    listed = switches.add("sw1")
+    variable = "<environment><name>_ftp_password</name><value>Example-Pass-3</value></environment>"
+    switches.by_name["sw1"].edit(
+        f'<event><manager xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-eem">{variable}</manager></event>'
+    )
+    done = checkout.run(*SCRIPT, "-o", "json", listed)
+    assert "_ftp_password" in done.out
+    assert "Example-Pass" not in done.out + done.err + git(checkout, "log", "--patch")
+
+
+def test_a_password_in_an_alias_of_uncommitted_data_stops_the_run(checkout, switches):
+    alias = "exec_aliases: [{name: rescue, command: username rescue secret tulip}]"
+    text = OWN_DATA.format(switches.add("sw1").partition("=")[2]).replace("hostname: x", alias)
+    checkout.write({"data/ours.nac.yaml": text})
+    done = checkout.run(*SCRIPT)
+    assert (done.code, "tulip" in done.out + done.err, (checkout.root / ".git").exists()) == (1, False, False)
+
+
 def test_an_inventory_beside_the_data_is_not_taken_for_a_manifest(checkout, switches):
     port = switches.add("sw1").rpartition(":")[2]
     checkout.write({"hosts.yml": "all:\n  hosts:\n    sw1: {ansible_host: 127.0.0.1}\n"})

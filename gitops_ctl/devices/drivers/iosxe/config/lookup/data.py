@@ -6,21 +6,19 @@ from functools import cache
 from typing import Any, Final, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_list
-from gitops_ctl.core.redact import has_url_password
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.iosxe.config.commands import Commands, build_commands, render_commands
 from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
 from gitops_ctl.devices.drivers.iosxe.config.lookup.forms import KeyPath
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.data.tree import build_data_tree, find_list_keys
-from gitops_ctl.devices.yang.encoding.masking import SENSITIVE
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
 from gitops_ctl.devices.yang.tables.table import Shape
+from gitops_ctl.devices.yang.text_secrets import list_text_secrets
 
-_COMMAND_SECRET: Final = re.compile(r"(?:password|secret|key|key-string|community) +[^ ]")
 _EXPRESSION: Final = re.compile(r"[$%]\{|<<\s*[A-Za-z_][\w.-]*\s*>>|^!env |^!vault")
 
 KeyValues: TypeAlias = Mapping[KeyPath, tuple[str, ...]]
@@ -169,17 +167,16 @@ def find_error(configuration: JsonObject) -> str:
     return next((f"{item.message}; {item.hint}".removesuffix("; ") for item in errors), "")
 
 
+def find_secret_error(configuration: JsonObject) -> str:
+    """Return why the data must not be written if a secret is in its free text, or ""."""
+    leaf = next(list_text_secrets(configuration), None)
+    return f"the value holds a secret; write all of it as `!env NAME` in {leaf.path}" if leaf else ""
+
+
 def find_value_error(configuration: JsonObject) -> str:
-    """Return the first reason for which a value must not be written into the data, or ""."""
-    variables = get_list(configuration, "eem", "environment_variables")
-    if any(isinstance(item, dict) and "value" in item and SENSITIVE.search(str(item["name"])) for item in variables):
-        return "the value holds a secret; write all of it as `!env NAME` in eem.environment_variables.value"
+    """Return the first other reason for which a value must not be written into the data, or ""."""
     for leaf in walk_leaves(configuration):
         text = str(leaf.value)
-        if has_url_password(text) or (
-            leaf.path.startswith(("eem.", "system.exec_aliases.")) and _COMMAND_SECRET.search(text)
-        ):
-            return f"the value holds a secret; write all of it as `!env NAME` in {leaf.path}"
         if leaf.path.endswith("networks.wildcard") and text.startswith("255.") and not text.endswith(".255"):
             return f"{text} is a subnet mask; write the wildcard, as IOS stores it"
         if _EXPRESSION.search(text):

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 from typing import Final
 
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.iosxe.config.commands import CommandPlaceholder
 from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
     KeyValues,
@@ -13,6 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.data import (
     build_data,
     find_error,
     find_key_shape,
+    find_secret_error,
     find_value_error,
     list_entry_keys,
     names_entry,
@@ -288,6 +290,9 @@ def _build_reading(form: CommandForm, found: LineMatch, parents: PlacedLine, sea
 
     # Keep the data only if it renders back, and is valid.
     configuration = build_data({**values, **assumed})
+    if problem := find_secret_error(configuration):  # its command would be rendered without it
+        search.rejected.append(problem)
+        return None
     rendered = render_lines(configuration)
     line = next((line for line in rendered if line[len(form.modes) :] == (found.text,)), None)
     if line is None and "$within" in form.rule and form.is_mode and len(parents) == len(form.modes):
@@ -297,11 +302,16 @@ def _build_reading(form: CommandForm, found: LineMatch, parents: PlacedLine, sea
         return None
 
     reading = Reading(form, line, values, assumed, tuple(examples), found.secrets)
+    return _accept_reading(reading, configuration, search)
+
+
+def _accept_reading(reading: Reading, configuration: JsonObject, search: LineSearch) -> Reading | None:
+    """Return the reading if its data is valid. Otherwise note why in `search`."""
     if problem := find_value_error(configuration):
         search.rejected.append(problem)
         return None
     if problem := find_error(configuration):
-        if "non_passive_interfaces" in form.line.path:
+        if "non_passive_interfaces" in reading.form.line.path:
             problem = "give `passive-interface default` before it, or else remove the entry from passive_interfaces"
         search.rejected.append(problem)
         search.dependent.append(reading)

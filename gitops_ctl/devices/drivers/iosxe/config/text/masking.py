@@ -5,7 +5,7 @@ from collections.abc import Collection
 from typing import Final
 
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.yang.encoding.masking import SENSITIVE
+from gitops_ctl.devices.yang.text_secrets import SENSITIVE
 
 _PLAIN: Final = re.compile(
     r"[a-z]{1,20}(?:[0-9]{1,4}[a-zQ]{0,4})?(?:-[a-z0-9]{1,20})*"  # a keyword
