@@ -354,7 +354,7 @@ def _check_and_preview(
     # A consent brings no warning, and the check would list those of all the data.
     with hold_back_output() if is_quiet or _changes_only_metadata(changed) else nullcontext():
         check_draft(draft, updates, changed.files)
-    require_safe_edits(changed)
+    require_safe_edits(checkout, changed)
     return _build_previewed(checkout, draft, changed, updates, target)
 
 

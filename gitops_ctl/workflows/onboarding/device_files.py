@@ -33,6 +33,7 @@ from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.layout.files import GroupMisfit, ImportedDevice, plan_data_files
 from gitops_ctl.documents.nac.model import NacError
 from gitops_ctl.trust.committing import write_files
+from gitops_ctl.workflows.changes.new_secrets import list_secrets_in_files
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
 from gitops_ctl.workflows.projects.on_disk import write_resolved_files
@@ -61,6 +62,7 @@ class DraftEditor:
         for root in self.repository.contents.list_roots():
             project = resolve_files(DirectoryFiles(self.repository.draft), root)
             self.report_problems([problem for problem in validate_project(project) if problem.is_error])
+            self.report_problems(dict.fromkeys(list_secrets_in_files(project, self.repository.adopted)))
             drivers |= dict.fromkeys(map(build_object_name, project.skipped), "")
             drivers |= {device.object_name: device.driver for device in project.devices}
         return drivers

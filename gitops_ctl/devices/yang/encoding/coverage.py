@@ -9,9 +9,10 @@ from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.yang.encoding.compare import find_keys
-from gitops_ctl.devices.yang.encoding.masking import SENSITIVE, find_child_schema
+from gitops_ctl.devices.yang.encoding.masking import find_child_schema
 from gitops_ctl.devices.yang.listing import LinePath
 from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.text_secrets import SENSITIVE, has_text_secret
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _MODEL_ONLY: Final = re.compile(
@@ -181,6 +182,9 @@ def _format_value(text: str, node: YangNode | None, *, is_suspect: bool) -> str:
 
     # Free text, such as a command of an applet or a URL, can hold a secret in any node.
     if is_secret or (re.search(r"\s|://", text) and SENSITIVE.search(text)):
+        return REDACTED
+    # A variable of an applet may be left out because of how a command uses it.
+    if node is not None and (has_text_secret(text, node.tag) or node.tag.endswith("-eem}value")):
         return REDACTED
     return "".join(character if character.isprintable() else " " for character in redact_text(text))
 

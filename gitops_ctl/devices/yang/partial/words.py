@@ -8,11 +8,12 @@ from lxml import etree
 
 from gitops_ctl.core.conditions import format_list, truncate
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.yang.encoding.masking import SENSITIVE, mask_text
+from gitops_ctl.devices.yang.encoding.masking import mask_text
 from gitops_ctl.devices.yang.encoding.tree import parse_stored
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.text_secrets import SENSITIVE
 from gitops_ctl.devices.yang.tree import ConfigNode, has_unmapped
 
 _NAME_SUFFIXES: Final = frozenset(("cfg", "conf", "config", "list", "new", "opt", "option", "ordered", "v2"))

@@ -13,6 +13,7 @@ import pytest
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, SYSTEM_NAMESPACE
 from gitops_ctl.cli.commit import flow, publishing
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
@@ -95,6 +96,23 @@ def test_edited_and_new_data_is_resolved_shown_and_signed_and_other_files_stay_o
     before = repo.read_state()
     repo.commit()
     assert repo.read_state() == before
+
+
+@pytest.mark.quick
+def test_a_secret_in_free_text_is_refused_unless_git_has_it_already(repo):
+    alias = "{system: {exec_aliases: [{name: rescue, command: username rescue secret tulip}]}}"
+    repo.checkout.write({"nac/data/new.yaml": f"iosxe: {{devices: [{{name: sw3, configuration: {alias}}}]}}"})
+    refused = repo.refuse("--yes")
+    assert ErrorCode.PLAIN_SECRET.label in refused.err
+
+    # One that an earlier release has committed only gives a warning, also on a further device.
+    repo.checkout.resolve()
+    repo.checkout.commit()
+    assert ("plain-secret", "warning", "nac/data/new.yaml", 1) in repo.checkout.check()
+    repo.checkout.write({"nac/data/more.yaml": f"iosxe: {{devices: [{{name: sw4, configuration: {alias}}}]}}"})
+    shown = repo.checkout.run("plan")
+    assert "exec_aliases" in shown.out
+    assert "tulip" not in refused.out + refused.err + shown.out + shown.err
 
 
 def test_each_changed_resolved_file_is_parsed_once(repo, monkeypatch):
