@@ -54,9 +54,10 @@ def encode_added(added: Mapping[str, AddedSettings], overwritten: Overwritten) -
     """Return `status.added`. Each setting is stored once, with all its machines, which keeps a large cluster's small."""
     machines_of: dict[tuple[str, str] | OverwrittenValue, list[str]] = {}
     for machine in sorted(added.keys() | overwritten.keys()):
-        values = sorted(overwritten.get(machine, ()), key=lambda value: value.id)
-        for setting in (*sorted(added.get(machine, {}).items()), *values):
-            machines_of.setdefault(setting, []).append(machine)
+        for item in sorted(added.get(machine, {}).items()):
+            machines_of.setdefault(item, []).append(machine)
+        for replaced in sorted(overwritten.get(machine, ()), key=lambda value: value.id):
+            machines_of.setdefault(replaced, []).append(machine)
 
     groups: dict[tuple[str, ...], dict[str, list[JsonObject]]] = {}
     for setting, machines in machines_of.items():
