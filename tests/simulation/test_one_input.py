@@ -141,6 +141,37 @@ def test_a_doubt_is_held_until_a_consent_but_a_return_is_not(site):
     assert not has_default_route(site)
 
 
+def test_a_return_from_the_first_write_is_not_held_for_a_doubt(tmp_path):
+    route = NO_DEFAULT_ROUTE[1].removeprefix("no ")
+    backups = write_routed_backups(tmp_path / "backups", active=(FIRST, TO_FIREWALL))
+    (backups / "core.cfg").write_text((backups / "core.cfg").read_text().replace(f"{route}\n", ""))
+    (tmp_path / "home").mkdir()
+
+    with open_twin_site(tmp_path / "home", backups) as site:
+        site.run("ticket", "core", route)
+        site.run("commit", "--yes")
+        assert (site.list_held(), has_default_route(site)) == (set(), True)
+        assert not commit_revert(site)
+        assert not has_default_route(site)
+
+
+def test_a_write_that_waits_is_judged_again_with_new_facts(site):
+    site.run("pause", "core", "dist")
+    files = [file for file in site.system.checkout.rglob("*.yaml") if ANNOTATION_FACTS in file.read_text()]
+    for file in files:
+        file.write_text(file.read_text().replace(FIRST, SECOND))
+    site.run("commit", "--yes")
+    site.run("ticket", *SHUT_FIRST)
+    site.run("commit", "--yes")
+    assert site.list_held() == set()
+
+    site.git("revert", "--no-commit", "HEAD~")
+    site.run("commit", "--yes")
+    site.system.wait(30)
+    site.run("resume", "core", "dist", "--yes")
+    assert site.list_held() == {"core"}
+
+
 def test_a_doubt_names_the_missing_facts_until_onboard_adds_them(site):
     wake = ("ticket", "core", "router ospf 1", f"no passive-interface {SECOND}")
     assert "line 2" in site.run(*wake, code=1)

@@ -107,15 +107,20 @@ def list_fact_gaps(change: NetworkChange, found: Sequence[Consequence]) -> Itera
             detail = f"not judged: {format_list(ports)}, whose `switchport` lines are not read"
             yield Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, device, causes=causes, detail=detail)
 
-    if not _concerns_routing(change, found):
-        return
+    concerns_routing = _concerns_routing(change, found)
     for device, switch in change.before.switches.items():
-        if switch.lacks_facts and any(map(may_hide_default, switch.forwarding.processes)):
-            detail = (
-                "Git does not show whether OSPF or EIGRP has `passive-interface default` there, so a passive link may "
-                "look like a second way; run `gitops-ctl onboard` again, which adds that"
-            )
+        if switch.lacks_facts and (gap := _describe_gap(switch, concerns_routing=concerns_routing)):
+            detail = f"Git does not show {gap}; run `gitops-ctl onboard` again, which adds that"
             yield Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, device, detail=detail)
+
+
+def _describe_gap(switch: Switch, *, concerns_routing: bool) -> str:
+    """Say what the missing facts of a switch may have; "" if nothing that matters."""
+    if concerns_routing and any(map(may_hide_default, switch.forwarding.processes)):
+        return "whether OSPF or EIGRP has `passive-interface default`, so a passive link may look like a second way"
+    if any(name.startswith("Ethernet") and port.mode != "routed" for name, port in switch.list_ports()):
+        return "the `switchport` lines of the `Ethernet` ports"
+    return ""
 
 
 def _list_edited_unread(before: Switch, after: Switch) -> list[str]:

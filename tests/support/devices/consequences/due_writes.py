@@ -19,7 +19,7 @@ def build_due_writes(campus, *commits, consented=(), unguarded=(), **fields):
 
     after = {name: switch for name, switch in campus.switches.items() if name in lacking}
     terms = {
-        name: WriteTerms(name not in unguarded, frozenset(consented), holds_doubts=name not in unguarded)
+        name: WriteTerms(name not in unguarded, frozenset(consented))
         for name, switch in after.items()
         if may_worsen(before[name], switch)
     }

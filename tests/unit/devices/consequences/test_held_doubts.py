@@ -79,6 +79,6 @@ def test_a_return_is_held_for_an_outage_but_not_for_a_doubt():
     doubts = build_redundant().uncable("acc-1", f"{TE}1/1/2").judge(PRUNE_FIRST)
     outages = build_redundant().judge(f"acc-1: int range te1/1/1 - 2; {PRUNE} 10")
 
-    assert select_guarded(doubts, {"acc-1": WriteTerms(True, holds_doubts=True)}) == doubts != []
-    assert select_guarded(doubts, {"acc-1": WriteTerms(True)}) == []
-    assert select_guarded(outages, {"acc-1": WriteTerms(True)}) == outages != []
+    assert select_guarded(doubts, {"acc-1": WriteTerms(True, is_return=lambda: False)}) == doubts != []
+    assert select_guarded(doubts, {"acc-1": WriteTerms(True, is_return=lambda: True)}) == []
+    assert select_guarded(outages, {"acc-1": WriteTerms(True, is_return=lambda: True)}) == outages != []

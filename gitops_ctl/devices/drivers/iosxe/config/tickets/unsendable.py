@@ -20,6 +20,10 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import Step
 _DEFAULT: Final = "passive-interface default"
 _NORMAL_VLANS: Final = build_vlan_set(range(2, 1002))
 _BY_HAND: Final = "type it on the switch, and then run `gitops-ctl onboard` again"
+_MAY_BE_DEFAULT: Final = (
+    f"the data has no such passive interface, and NETCONF cannot send an exception to `{_DEFAULT}`; "
+    "if the switch has that default, type it there, and otherwise take the line out"
+)
 
 
 @dataclass(slots=True)
@@ -83,7 +87,11 @@ def _apply_passive(edit: UnsendableEdit, step: Step, interface: str, after: Swit
     """Add a new exception for `interface`. Without one, the step repeats the default, which ends all exceptions."""
     key = identify_process(step.parents)
     process = next((item for item in after.forwarding.processes if (item.name, item.vrf) == key), None)
-    if process is None or any(member.is_declared_active for member in process.members):
+    if process is None:  # no facts are kept of IS-IS, or of the protocols for IPv6
+        if interface:
+            edit.problems.append((step.line, _MAY_BE_DEFAULT))
+        return
+    if any(member.is_declared_active for member in process.members):
         return
 
     if edit.facts is None and interface and may_hide_default(process):

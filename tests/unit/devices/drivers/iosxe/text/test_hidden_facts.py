@@ -86,6 +86,7 @@ def test_damaged_facts_count_as_missing(text):
         (OSPF, "router ospf 1; no passive-interface vl 99", False),
         (OSPF, "router ospf 1; no passive-interface default; no passive-interface Vlan900", False),
         (OSPF.removesuffix(f"; {PASSIVE}"), "router ospf 1; no passive-interface Vlan900", False),
+        ("router isis CORE;  passive-interface default", "router isis CORE; no passive-interface Vlan900", True),
         (DESK, "no vlan 10", True),
         (f"vtp mode transparent; {DESK}", "no vlan 10", False),
         (f"vlan 20; {DESK}", "no vlan 10", False),
