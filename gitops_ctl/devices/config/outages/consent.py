@@ -9,7 +9,8 @@ consent differ from the one before: a consent that the device's present version 
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from functools import cache
 from typing import Final, NamedTuple
 
 from gitops_ctl.api.base import digest_spec
@@ -29,15 +30,18 @@ class WriteTerms(NamedTuple):
     """Whether the controller holds the write of a device for an outage, and the outages that its consent names.
 
     Attributes:
-        holds_doubts: it is also held for a doubt. A return to the data from before the last write is not.
+        is_return: tells whether it brings back the data from before the last write, so that no doubt holds it. That
+            reads Git's history, so it is asked only for a doubt.
     """
 
     is_guarded: bool = False
     consented: frozenset[str] = frozenset()
-    holds_doubts: bool = False
+    is_return: Callable[[], bool] | None = None
 
     def guards(self, outage: Consequence) -> bool:
-        return self.is_guarded if outage.level is Level.OUTAGE else self.holds_doubts
+        if outage.level is Level.OUTAGE or self.is_return is None:
+            return self.is_guarded
+        return self.is_guarded and not self.is_return()
 
 
 def is_guarded(config: JsonObject) -> bool:
@@ -73,14 +77,18 @@ def read_terms(old: JsonObject, new: JsonObject, *, is_signed: bool = True) -> W
 
 def join_terms(terms: Iterable[tuple[str, WriteTerms]]) -> dict[str, WriteTerms]:
     """Return the terms of each device from those of its configurations."""
-    joined: dict[str, WriteTerms] = defaultdict(WriteTerms)
+    by_device: dict[str, list[WriteTerms]] = defaultdict(list)
     for device, own in terms:
-        joined[device] = WriteTerms(
-            joined[device].is_guarded or own.is_guarded,
-            joined[device].consented | own.consented,
-            joined[device].holds_doubts or own.holds_doubts,
-        )
-    return dict(joined)
+        by_device[device].append(own)
+    return {device: _join_configs(own) for device, own in by_device.items()}
+
+
+def _join_configs(terms: Sequence[WriteTerms]) -> WriteTerms:
+    return WriteTerms(
+        is_guarded=any(own.is_guarded for own in terms),
+        consented=frozenset(name for own in terms for name in own.consented),
+        is_return=cache(lambda: all(own.is_return is not None and own.is_return() for own in terms)),
+    )
 
 
 def list_culprits(outage: Consequence, written: Collection[str]) -> list[str]:

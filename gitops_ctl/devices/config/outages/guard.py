@@ -4,7 +4,7 @@ import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple, TypeAlias
 
 import structlog
@@ -47,8 +47,9 @@ class _BehindConfig(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class _Inputs:
-    """All that decides about the configurations of one GitSource in one namespace."""
+    """All that decides about the configurations of one GitSource in one namespace. `commit` has their facts."""
 
+    commit: str
     versions: frozenset[ConfigVersion]
     behind: frozenset[_BehindConfig]
     samples: Mapping[str, DeviceSample]
@@ -56,11 +57,7 @@ class _Inputs:
 
     def is_rest_of(self, earlier: "_Inputs") -> bool:
         """Return True if all that differs from earlier inputs is that some of their writes are done."""
-        is_same_network = (self.versions, self.samples, self.graph) == (
-            earlier.versions,
-            earlier.samples,
-            earlier.graph,
-        )
+        is_same_network = replace(self, behind=earlier.behind) == earlier
         done = earlier.behind - self.behind
         return is_same_network and self.behind <= earlier.behind and all(item.is_enforced for item in done)
 
@@ -113,6 +110,7 @@ class OutageGuard:
                 continue
 
             inputs = _Inputs(
+                commit=revision.commit,
                 versions=frozenset(_get_version(*member) for member in members),
                 behind=frozenset(_describe_behind(fleet, *member) for member in behind),
                 samples={key.name: item.sample for key, item in fleet.devices.items() if key.namespace == namespace},

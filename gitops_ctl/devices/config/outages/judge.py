@@ -7,7 +7,7 @@ the place of Git objects.
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 
 from gitops_ctl.devices.config.outages.consent import (
     WriteTerms,
@@ -244,5 +244,5 @@ def _list_terms(
         config = files.read_object(new)
         is_signed = question.is_signed(new, get_consent(config))
         terms = read_terms(files.read_object(old), config, is_signed=is_signed)
-        is_return = files.is_return(ConfigWrite(old, new), question.statuses[new.name].written)
-        yield new.device, terms._replace(holds_doubts=terms.is_guarded and not is_return)
+        is_return = partial(files.is_return, ConfigWrite(old, new), question.statuses[new.name].written)
+        yield new.device, terms._replace(is_return=is_return)
