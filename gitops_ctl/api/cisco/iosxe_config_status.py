@@ -39,6 +39,8 @@ MAX_BLOCKERS: Final = 10
 MAX_FOREIGN_ENTRIES: Final = 500
 MAX_REPORTED_LISTS: Final = 2000
 MAX_PLAN_NOTES: Final = 20
+MAX_UNSAVED_CHANGES: Final = 20
+MAX_DECLARED_REMOVALS: Final = 500
 MAX_EARLIER_COMMITS: Final = 16
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
@@ -369,6 +371,17 @@ class ForeignEntries(Model):
     """At most 50 of those values."""
 
 
+class ChangesByHand(Model):
+    """The changes by hand since the device was last saved to startup."""
+
+    unsaved: Annotated[tuple[ShortText, ...], Field(max_length=MAX_UNSAVED_CHANGES)] = ()
+    """The first 20 that Git does not declare. While there are any, the worker does not save."""
+    saved_entry: ShortText | None = None
+    """The newest change by hand in the history that is known to be saved."""
+    declared_removals: Annotated[tuple[ShortText, ...], Field(max_length=MAX_DECLARED_REMOVALS)] = ()
+    """Digests of the settings that were removed by hand while Git declared them."""
+
+
 class ApplyRecord(Model):
     """One write to the device."""
 
@@ -427,6 +440,7 @@ class IOSXEConfigStatus(Model):
     """YANG nodes beyond the model of that release and platform, which the device shows or `yangProfile` declares."""
     unsaved: bool | None = None
     """The last write is in the running configuration, but not yet in the startup configuration."""
+    by_hand: Annotated[ChangesByHand, ATOMIC] | None = None
     retained: Annotated[tuple[PathText, ...], Field(max_length=MAX_RETAINED_ENTRIES)] = ()
     """The first 10 entries that were removed from Git but are kept because they hold unmanaged configuration."""
     rewritten: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_REWRITTEN_ENTRIES)] = ()

@@ -39,6 +39,7 @@ class ConfigReason(StrEnum):
     SECRET_MISSING = "SecretMissing"  # noqa: S105
     SECRET_INVALID = "SecretInvalid"  # noqa: S105
     SECRET_FORBIDDEN = "SecretForbidden"  # noqa: S105
+    UNSAVED_BY_HAND = "UnsavedChangeByHand"
     REPAIR_BACKOFF = "RepairBackoff"
     WINDOW_TOO_SHORT = "WindowTooShort"
     LEASE_UNAVAILABLE = "LeaseUnavailable"

@@ -14,7 +14,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, PingTarget, RouteQuery
-from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.access.operational.model import DeviceReading, SavedConfiguration
 from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload, TransactionMode
 from gitops_ctl.devices.drivers.registry import DriverCapability
 from gitops_ctl.devices.yang.listing import LinePath, ListedLine
@@ -82,6 +82,13 @@ class CliSession(Protocol):
     """Optional for a session: CLI blocks. Without it, a change that has one is not written."""
 
     async def send_cli(self, text: str) -> None: ...
+
+
+@runtime_checkable
+class StartupSession(Protocol):
+    """Optional for a session: the flag for unsaved changes. Without it, only the history holds a save back."""
+
+    async def read_saved(self) -> DeviceReading[SavedConfiguration]: ...
 
 
 @runtime_checkable

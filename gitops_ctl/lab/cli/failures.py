@@ -20,7 +20,8 @@ def configure(name: str, commands: tuple[str, ...], user: str) -> None:
     """Change the simulated switch NAME by hand, as an engineer on its console would.
 
     Each of COMMANDS is one line, as in `lab configure access-1 'vlan 10' 'name guests'`. Without any, the lines are read
-    from stdin. It takes the commands that `gitops-ctl ticket` takes. The change is not saved to startup.
+    from stdin. It takes the commands that `gitops-ctl ticket` takes. Only a last line `write memory` saves to
+    startup.
     """
     lines = [read_ticket_text(commands)]
     if not any(line.strip() for line in lines):

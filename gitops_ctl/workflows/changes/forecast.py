@@ -41,6 +41,7 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import read_hostname
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consents import apply_consents, list_consent_commands
@@ -218,7 +219,7 @@ def _list_outside_obstacles(key: NamespacedName, write: PlannedWrite, view: Clus
 
 
 def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
-    """Yield the notes of a planned write, plus one if it will be saved to the startup configuration.
+    """Yield the notes of a planned write, plus one if changes by hand keep it from being saved.
 
     A note that `allowUnconfirmedWrites` is missing gets the option that sets it. That note comes from the last status,
     so it is dropped if the device now has the setting.
@@ -228,11 +229,9 @@ def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
             yield note
         elif not _is_opted_in(write.device):
             yield f"{note}; the option `--allow-unconfirmed {write.new.device}` sets that"
-    old_cli = write.old.cli if write.old else {}
-    is_written = write.diff.changes or any(old_cli.get(name) != text for name, text in write.new.cli.items())
-    is_saved = write.new.profile.dialect.has_startup and write.new.settings.get("writeStartup") != "false"
-    if is_written and is_saved and SAVE_NOTE not in notes:
-        yield SAVE_NOTE
+    unsaved = describe_unsaved(LiveConfig(write.config).status)
+    if unsaved and write.diff.changes and not any(unsaved in note for note in notes):
+        yield f"the save to startup, and any new login or secret, must wait: {unsaved}"
 
 
 def _index_devices(documents: Iterable[Document], namespace: str) -> dict[NamespacedName, JsonObject]:

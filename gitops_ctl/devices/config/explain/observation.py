@@ -53,7 +53,7 @@ _WAITING_REASONS: Final = frozenset(
     }
 )
 """With these the condition Ready is False after a successful comparison."""
-SAVE_NOTE: Final = "the running configuration is then saved to startup, with any unsaved changes of others"
+SAVE_NOTE: Final = "the last write is not saved to startup yet, so it is saved too"
 _FOREIGN_NOTE: Final = "not in Git; it stays until it is adopted, or its removal is signed"
 _CONSENT_RISKS: Final = {
     "MassRemoval": "removes much of the configuration",
@@ -214,7 +214,7 @@ def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
         notes.append(f"{drift.total - len(drift.entries)} more changes are not listed; {drift.total} in all")
     notes += plan.notes or ()
     notes += [f"CLI template {block.name} is sent" for block in status.cli if block.state in ("Pending", "Failed")]
-    if plan.saves_startup:
+    if plan.saves_startup and status.unsaved:
         notes.append(SAVE_NOTE)
     notes += [
         f"the write {_CONSENT_RISKS[consent]}, so it needs a signed consent"

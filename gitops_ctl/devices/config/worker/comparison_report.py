@@ -90,9 +90,10 @@ class ComparisonReporter:
         """Count the changes by hand that are no drift, because Git does not declare them. That needs the history."""
         if self._recorder is None:
             return None
-        paths = await self._recorder.list_changed_by_hand(self._device_name)
-        if paths is None:
+        history = await self._recorder.list_changed_by_hand(self._device_name)
+        if history is None:
             return self._store.status.undeclared_changes
+        paths = history.list_added_or_changed()
         return await planner.count_undeclared(paths) if paths else 0
 
     def _find_last_users(self, check: CheckResult) -> tuple[str, ...] | None:

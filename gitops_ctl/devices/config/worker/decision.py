@@ -20,6 +20,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.grant_reasons import format_consent_command
 from gitops_ctl.devices.config.model import get_rollback_advice
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason, TransactionReason
+from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker.model import MAX_RESENDS, Readiness, Trigger, build_blocker
 from gitops_ctl.devices.config.worker.value_names import describe_held, describe_unverified, list_names
 from gitops_ctl.devices.drivers.model import TransactionMode
@@ -112,8 +113,11 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
     decision = _choose_action(inputs)
     if decision.readiness is not IN_SYNC:
         return decision
+    unsaved = _describe_held_save(inputs)
     if inputs.unverified or inputs.held:
-        return replace(decision, readiness=_describe_unequal(inputs))
+        return replace(decision, readiness=_describe_unequal(inputs, unsaved))
+    if unsaved:
+        return replace(decision, readiness=Readiness("Drifted", ConfigReason.UNSAVED_BY_HAND, unsaved, "Stalled"))
 
     note = ""
     if inputs.rewritten:
@@ -127,7 +131,13 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
     return replace(decision, readiness=replace(IN_SYNC, message=IN_SYNC.message + note))
 
 
-def _describe_unequal(inputs: DecisionInputs) -> Readiness:
+def _describe_held_save(inputs: DecisionInputs) -> str:
+    """Say why the last write is not saved, if changes by hand are the cause; otherwise ""."""
+    cause = describe_unsaved(inputs.status) if inputs.status.unsaved else ""
+    return cause and f"the last write is not saved to startup: {cause}"
+
+
+def _describe_unequal(inputs: DecisionInputs, unsaved: str) -> Readiness:
     """Return the state of a device that differs from Git, and to which the worker has nothing to send."""
     causes = []
     if inputs.held:  # first, because a foreign entry can be why a value did not come back
@@ -136,7 +146,7 @@ def _describe_unequal(inputs: DecisionInputs) -> Readiness:
         causes.append(describe_unverified(inputs.unverified))
 
     reason = ConfigReason.VALUE_UNVERIFIED if inputs.unverified else ConfigReason.FOREIGN_ENTRY
-    return Readiness("Drifted", reason, "; ".join(causes), "Ready")
+    return Readiness("Drifted", reason, "; ".join(filter(None, (*causes, unsaved))), "Ready")
 
 
 def _choose_action(inputs: DecisionInputs) -> ConfigDecision:
@@ -154,7 +164,7 @@ def _choose_action(inputs: DecisionInputs) -> ConfigDecision:
     if plan.counts.total == 0:
         return _decide_in_sync(inputs)
 
-    trigger = _find_trigger(inputs)
+    trigger = find_trigger(inputs)
     decision = _find_obstacle(inputs, trigger)
     if decision is None:
         readiness = Readiness("Planning", ConfigReason.PROGRESSING, _count_changes(plan))
@@ -243,14 +253,14 @@ def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
             return ConfigDecision(ConfigAction.NONE, IN_SYNC)
         return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(status.grant, generation))
 
-    if status.unsaved and inputs.spec.write_startup:
+    if status.unsaved and inputs.spec.write_startup and not describe_unsaved(status):
         return ConfigDecision(
             ConfigAction.WRITE, Readiness("Applying", ConfigReason.SAVING, "saving the running configuration")
         )
     return ConfigDecision(ConfigAction.ADOPT, IN_SYNC)
 
 
-def _find_trigger(inputs: DecisionInputs) -> Trigger:
+def find_trigger(inputs: DecisionInputs) -> Trigger:
     """Return why the device differs: the spec is new, the device has drifted, or a Secret has a new value."""
     outcome = inputs.status.outcome
     if inputs.replaces_failed_secret:

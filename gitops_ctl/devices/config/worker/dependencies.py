@@ -11,6 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import DeviceSessions
+from gitops_ctl.devices.config.history.hand_edits import HandHistory
 from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, HistoryPack, PastWrite, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
@@ -29,7 +30,6 @@ from gitops_ctl.devices.config.worker.undo import UndoFiles
 from gitops_ctl.devices.model.neighbors import DeviceDirectory
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network.other_devices import OtherDevices
-from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.kube.runtime.events import EventRecorder
 
 HistoryAnswerer = Callable[[HistoryQuery, Callable[[NamespacedName], bool]], HistoryAnswer]
@@ -102,7 +102,7 @@ class HistoryDependencies:
     import_pack: Callable[[HistoryPack], None] | None = None
     answer: HistoryAnswerer | None = None
     update_index: Callable[[NamespacedName], None] | None = None
-    list_changed_by_hand: Callable[[NamespacedName], list[NodePath]] = lambda _device: []
+    list_changed_by_hand: Callable[[NamespacedName], HandHistory] = lambda _device: HandHistory()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

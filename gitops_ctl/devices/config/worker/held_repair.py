@@ -21,6 +21,7 @@ from gitops_ctl.devices.config.worker.given_specs import GivenSpec
 from gitops_ctl.devices.config.worker.model import WriteRecord
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison, InvalidSpec
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
+from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.state import ConfigSchedule
 from gitops_ctl.devices.config.worker.store import ConfigStore
@@ -40,7 +41,7 @@ def is_repair_granted(status: IOSXEConfigStatus, generation: int) -> bool:
     return grant is not None and (grant.generation, grant.reason) == (generation, GrantReason.HELD_REPAIR)
 
 
-def _is_held(status: IOSXEConfigStatus, generation: int) -> bool:
+def is_held(status: IOSXEConfigStatus, generation: int) -> bool:
     """Return True if a generation waits for an outage or for another device, and was never sent."""
     grant = status.grant
     if grant is None or grant.generation != generation or find_failure(status, generation):
@@ -120,7 +121,7 @@ class HeldRepair:
         """Return the seconds until the next reconcile after a write, and None if nothing was written."""
         store = self.store
         repair = None
-        if _is_held(store.status, store.generation) and self._may_repair_now():
+        if is_held(store.status, store.generation) and self._may_repair_now():
             with store.suppress(InvalidSpec, action="plan the repair of a held device"):
                 repair = await self._plan(held)
 
@@ -202,7 +203,10 @@ class HeldRepair:
             is_safe = may_lack_rollback or not repair.comparison.lacks_rollback
             return is_safe and is_repair_granted(store.status, store.generation)
 
-        writer = DeviceWriter(store, self.device, repair.record, mask_key=planner.mask_key, secrets=planner.mask.values)
+        saves = SaveGuard(store, self.device, self.recorder)  # a change by hand stays in the held settings
+        writer = DeviceWriter(
+            store, self.device, repair.record, saves=saves, mask_key=planner.mask_key, secrets=planner.mask.values
+        )
         self.schedule.chassis.note_write()
         history = WriteHistory(self.recorder, self.device)
         async with history.record_result(store, repair.record):

@@ -30,13 +30,14 @@ from gitops_ctl.devices.config.worker.decision import (
     decide,
     describe_failure,
     find_failure,
+    find_trigger,
     hold_decision,
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.device_read import ReadsByFilter, observe_device
-from gitops_ctl.devices.config.worker.held_repair import HeldRepair
+from gitops_ctl.devices.config.worker.held_repair import HeldRepair, is_held
 from gitops_ctl.devices.config.worker.model import (
     CLUSTER_RETRY_S,
     DEVICE_RETRY_S,
@@ -52,6 +53,7 @@ from gitops_ctl.devices.config.worker.model import (
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.resends import digest_declared
+from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.state import ConfigSchedule, PendingCheck, PlanMemo, UnusableSecrets
 from gitops_ctl.devices.config.worker.store import ConfigStore
@@ -138,7 +140,7 @@ class ConfigPipeline:
 
         # Finish what an earlier write left open.
         await self._finish_pending_check(device)
-        await self._save_after_undo(device)
+        await self._save_without_grant(device)
 
         # Show the plan and any drift in the status. The history comes first, because it tells who caused the drift.
         await self._add_drift_to_history(device, check)
@@ -153,7 +155,8 @@ class ConfigPipeline:
         if check.decision.trigger == "Drift":
             await self._deps.events.flush()  # drift is announced before it is gone
 
-        writer = self._create_writer(device, check.record, planner)
+        saves = SaveGuard(self._store, device, self._recorder, planner, check.comparison, check.decision.trigger)
+        writer = self._create_writer(saves, check.record, planner)
         self._schedule.chassis.note_write()
 
         # The history gets the configuration from before and after the write.
@@ -256,7 +259,8 @@ class ConfigPipeline:
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
-            writer = DeviceWriter(self._store, device, record, mask_key=key, secrets=secrets)
+            saves = SaveGuard(self._store, device, self._recorder)
+            writer = DeviceWriter(self._store, device, record, saves=saves, mask_key=key, secrets=secrets)
             delay_s = await writer.recover(is_applied, undone)
             await self._store.update(self._store.status)
             return delay_s
@@ -298,7 +302,9 @@ class ConfigPipeline:
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
-            writer = self._create_writer(device, record, planner)
+            if self._recorder is not None:  # a change by hand must not pass for a part of the undo
+                await self._recorder.record(device)
+            writer = self._create_writer(SaveGuard(store, device, self._recorder), record, planner)
             delay_s = await writer.undo(undone, steps)
             device.context.samples.add(self._worker.clock.boot_s(), delays_s=NEW_LINK_DELAYS_S)
             await store.update(store.status)
@@ -324,8 +330,10 @@ class ConfigPipeline:
         if is_new or check.decision.action is ConfigAction.WRITE:
             await self._recorder.record(device)
 
-    def _create_writer(self, device: DeviceAccess, record: WriteRecord, planner: ConfigPlanner) -> DeviceWriter:
-        return DeviceWriter(self._store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+    def _create_writer(self, saves: SaveGuard, record: WriteRecord, planner: ConfigPlanner) -> DeviceWriter:
+        return DeviceWriter(
+            self._store, saves.device, record, saves=saves, mask_key=planner.mask_key, secrets=planner.mask.values
+        )
 
     def _schedule_postponed_check(self, writer: DeviceWriter) -> None:
         if (check := writer.postponed_check) is not None:
@@ -349,18 +357,24 @@ class ConfigPipeline:
                 store.defer(store.status.model_copy(update={"network_check": check.result}))
             self._schedule.pending_check = None
 
-    async def _save_after_undo(self, device: DeviceAccess) -> None:
-        """Repeat a save to startup that failed after an undo, or a reload would bring the undone commit back.
+    async def _save_without_grant(self, device: DeviceAccess) -> None:
+        """Make up for a save after an undo, or while the next spec is held. A reload would lose the last write.
 
-        Other failed saves are repeated under the manager's grant, which a halted device does not get.
+        Other saves are repeated under the manager's grant, which such a device does not get.
         """
         store = self._store
         undo = self._store.status.undo
         is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
-        is_due = is_undone and store.status.unsaved and store.spec.write_startup and not self._worker.read_only
+        last = next(iter(store.status.history), None)
+        is_waiting = is_held(store.status, store.generation) and last is not None and last.result == "Applied"
+        is_due = store.status.unsaved and store.spec.write_startup and not self._worker.read_only
+        if not (is_due and (is_undone or is_waiting)) or await store.fetch_hold():
+            return
 
-        if is_due and not await store.fetch_hold():
-            with store.suppress(ConfigBlocked, action="save after an undo"):
+        with store.suppress(ConfigBlocked, action="save to startup"):
+            if self._recorder is not None:
+                await self._recorder.record(device)
+            if not await SaveGuard(store, device, self._recorder).find_obstacles():
                 await device.read_state(lambda session: session.save_config())
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
@@ -410,6 +424,8 @@ class ConfigPipeline:
         self._schedule.lacks_rollback = comparison.lacks_rollback
         self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
         plan = await planner.publish(comparison, management)
+        trigger = find_trigger(store.status, plan, planner.secrets_version)
+        plan = await SaveGuard(store, device, self._recorder, planner, comparison, trigger).review(plan)
 
         declared_digest = digest_declared(comparison.changes)
         decision = decide(

@@ -21,6 +21,7 @@ from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.config.driver import build_profile, load_driver
+from gitops_ctl.devices.config.history.hand_edits import HandEdit
 from gitops_ctl.devices.config.model import digest_write
 from gitops_ctl.devices.config.objects import list_signed_entries
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
@@ -40,7 +41,7 @@ from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.status import list_unsent_blocks
 from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, PreparedChange, RunningConfig
-from gitops_ctl.devices.config.worker.undeclared import count_undeclared
+from gitops_ctl.devices.config.worker.undeclared import list_undeclared
 from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import describe_unlisted_foreign, is_accepted
 from gitops_ctl.devices.drivers.base import LockoutFinder, ManagementPath
@@ -408,9 +409,19 @@ class ConfigPlanner:
         sibling_keys = self._store.sibling_keys
         inputs = (self._spec_digest, self._profile, sibling_keys, paths)
         if (count := self._memo.undeclared.find(inputs)) is None:
-            count = await self._run(lambda: count_undeclared(paths, self._render(), self._profile, sibling_keys))
+            count = await self._run(lambda: len(list_undeclared(paths, self._render(), self._profile, sibling_keys)))
             self._memo.undeclared.keep(inputs, count)
         return count
+
+    async def select_undeclared(self, edits: Sequence[HandEdit], *, has_foreign: bool) -> list[HandEdit]:
+        """Return the changes by hand that a write leaves. With `has_foreign`, it leaves entries in declared lists."""
+        by_path = {edit.path: edit for edit in edits}
+        foreign = {edit.path for edit in edits if has_foreign and not edit.is_removal}
+        keys = self._store.sibling_keys
+        paths = await self._run(
+            lambda: list_undeclared(by_path, self._render(), self._profile, keys, with_foreign=foreign)
+        )
+        return [by_path[path] for path in paths]
 
     async def hash_spec(self) -> str:
         """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""

@@ -167,7 +167,7 @@ def set_differences(
     rows: list[tuple[Change, ResendCause | None, bool]] = [(change, None, False) for change in planned]
     rows += [(change, cause, False) for cause, change in resends]
     rows += [(change, None, True) for change in unverified]
-    listed = sorted(range(len(rows)), key=lambda index: not _names_secret(rows[index][0]))[:MAX_DRIFT_ENTRIES]
+    listed = sorted(range(len(rows)), key=lambda index: not names_secret(rows[index][0]))[:MAX_DRIFT_ENTRIES]
     entries = tuple(_build_drift_entry(*rows[index]) for index in sorted(listed))
     rewritten = tuple(map(_build_drift_entry, kept[:MAX_REWRITTEN_ENTRIES]))
     drift = (status.drift or DriftStatus()).model_copy(update={"total": len(rows), "entries": entries})
@@ -361,7 +361,8 @@ def _spend_slot(success: Outcome) -> Outcome:
     return success.model_copy(update={"spent_generation": success.generation})
 
 
-def _names_secret(change: Change) -> bool:
+def names_secret(change: Change) -> bool:
+    """Return True if a change is of a secret, or of an entry that a secret names."""
     return change.is_redacted or REDACTED in change.path
 
 

@@ -10,10 +10,20 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 
-def count_undeclared(
-    paths: Iterable[NodePath], desired: DesiredConfig, profile: DeviceProfile, sibling_keys: Collection[str]
-) -> int:
-    """Count the nodes at `paths` that `desired` says nothing about. `sibling_keys` belong to other objects."""
+def list_undeclared(
+    paths: Iterable[NodePath],
+    desired: DesiredConfig,
+    profile: DeviceProfile,
+    sibling_keys: Collection[str],
+    *,
+    with_foreign: Collection[NodePath] = (),
+) -> list[NodePath]:
+    """Return those of `paths` that `desired` says nothing about.
+
+    Args:
+        sibling_keys: belong to other objects.
+        with_foreign: the paths that also count if they are foreign entries of a declared list.
+    """
     dialect = profile.dialect
     lists = find_declared_lists(desired, ConfigNode(desired.schema), dialect.modes.whole_lists)
     list_paths = {found.path for found in lists}
@@ -26,11 +36,12 @@ def count_undeclared(
             # Any value of a secret that stays on the device is in sync.
             return trail[-1].exists and not trail[-1].kept
         # A declared list is compared whole, except for the lines in it that no table names.
-        is_unmapped = path[-1][0].startswith("{")
-        return not is_unmapped and any((*path[:depth], node_id[:2]) in list_paths for depth, node_id in enumerate(path))
+        if path[-1][0].startswith("{") or path in with_foreign:
+            return False
+        return any((*path[:depth], node_id[:2]) in list_paths for depth, node_id in enumerate(path))
 
     def is_of_sibling(path: NodePath) -> bool:
         section = ConfigNode(desired.schema, path[0])
         return bool(sibling_keys) and any(key in sibling_keys for key in find_table_keys(dialect.tables, (section,)))
 
-    return sum(not is_compared(path) and not is_of_sibling(path) for path in paths)
+    return [path for path in paths if not is_compared(path) and not is_of_sibling(path)]

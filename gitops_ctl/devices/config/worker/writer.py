@@ -19,6 +19,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.netconf.exchanges import listen_to_exchanges
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker.change_steps import UndoSteps
 from gitops_ctl.devices.config.worker.decision import (
     describe_failure,
@@ -41,6 +42,7 @@ from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.write_guard import WriteGuard
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.resends import is_retry_postponed, limit_resends
+from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
 from gitops_ctl.devices.config.worker.step_records import GroupReader, find_last_step
 from gitops_ctl.devices.config.worker.step_store import StepStore
@@ -89,11 +91,19 @@ class DeviceWriter:
     """
 
     def __init__(
-        self, store: ConfigStore, device: DeviceAccess, record: WriteRecord, *, mask_key: bytes, secrets: Iterable[str]
+        self,
+        store: ConfigStore,
+        device: DeviceAccess,
+        record: WriteRecord,
+        *,
+        saves: SaveGuard,
+        mask_key: bytes,
+        secrets: Iterable[str],
     ) -> None:
         self._store = store
         self._device = device
         self._record = record
+        self._saves = saves
         self._worker = device.deps.worker
         self._locked: PreparedWrite | None = None
         self._lease = WriteLease(store, device, duration_s=record.confirm_timeout_s + LEASE_MARGIN_S)
@@ -304,6 +314,10 @@ class DeviceWriter:
             await self._require_device_back()
         await self._lease.hold()
         attempt = await self._fetch_last_step()
+        with self._store.suppress(ConfigBlocked, action="find the unsaved changes"):
+            await self._saves.find_obstacles()  # someone may have begun a trial since the write
+        if describe_unsaved(self._store.status):
+            attempt = msgspec.structs.replace(attempt, skips_save=True)
 
         context = self._build_context()
         async with self._watch_transaction():
@@ -367,6 +381,7 @@ class DeviceWriter:
             list_secrets=lambda: self._secrets,
             on_note=self._transcripts.transcript.add_note,
             read_group=read_group,
+            may_save=self._saves.may_save,
         )
 
     @asynccontextmanager
@@ -419,7 +434,8 @@ class DeviceWriter:
         status = self._build_final_status(write, now)
 
         # The caller stores a success together with its next read of the device.
-        is_unsaved = write.result == "Applied" and self._record.write_startup and not outcome.saved
+        is_save_due = self._record.write_startup and not outcome.is_save_skipped
+        is_unsaved = write.result == "Applied" and is_save_due and not outcome.saved
         if write.result == "Applied" and not is_unsaved and store.stored_attempt:
             store.defer(status)
             return 0.0

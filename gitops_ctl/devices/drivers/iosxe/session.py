@@ -9,11 +9,12 @@ from lxml import etree
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused, RpcError, redact_device_text
 from gitops_ctl.devices.access.operational.health import HealthEntry, PingTarget, RouteQuery
-from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.access.operational.model import DeviceReading, SavedConfiguration
 from gitops_ctl.devices.drivers.iosxe.config.facts import find_platform
 from gitops_ctl.devices.drivers.iosxe.config.roots import NativeEditor
 from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
 from gitops_ctl.devices.drivers.iosxe.operational.ping import ping_targets
+from gitops_ctl.devices.drivers.iosxe.operational.queries import read_saved_configuration
 from gitops_ctl.devices.drivers.model import DeviceSyncState
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession
 
@@ -66,6 +67,9 @@ class IosXeSession(NativeEditor, NetconfConfigSession):
     async def start_sync(self) -> None:
         if self.session.offers(CISCO_IA):
             await self._call_rpc(_build_rpc(CISCO_IA, "sync-from"), self.session.limits.commit_s)
+
+    async def read_saved(self) -> DeviceReading[SavedConfiguration]:
+        return await read_saved_configuration(self.session)
 
     async def save_config(self) -> None:
         """Copy running to startup. Some releases end a session that does this while it holds a lock."""

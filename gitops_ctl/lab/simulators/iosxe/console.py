@@ -1,6 +1,8 @@
 """The configuration mode of a simulated switch's console. It takes the commands that a ticket takes."""
 
+import re
 from collections.abc import Sequence
+from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -16,19 +18,32 @@ from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.netconf.errors import RpcFailure
 
+_SAVE: Final = re.compile(r"\s*(?:do +)?(?:wr(?:ite)?(?: +mem\w*)?|copy +run\S* +start\S*)\s*", re.IGNORECASE)
+
 
 def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) -> list[str]:
     """Apply IOS configuration commands to a simulated switch's running configuration, as one change by `user`.
 
-    Return the notes on lines that had no effect, or a further one.
+    Return the notes on lines that had no effect, or a further one. A last line `write memory` saves the switch.
 
     Raises:
         Refused: USAGE, a line cannot be applied or the switch rejects it. Nothing is changed.
     """
+    text = "\n".join(lines)
+    earlier, _, last = text.rstrip().rpartition("\n")
+    if not _SAVE.fullmatch(last):
+        return _configure(switch, text, user)
+
+    notes = _configure(switch, earlier, user) if earlier.strip() else []
+    switch.save()
+    return notes
+
+
+def _configure(switch: SimulatedSwitch, text: str, user: str) -> list[str]:
     profile = switch.profile
     observed = IMPORTER.parse(switch.read(), profile)
     before = import_configuration(observed, profile, keep_secrets=True).configuration
-    own = assign_lines(read_ticket("\n".join(lines)), {switch.name: (switch.name,)})[switch.name]
+    own = assign_lines(read_ticket(text), {switch.name: (switch.name,)})[switch.name]
     result = apply_ticket(before, own, None, profile)
     try:
         desired = render_configuration(result.configuration, profile)

@@ -278,6 +278,11 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
             # What the console takes, this maintenance release has.
             self._extra_nodes[self.profile.release] = self.profile.add_shown_nodes(native).extra_nodes
 
+    def save(self) -> None:
+        """Save the running configuration to startup, as `write memory` at the console would."""
+        with self.access() as datastores:
+            datastores.startup = datastores.show_ios()
+
     def set_ports(self, names: Sequence[str]) -> None:
         """Give the switch exactly these physical ports. Each has a link unless it is shut down, or its cable is dark."""
         self._datastores.ports = frozenset(names)

@@ -86,6 +86,8 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     group_stage: GroupStage = GroupStage.NONE
     needs_sync: bool = False
     """Only a read after a device sync tells whether the device has the change, or has taken it back."""
+    skips_save: bool = False
+    """The device has unsaved changes of someone else, so it is not saved, whatever the options say."""
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
@@ -103,6 +105,7 @@ class AttemptChanges(TypedDict, total=False):
     cli_current: str
     unchecked: bool
     group_stage: GroupStage
+    skips_save: bool
 
 
 class GroupMember(NamedTuple):
@@ -273,6 +276,8 @@ class TransactionOutcome:
     running: Payload | None = field(default=None, repr=False)
     """With `Applied`: the filtered running configuration after the change."""
     saved: bool = False
+    is_save_skipped: bool = False
+    """It was not tried, because of `Attempt.skips_save`."""
     running_locked: bool = True
     """False if the device refused the lock on running without naming a holder, and the write went on without it."""
     error_paths: tuple[str, ...] = ()

@@ -8,7 +8,8 @@ two requests. The steps of `_Transaction.apply_change` make each of them end in 
    written only with an opt-in, and the session that is still open takes the change back.
 3. Log in again and read the change back. The first session proves nothing: it survives a change of passwords or ACLs.
 4. Wait out the timers of the device's neighbors, and check that it has lost none. In a `group`, wait for the others.
-5. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then.
+5. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then. It is left
+   out if it would keep someone else's unsaved changes.
 
 An `Attempt` is stored before each request that changes the device. After an interruption it tells which request may have
 been sent, and its digests tell the old configuration from the new one. `recovery` then reads the device and decides,
@@ -225,6 +226,8 @@ class _Transaction:
         before = await self._read_under_lock()
         change = await self._plan_change(prepare, before.filtered)
         self._begin_attempt(change, before)
+        if state.context.may_save is not None:
+            state.update(skips_save=not await state.context.may_save(self._session))
 
         if change.edit is None:  # only CLI blocks or a save
             state.update(after_digest=before.filtered.digest)

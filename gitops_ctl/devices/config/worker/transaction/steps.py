@@ -172,8 +172,9 @@ async def save_and_report(
     if not state.running_locked:
         message += "; the device refused the lock on running, so it was written without that lock"
 
-    if not state.options.write_startup:
-        return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
+    if not state.options.write_startup or state.attempt.skips_save:
+        outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
+        return replace(outcome, is_save_skipped=state.attempt.skips_save)
 
     if state.attempt.step is not TransactionStep.SAVING:
         await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())

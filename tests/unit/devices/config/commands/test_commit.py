@@ -19,7 +19,6 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
-from gitops_ctl.devices.config.explain.observation import SAVE_NOTE
 from gitops_ctl.documents import loader
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.trust.checkout import open_checkout
@@ -269,7 +268,7 @@ def test_enforcing_with_an_opt_in_is_one_commit_and_so_is_its_undo(repo):
     options = ("--enforce", "--allow-unconfirmed", "SW1")
     assert "sw2" in repo.refuse("--yes", "--allow-unconfirmed", "sw2").err
     repo.refuse(*options)
-    assert SAVE_NOTE in repo.commit(*options).out
+    repo.commit(*options)
     repo.git("revert", "--no-commit", "HEAD")
     assert "- vlan.vlans[id=30]" in repo.commit(*options).out
     text = (repo.checkout.root / "devices/sw1.yaml").read_text()

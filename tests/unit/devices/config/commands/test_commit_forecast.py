@@ -15,7 +15,6 @@ from gitops_ctl.api.names import (
 from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
-from gitops_ctl.devices.config.explain.observation import SAVE_NOTE
 from gitops_ctl.devices.config.explain.waves import PacedFleet
 from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.config.plan.cabling import INDEPENDENT_SITE
@@ -85,13 +84,13 @@ def forecast(checkout):
     return run
 
 
-def test_an_opt_in_shows_the_steps_and_the_save_of_the_write_that_it_releases():
+def test_an_opt_in_shows_the_steps_of_the_write_that_it_releases():
     blocker = {"reason": "UnconfirmedWritesNotAllowed"}
     view = build_view(a_waiting_write(notes=["EDGE is renumbered"], savesStartup=True, blockers=[blocker]))
 
     (diff,) = add_released_writes([], ChangedSpecs((), (), (), frozenset()), [A], view)
 
-    assert diff.notes[2:] == ("EDGE is renumbered", SAVE_NOTE)
+    assert diff.notes[2:] == ("EDGE is renumbered",)
 
 
 def show(result):

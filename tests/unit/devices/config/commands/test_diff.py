@@ -8,7 +8,6 @@ from gitops_ctl.app.checks import pull_request
 from gitops_ctl.app.controllers import PULL_CHECK_MODULE
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.explain.device_diff import UNKNOWN_WRITE_NOTE
-from gitops_ctl.devices.config.explain.observation import SAVE_NOTE
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import MAX_COMMENT_LENGTH
@@ -226,7 +225,7 @@ async def test_the_comment_folds_devices_and_names_policy_and_cli_first(resolved
     assert notes.devices == ("sw2",)
     assert [line.split()[:2] for line in notes.lines[:3]] == [["!", "driftPolicy:"], ["!", "CLI"], ["!", "this"]]
     assert "UnconfirmedWritesNotAllowed" in notes.lines[3]
-    assert notes.lines[4:] == (f"! {SAVE_NOTE}",)
+    assert len(notes.lines) == 4
     assert report.wanted == (("net", "sw2", "sw2"),)
     assert (shared.devices, shared.lines) == (("sw1", "sw2"), (RENAME,))
     assert f"```diff\n{RENAME}\n```" in format_comment(report)

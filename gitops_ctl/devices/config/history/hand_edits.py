@@ -1,0 +1,80 @@
+"""The changes by hand in a device's history, and which of them the device still has. No I/O."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from gitops_ctl.devices.yang.plan.ownership import NodePath
+
+
+class NodeEdit(NamedTuple):
+    """A node that one entry of the history added, changed or removed. `before` is its earlier hash, or ""."""
+
+    path: NodePath
+    before: str
+    is_removal: bool
+
+
+class EntryEdits(NamedTuple):
+    """What one entry of the history changed. If it `is_mixed`, the worker's own write is a part of that."""
+
+    id: str
+    users: tuple[str, ...]
+    edits: Sequence[NodeEdit]
+    is_mixed: bool = False
+
+
+class HandEdit(NamedTuple):
+    """A change by hand that the device still has. `value` is that of a leaf, as it may be shown."""
+
+    path: NodePath
+    is_removal: bool
+    value: str
+    users: tuple[str, ...]
+
+    def describe(self) -> str:
+        """Return the words of the node's path, which are close to its command: `ip route 0.0.0.0 … (by ops)`."""
+        words = [word for name, *keys in self.path for word in (name.rpartition("}")[2], *keys)]
+        text = " ".join(filter(None, ("no" * self.is_removal, *words, self.value)))
+        return f"{text} (by {', '.join(self.users)})" if self.users else text
+
+
+@dataclass(frozen=True, slots=True)
+class HandHistory:
+    """The changes by hand of one device.
+
+    Attributes:
+        entries: the oldest first.
+        present: the hash and the value of each of their nodes that the device has now.
+    """
+
+    entries: Sequence[EntryEdits] = ()
+    present: Mapping[NodePath, tuple[str, str]] = field(default_factory=dict)
+
+    def list_added_or_changed(self) -> list[NodePath]:
+        """Return the nodes that a person has added or changed, and that do not have their earlier content again."""
+        standing = self._list_standing([entry for entry in self.entries if not entry.is_mixed])
+        return [edit.path for edit in standing if not edit.is_removal]
+
+    def list_since(self, entry_id: str) -> list[HandEdit]:
+        """Return what the device still has of the changes after an entry, or of all if that is not among them."""
+        ids = [entry.id for entry in self.entries]
+        return self._list_standing(self.entries[ids.index(entry_id) + 1 :] if entry_id in ids else self.entries)
+
+    def _list_standing(self, entries: Sequence[EntryEdits]) -> list[HandEdit]:
+        """Return the uppermost nodes that differ from what they were before these entries."""
+        earlier: dict[NodePath, str] = {}
+        last: dict[NodePath, tuple[NodeEdit, EntryEdits]] = {}
+        for entry in entries:
+            for edit in entry.edits:
+                earlier.setdefault(edit.path, edit.before)
+                last[edit.path] = edit, entry
+
+        standing = {}
+        for path, (edit, entry) in last.items():
+            now, value = self.present.get(path, ("", ""))
+            # If a node is gone that a person has left there, the worker has removed it.
+            if now != earlier[path] and (now or edit.is_removal):
+                standing[path] = HandEdit(path, not now, value, entry.users)
+        uppermost = (path for path in standing if not any(path[:depth] in standing for depth in range(1, len(path))))
+        return [standing[path] for path in sorted(uppermost)]

@@ -1,0 +1,156 @@
+"""Keeps a save to startup from making a colleague's trial permanent.
+
+A person who tries something without saving relies on a reload to take it back, and a save stores all of running. So the
+worker does not save while the device has unsaved changes, and its history has a change by hand since the last save that
+Git does not declare. Without a history, any unsaved change that is not the worker's own counts.
+
+A device tells nobody that it was saved. So its flag is read for as long as the history has newer changes by hand than
+`status.byHand.savedEntry`, which moves on once the flag says that all is saved.
+"""
+
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Final, TypeAlias
+
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_BLOCKERS,
+    MAX_DECLARED_REMOVALS,
+    MAX_UNSAVED_CHANGES,
+    ChangesByHand,
+    PublishedPlan,
+)
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.devices.access.operational.model import DeviceReading, SavedConfiguration
+from gitops_ctl.devices.config.history.hand_edits import HandEdit, HandHistory
+from gitops_ctl.devices.config.history.model import clean_text
+from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.unsaved import describe_unsaved
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.worker.model import PlanOutdated, Trigger, build_blocker, limit_notes
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison
+from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
+from gitops_ctl.devices.config.worker.status import names_secret
+from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.drivers.base import ConfigSession, StartupSession
+
+_UNKNOWN_CHANGE: Final = "a change that no history names"
+
+_Flag: TypeAlias = DeviceReading[SavedConfiguration]
+
+
+@dataclass(frozen=True, slots=True)
+class SaveGuard:
+    """Decides whether one device may be saved, and keeps the changes that forbid it in `status.byHand`.
+
+    Attributes:
+        planner, comparison: tell what Git declares. Without them each change by hand counts, as it must for a write
+            that leaves drift on the device.
+        trigger: why the comparison's changes are to be written.
+    """
+
+    store: ConfigStore
+    device: DeviceAccess
+    recorder: HistoryRecorder | None
+    planner: ConfigPlanner | None = None
+    comparison: DeviceComparison | None = None
+    trigger: Trigger = "Drift"
+
+    async def review(self, plan: PublishedPlan) -> PublishedPlan:
+        """Return a plan with what the changes by hand mean for it: no save, or no write at all."""
+        changes = await self.find_obstacles(is_write=self._changes_login())
+        if not (changes and plan.saves_startup):
+            return plan
+
+        text = describe_unsaved(self.store.status)
+        if self._changes_login():
+            message = f"a reload would bring the old login or secret back, so the new one waits: {text}"
+            blocker = build_blocker(ConfigReason.UNSAVED_BY_HAND, message)
+            return plan.model_copy(update={"blockers": (blocker, *(plan.blockers or ()))[:MAX_BLOCKERS]})
+        notes = limit_notes([f"nothing is saved to startup: {text}", *(plan.notes or ())])
+        return plan.model_copy(update={"notes": notes, "saves_startup": None})
+
+    async def may_save(self, session: ConfigSession) -> bool:
+        """Decide under the device's lock, before the edit. Raises PlanOutdated if the write has to wait instead."""
+        changes = await self._update(partial(_read_flag, session), is_write=True)
+        if changes and self._changes_login():
+            raise PlanOutdated
+        return not changes
+
+    async def find_obstacles(self, *, is_write: bool = False) -> Sequence[str]:
+        """Return the changes that forbid a save. Without a history, it takes `is_write` to look for new ones."""
+
+        async def read_flag() -> _Flag:
+            return await self.device.read_held(_read_flag) or await self.device.read_state(_read_flag)
+
+        return await self._update(read_flag, is_write=is_write)
+
+    async def _update(self, read_flag: Callable[[], Awaitable[_Flag]], *, is_write: bool) -> Sequence[str]:
+        store = self.store
+        known = store.status.by_hand or ChangesByHand()
+        if not (store.spec.write_startup and store.get_profile().dialect.has_startup):
+            found = ChangesByHand()
+        elif (history := await self._read_history()) is not None:
+            found = await self._judge_by_history(known, history, read_flag)
+        elif known.unsaved or (is_write and not store.status.unsaved):  # or else the flag shows the worker's own write
+            flag = await read_flag()
+            # A device without the flag could never be seen to be saved.
+            is_unsaved = not flag.value.saved and (flag.is_complete or bool(known.unsaved))
+            found = known.model_copy(update={"unsaved": (known.unsaved or (_UNKNOWN_CHANGE,)) if is_unsaved else ()})
+        else:
+            found = known
+
+        if found != known:
+            store.defer(store.status.model_copy(update={"by_hand": None if found == ChangesByHand() else found}))
+        return found.unsaved
+
+    async def _read_history(self) -> HandHistory | None:
+        """Return None if there is no history, or if the last read of the device could not be added to it."""
+        if self.recorder is None:
+            return None
+        name = self.device.context.key.name
+        gaps, _ = self.recorder.describe_coverage([name])
+        if any(gap.reason != "ReadPending" for gap in gaps):
+            return None
+        return await self.recorder.list_changed_by_hand(name)
+
+    async def _judge_by_history(
+        self, known: ChangesByHand, history: HandHistory, read_flag: Callable[[], Awaitable[_Flag]]
+    ) -> ChangesByHand:
+        edits = history.list_since(known.saved_entry or "")
+        if not edits:
+            return ChangesByHand(saved_entry=known.saved_entry)
+        if (await read_flag()).value.saved:
+            return ChangesByHand(saved_entry=history.entries[-1].id)
+
+        undeclared = edits
+        if self.planner is not None and self.comparison is not None:
+            has_foreign = bool(self.comparison.plan.held)
+            undeclared = await self.planner.select_undeclared(edits, has_foreign=has_foreign)
+
+        # Git adopts a removal by no longer declaring the node, so it has to be remembered that Git did.
+        declared = {_identify(edit) for edit in edits if edit.is_removal and edit not in undeclared}
+        declared.update(known.declared_removals)
+        names = [clean_text(edit.describe()) for edit in undeclared if _identify(edit) not in declared]
+        return ChangesByHand(
+            saved_entry=known.saved_entry,
+            unsaved=tuple(names[:MAX_UNSAVED_CHANGES]),
+            declared_removals=tuple(sorted(declared)[:MAX_DECLARED_REMOVALS]),
+        )
+
+    def _changes_login(self) -> bool:
+        """Return True if a login or a secret is to get a new value. After a repair, a reload brings none back."""
+        if self.comparison is None or self.trigger == "Drift":
+            return False
+        is_login_change = self.device.driver.is_login_change
+        return any(names_secret(change) or is_login_change(change) for change in self.comparison.changes)
+
+
+async def _read_flag(session: ConfigSession) -> _Flag:
+    if isinstance(session, StartupSession):
+        return await session.read_saved()
+    return DeviceReading(SavedConfiguration(saved=False), ("the driver cannot tell",))
+
+
+def _identify(edit: HandEdit) -> str:
+    return digest(repr((edit.path, edit.is_removal)))[-12:]

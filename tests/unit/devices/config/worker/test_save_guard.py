@@ -1,0 +1,227 @@
+"""A write does not save what a colleague is only trying, so that a reload still takes that back."""
+
+import pytest
+
+from gitops_ctl.devices.config.explain.progress import assess_progress
+from gitops_ctl.devices.config.explain.verdict import judge_device
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.jobs.state import CommitStage
+from gitops_ctl.lab.simulators.iosxe.console import enter_commands
+from gitops_ctl.lab.simulators.iosxe.switch import Fault
+from tests.support.devices.config.sequenced_lists import build_list
+from tests.support.devices.config.undo import undo, write
+from tests.support.devices.config.worker import COMMIT, DEVICE, build_vlans, find_condition, run_with_worker
+from tests.unit.devices.config.worker.test_device_truth import commit
+from tests.unit.devices.drivers.iosxe.config.test_sequenced_lists import REST
+
+HELD = "UnsavedChangeByHand"
+TRIAL = ("vlan 99", "name trial")
+USER = {"aaa": {"usernames": [{"name": "backup", "secret": SECRET_PLACEHOLDER}]}}
+REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "backup"}]
+
+both_ways = pytest.mark.parametrize("sessions", [1, None], ids=["history", "no history"])
+
+
+def type_by_hand(rig, *lines):
+    enter_commands(rig.switch, lines, user="colleague")
+
+
+def list_saved(rig):
+    return set(rig.read_vlans("startup"))
+
+
+async def start(rig):
+    await commit(rig, build_vlans(10))
+    await rig.clock.sleep(5)
+
+
+async def write_during_trial(rig, *lines):
+    await start(rig)
+    type_by_hand(rig, *lines or TRIAL)
+    await commit(rig, build_vlans(10, 20))
+    return await rig.wait_for_reason(HELD)
+
+
+async def compare(rig):
+    """Let a routine comparison pass, and return the reason of Ready."""
+    await rig.clock.sleep(330)
+    return find_condition(await rig.read_status()).reason
+
+
+def test_a_trial_is_not_saved_and_the_verdict_names_it(tmp_path):
+    async def scenario(rig):
+        port = ("interface Loopback4", "ip access-group MANAGEMENT in")
+        await write_during_trial(rig, *port, "username visitor privilege 15 secret Example-Pass-1")
+        assert (set(rig.read_vlans()), list_saved(rig)) == ({10, 20}, {10})
+
+        config = await rig.admin.get(f"{rig.configs}/{DEVICE}")
+        verdict = judge_device(config, now=None)
+        assert (verdict.ready, verdict.reason) == ("False", HELD)
+        assert assess_progress(config, commits=[COMMIT]).stage is CommitStage.BLOCKED
+        names = ["interface Loopback 4 (by colleague)", "username visitor (by colleague)"]
+        assert config["status"]["byHand"]["unsaved"] == names
+        assert all(name in verdict.message for name in names)
+        assert "Example-Pass-1" not in rig.collect_output()
+
+        # The reload takes the write back too, so that is repaired, and then saved.
+        rig.switch.set_power(is_on=False)
+        rig.switch.set_power(is_on=True)
+        assert (await compare(rig), list_saved(rig), "visitor" in rig.read_xml()) == ("InSync", {10, 20}, False)
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@both_ways
+def test_no_retry_restart_or_later_write_saves_before_a_person_does(tmp_path, sessions):
+    async def scenario(rig):
+        await write_during_trial(rig)
+        await rig.request()
+        await rig.restart()
+        await commit(rig, build_vlans(10, 20, 30))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+        type_by_hand(rig, "write memory")
+        assert (await compare(rig), "unsaved" in await rig.read_status()) == ("InSync", False)
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("is_adopted", [False, True], ids=["gone", "adopted"])
+def test_the_write_is_saved_once_the_trial_is_over(tmp_path, is_adopted):
+    async def scenario(rig):
+        await write_during_trial(rig)
+        if is_adopted:
+            await commit(rig, build_vlans(10, 20, 99))
+        else:
+            type_by_hand(rig, "no vlan 99")
+        await rig.wait_for_reason("InSync")
+        assert list_saved(rig) == ({10, 20, 99} if is_adopted else {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("trial", ["no vlan 99", "vlan 99\nname other"], ids=["removed", "changed"])
+def test_only_what_was_changed_since_the_last_save_counts(tmp_path, trial):
+    async def scenario(rig):
+        await start(rig)
+        type_by_hand(rig, *TRIAL, "write memory")
+        await rig.clock.sleep(5)
+
+        # Drift is unsaved too, but the write repairs it.
+        type_by_hand(rig, "vlan 10", "name drift")
+        await commit(rig, build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20, 99})
+
+        type_by_hand(rig, trial)
+        await commit(rig, build_vlans(10, 20, 30))
+        await rig.wait_for_reason(HELD)
+        assert rig.read_vlans("startup") == {10: "users-10", 20: "users-20", 99: "trial"}
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+def test_a_removal_is_adopted_by_deleting_the_value_from_git(tmp_path):
+    async def scenario(rig):
+        await commit(rig, build_vlans(10, 20))
+        await commit(rig, build_vlans(10, 20), driftPolicy="report")
+        type_by_hand(rig, "no vlan 20")
+        await rig.wait_for_reason("DriftDetected")
+        await commit(rig, build_vlans(10, 30))
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 30})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+def test_an_entry_that_stays_in_a_declared_list_is_not_saved(tmp_path):
+    async def scenario(rig):
+        await commit(rig, build_list("extended", {30: REST}))
+        await rig.clock.sleep(5)
+        type_by_hand(rig, "ip access-list extended EDGE", "5 permit udp any any eq 8080")
+        await commit(rig, build_list("extended", {30: REST}) | build_vlans(10))
+        await compare(rig)
+        assert ("8080" in rig.read_xml("startup"), 10 in rig.read_vlans()) == (False, True)
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@both_ways
+def test_a_new_secret_waits_for_the_trial(tmp_path, sessions):
+    async def scenario(rig):
+        await rig.store_secret(backup="tulip-one")
+        await commit(rig, USER, secretRefs=REFS)
+        await rig.clock.sleep(5)
+        type_by_hand(rig, *TRIAL)
+        await rig.store_secret(backup="tulip-two")
+        assert (await compare(rig), "tulip-two" in rig.read_xml()) == (HELD, False)
+        assert [item["reason"] for item in (await rig.read_status())["plan"]["blockers"]] == [HELD]
+
+        type_by_hand(rig, "write memory")
+        assert (await compare(rig), "tulip-two" in rig.read_xml("startup")) == ("InSync", True)
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@both_ways
+@pytest.mark.parametrize("is_secret", [False, True], ids=["hostname", "secret"])
+def test_a_trial_that_begins_after_the_plan_is_found_under_the_lock(tmp_path, sessions, is_secret):
+    async def scenario(rig):
+        await start(rig)
+        await rig.store_secret(backup="tulip-one")
+        rig.on_point = lambda point: rig.set_vlan(99, "trial") if point == "before lock" else None
+        added = USER if is_secret else {"system": {"hostname": "renamed"}}
+        await rig.declare(build_vlans(10) | added, secretRefs=REFS if is_secret else [])
+        await rig.wait_for_reason(HELD)
+        assert (list_saved(rig), "tulip-one" in rig.read_xml()) == ({10}, False)
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@pytest.mark.ci
+@both_ways
+def test_a_recovery_does_not_save_the_trial(tmp_path, sessions):
+    async def scenario(rig):
+        await start(rig)
+        type_by_hand(rig, *TRIAL)
+        rig.on_point = lambda point: rig.kill() if point == "after commit" else None
+        await rig.declare(build_vlans(10, 20))
+        await rig.clock.sleep(5)
+        rig.on_point = lambda _point: None
+        await rig.restart()
+        assert (await compare(rig), 20 in rig.read_vlans(), list_saved(rig)) == (HELD, True, {10})
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@pytest.mark.ci
+def test_the_retry_of_a_failed_save_does_not_save_a_later_trial(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        rig.switch.inject(Fault("refuse", "save-config", tag="operation-failed", times=2))
+        await rig.declare(build_vlans(10, 20))
+        await rig.wait_for(lambda status: status.get("unsaved"))
+        type_by_hand(rig, *TRIAL)
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+def test_an_undo_is_saved_only_after_the_trial(tmp_path):
+    async def scenario(rig):
+        await write(rig, build_vlans(10))
+        await write(rig, build_vlans(10, 20), commit="b" * 40)
+        await rig.clock.sleep(5)
+        type_by_hand(rig, "snmp-server location trial")
+        assert (await undo(rig))["undo"]["result"] == "Undone"
+        await compare(rig)
+        assert (set(rig.read_vlans()), list_saved(rig)) == ({10}, {10, 20})
+
+        type_by_hand(rig, "no snmp-server location")
+        await compare(rig)
+        assert list_saved(rig) == {10}
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
