@@ -112,6 +112,7 @@ async def start_site(site):
     server = site.env.stack.enter_context(SwitchServer())
     switches = {name: SimulatedSwitch(name, serial=f"FOC2401L0{name[-2:].upper()}") for name in ("sw1", "sw2")}
     switches["sw1"].edit(EARLIER_USER)
+    switches["sw1"].save()
     documents = {"sw1": a_config("sw1", range(10, 40), inline=USER, secretRefs=REFS), "sw2": a_config("sw2", [10])}
     for name, switch in switches.items():
         endpoint = server.add(switch)
@@ -128,6 +129,7 @@ async def start_site(site):
         await until_phase(site, name)
     # A device shows only the hash of a password, so only the worker's key tells that it was sent.
     switches["sw1"].edit(EARLIER_USER.replace("earlier", "hashed"))
+    switches["sw1"].save()
     return switches
 
 
@@ -206,6 +208,7 @@ async def test_a_site_survives_its_server_and_an_older_backup_repeats_nothing_in
         for n in range(11, 39)
     )
     switches["sw1"].edit(f"<vlan>{entries}</vlan>")
+    switches["sw1"].save()
     writes = count_writes(switches)
     await site.start_cluster()
     await interrupt_restore(site, file, monkeypatch)

@@ -21,6 +21,7 @@ def set_vlan(switch, number, name, user="night-shift"):
     switch.edit(
         f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>', user=user
     )
+    switch.save()
 
 
 def list_vlan_names(switch):

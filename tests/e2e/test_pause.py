@@ -105,6 +105,7 @@ def test_an_emergency_change_outlasts_a_restart_and_a_commit_and_resume_shows_it
     server.run("pause", switch.name, "--reason", "incident", *site.operator)
     entry = "<id>30</id><name>emergency</name>"
     switch.edit(f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>')
+    switch.save()
     site.kill("manager", "worker-network")
     site.commit()
     followed = server.run("follow", "-o", "json", code=1).json
@@ -124,6 +125,7 @@ def test_resume_takes_a_commit_into_account_that_the_manager_has_not_fetched(sit
     server.run("pause", switch.name, *site.operator)
     entry = "<id>30</id><name>emergency</name>"
     switch.edit(f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>')
+    switch.save()
     switch.seen.clear()
     data = server.checkout / "data/vlans.nac.yaml"
     data.write_text(data.read_text().replace(site.value, "emergency", 1))

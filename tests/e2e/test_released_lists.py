@@ -35,6 +35,7 @@ def test_the_upgrade_writes_nothing_and_both_ways_on_work(tmp_path):
     switches = {name: SimulatedSwitch(name, serial=f"FOC-{name}") for name in NAMES}
     for switch in switches.values():
         switch.edit(build_acl_xml(DECLARED))
+        switch.save()
 
     with SwitchServer() as network, open_empty_site(open_terminal(tmp_path), network) as site:
         listed = map(site.add_switch, switches.values())
@@ -47,6 +48,7 @@ def test_the_upgrade_writes_nothing_and_both_ways_on_work(tmp_path):
         # The release does not notice the entries.
         for name in ("adopts", "removes"):
             switches[name].edit(build_acl_xml(FOREIGN))
+            switches[name].save()
             released.run("reconcile", name)
         released.run("status")
         assert read_reasons(site) == dict.fromkeys(NAMES, "InSync")

@@ -73,6 +73,7 @@ async def cause_drift(demo: CampusDriver) -> None:
     await demo.commit(f"Rename building B {IN_SUBJECT}\n\n{IN_BODY}", author=NETWORK)
     await demo.wait_until_applied()
     demo.switches["access-b1"].edit(f"<interface>{uplink}</interface>")
+    demo.switches["access-b1"].save()
     await request_reconcile(demo, resources.IOSXE_CONFIG, "access-b1")
     for resource, data in (
         (resources.CONFIG_MAP, {"contact": ON_DEVICE}),

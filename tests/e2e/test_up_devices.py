@@ -113,6 +113,7 @@ async def test_a_switch_gets_its_vlan_and_keeps_it_with_a_new_pod_and_after_a_re
         assert (await run_cli("transcript", "access-1", "-n", "lab", kubeconfig=folder.admin_kubeconfig)).code == 1
         switch.inject(Fault("refuse", "edit-config", tag="bad-element", message=f"not from {server.password}"))
         switch.edit(f'<vlan><vlan-list xmlns="{VLAN_NAMESPACE}"><id>30</id><name>by-hand</name></vlan-list></vlan>')
+        switch.save()
         await run_cli("reconcile", "iosxeconfig/access-1", "-n", "lab", kubeconfig=folder.admin_kubeconfig)
         result = ("get", "iosxeconfig/access-1", "-o", "jsonpath={.status.outcome.result}")
         await until(lambda: run_kubectl(folder, *result) == "Failed", timeout_s=90)
@@ -137,6 +138,7 @@ async def test_a_switch_gets_its_vlan_and_keeps_it_with_a_new_pod_and_after_a_re
         assert processes_of(str(folder.path)) == []
 
         switch.edit(f'<vlan><vlan-list xmlns="{VLAN_NAMESPACE}"><id>30</id><name>by-hand</name></vlan-list></vlan>')
+        switch.save()
         remote = tmp_path / "history.git"
         subprocess.run(["git", "init", "--quiet", "--bare", remote], check=True)
         await run(folder, "up", "--devices", "lab", "--history", remote.as_uri(), *directory)
@@ -150,6 +152,7 @@ async def test_a_switch_gets_its_vlan_and_keeps_it_with_a_new_pod_and_after_a_re
 
         await until(list_entries, timeout_s=90)
         switch.edit("<hostname>renamed</hostname>", user="night-shift")
+        switch.save()
 
         async def names_the_user():
             return "night-shift" in (await list_entries())[0]["users"]

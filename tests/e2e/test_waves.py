@@ -45,6 +45,7 @@ def build_campus(log):
     switches = {name: WatchedSwitch(name, partial(log.note, name)) for name in (*UPLINKS, *ACCESSES)}
     for switch in switches.values():
         switch.edit('<lldp xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-lldp"><run/></lldp>')
+        switch.save()
     for port, access in enumerate(ACCESSES, 1):
         for side, uplink in enumerate(UPLINKS, 1):
             connect_devices(

@@ -83,6 +83,8 @@ def _list_changes(old: ConfigNode | None, new: ConfigNode | None, path: NodePath
             yield from _list_changes(was, now, (*path, node_id))
         elif _hash_node(was) != _hash_node(now) and not (node.is_default and not is_in_both):
             yield NodeEdit((*path, node_id), _hash_node(was), is_removal=now is None)
+            if was is None and not is_value:  # Git may come to declare only a part of a new entry
+                yield from _list_changes(None, now, (*path, node_id))
 
 
 def _index_children(node: ConfigNode | None) -> dict[tuple[str, ...], ConfigNode]:

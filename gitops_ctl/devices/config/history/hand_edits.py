@@ -54,7 +54,7 @@ class HandHistory:
     def list_added_or_changed(self) -> list[NodePath]:
         """Return the nodes that a person has added or changed, and that do not have their earlier content again."""
         standing = self._list_standing([entry for entry in self.entries if not entry.is_mixed])
-        return [edit.path for edit in standing if not edit.is_removal]
+        return [edit.path for edit in select_uppermost(standing) if not edit.is_removal]
 
     def list_since(self, entry_id: str) -> list[HandEdit]:
         """Return what the device still has of the changes after an entry, or of all if that is not among them."""
@@ -62,7 +62,7 @@ class HandHistory:
         return self._list_standing(self.entries[ids.index(entry_id) + 1 :] if entry_id in ids else self.entries)
 
     def _list_standing(self, entries: Sequence[EntryEdits]) -> list[HandEdit]:
-        """Return the uppermost nodes that differ from what they were before these entries."""
+        """Return the nodes that differ from what they were before these entries."""
         earlier: dict[NodePath, str] = {}
         last: dict[NodePath, tuple[NodeEdit, EntryEdits]] = {}
         for entry in entries:
@@ -76,5 +76,10 @@ class HandHistory:
             # If a node is gone that a person has left there, the worker has removed it.
             if now != earlier[path] and (now or edit.is_removal):
                 standing[path] = HandEdit(path, not now, value, entry.users)
-        uppermost = (path for path in standing if not any(path[:depth] in standing for depth in range(1, len(path))))
-        return [standing[path] for path in sorted(uppermost)]
+        return [standing[path] for path in sorted(standing)]
+
+
+def select_uppermost(edits: Sequence[HandEdit]) -> list[HandEdit]:
+    """Return the changes that are not a part of another one."""
+    paths = {edit.path for edit in edits}
+    return [edit for edit in edits if not any(edit.path[:depth] in paths for depth in range(1, len(edit.path)))]

@@ -22,7 +22,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.devices.access.operational.model import DeviceReading, SavedConfiguration
-from gitops_ctl.devices.config.history.hand_edits import HandEdit, HandHistory
+from gitops_ctl.devices.config.history.hand_edits import HandEdit, HandHistory, select_uppermost
 from gitops_ctl.devices.config.history.model import clean_text
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved
@@ -131,10 +131,10 @@ class SaveGuard:
         # Git adopts a removal by no longer declaring the node, so it has to be remembered that Git did.
         declared = {_identify(edit) for edit in edits if edit.is_removal and edit not in undeclared}
         declared.update(known.declared_removals)
-        names = [clean_text(edit.describe()) for edit in undeclared if _identify(edit) not in declared]
+        standing = select_uppermost([edit for edit in undeclared if _identify(edit) not in declared])
         return ChangesByHand(
             saved_entry=known.saved_entry,
-            unsaved=tuple(names[:MAX_UNSAVED_CHANGES]),
+            unsaved=tuple(clean_text(edit.describe()) for edit in standing[:MAX_UNSAVED_CHANGES]),
             declared_removals=tuple(sorted(declared)[:MAX_DECLARED_REMOVALS]),
         )
 

@@ -1,6 +1,6 @@
 """Tells the changes by hand that Git does not declare from those that a comparison finds as drift. No I/O."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 
 from gitops_ctl.devices.config.explain.device_data import find_table_keys
 from gitops_ctl.devices.yang.lists.declared import find_declared_lists
@@ -11,7 +11,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 
 def list_undeclared(
-    paths: Iterable[NodePath],
+    paths: Collection[NodePath],
     desired: DesiredConfig,
     profile: DeviceProfile,
     sibling_keys: Collection[str],
@@ -33,8 +33,9 @@ def list_undeclared(
         if any(node.atomic or node.absent for node in trail):
             return True
         if len(trail) == len(path):
-            # Any value of a secret that stays on the device is in sync.
-            return trail[-1].exists and not trail[-1].kept
+            # Any value of a secret that stays on the device is in sync, so only its entry can be adopted.
+            is_of_new_entry = any(path[:depth] in paths for depth in range(1, len(path)))
+            return trail[-1].exists and (is_of_new_entry or not trail[-1].kept)
         # A declared list is compared whole, except for the lines in it that no table names.
         if path[-1][0].startswith("{") or path in with_foreign:
             return False

@@ -62,6 +62,7 @@ class CampusScenario:
         demo = self._demo
         entry = f'<vlan-list xmlns="{_VLAN_NAMESPACE}"><id>30</id><name>temporary</name></vlan-list>'
         demo.switches[_EDITED_SWITCH].edit(f"<vlan>{entry}</vlan>")
+        demo.switches[_EDITED_SWITCH].save()
         demo.show(f"{_EDITED_SWITCH}(config)# vlan 30\n{_EDITED_SWITCH}(config-vlan)# name temporary")
         demo.run_cli("reconcile", _EDITED_SWITCH, "-n", DEVICE_NAMESPACE)
 

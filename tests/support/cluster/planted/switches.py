@@ -73,6 +73,7 @@ async def cause_failure(demo):
     switch.inject(Fault("refuse", "edit-config", times=-1, bad_command=f"action 30 {spoken}", parser_response=spoken))
     entry = f"<id>78</id><name>was-{FORMER['UNMARKED']}</name>"
     switch.edit(f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>')
+    switch.save()
     await wait_for_status(demo, "the repair is refused", lambda status: status["phase"] == "Failed")
 
 

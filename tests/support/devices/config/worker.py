@@ -175,6 +175,10 @@ class ConfigRig:
             if self.kind == "IOSXRConfig"
             else SimulatedSwitch(DEVICE, **device, release=release, platform=platform)
         )
+        self.saves_by_hand = True
+        """A change by hand is saved at once, unless the switch had unsaved changes before."""
+        if isinstance(self.switch, SimulatedSwitch):
+            self.switch.edit = partial(self._edit_by_hand, self.switch.edit)
         self.other_switches: dict[str, SimulatedSwitch] = {}
         self.open_session = open_session
         self.delays: dict[str, float] = {}
@@ -193,6 +197,13 @@ class ConfigRig:
         self._task: Any = None
         self._other_tasks = []
         self._running = 0
+
+    def _edit_by_hand(self, edit, *arguments, **options):
+        with self.switch.access() as datastores:
+            was_saved = datastores.startup == datastores.show_ios()
+        edit(*arguments, **options)
+        if was_saved and self.saves_by_hand:
+            self.switch.save()
 
     async def create_device(self):
         await self.admin.create("/api/v1/namespaces", _build("v1", "Namespace", NAMESPACE))

@@ -264,7 +264,7 @@ def test_a_long_preview_keeps_the_secrets_and_counts_what_it_leaves_out(tmp_path
         entries = status["drift"]["entries"]
         assert (status["drift"]["total"], len(entries)) == (63, MAX_DRIFT_ENTRIES)
         assert sum(entry.get("secret", False) for entry in entries) == 2
-        left_out, template, _save, blocker = list_plan_notes(parse(IOSXEConfigStatus, status))
+        left_out, template, blocker = list_plan_notes(parse(IOSXEConfigStatus, status))
         assert ("13" in left_out, "alias" in template, "UnconfirmedWritesNotAllowed" in blocker) == (True,) * 3
         assert find_condition(status).status == "True"
 

@@ -81,7 +81,7 @@ def test_a_write_shares_the_login_of_its_plan_and_is_proved_by_a_new_one(tmp_pat
         await rig.wait_for_reason("InSync")
         sent = [point.removeprefix("before ") for point in rig.points if point.startswith("before ")]
         steps = [name for name in sent if name in ("connect", "get", "edit-config", "commit", "save-config")]
-        assert steps[:7] == ["connect", "get", "edit-config", "commit", "connect", "commit", "save-config"]
+        assert steps[:8] == ["connect", "get", "get", "edit-config", "commit", "connect", "commit", "save-config"]
 
     run_with_worker(tmp_path, scenario)
 

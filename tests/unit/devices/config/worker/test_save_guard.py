@@ -23,6 +23,7 @@ both_ways = pytest.mark.parametrize("sessions", [1, None], ids=["history", "no h
 
 
 def type_by_hand(rig, *lines):
+    rig.saves_by_hand = False
     enter_commands(rig.switch, lines, user="colleague")
 
 
@@ -123,6 +124,17 @@ def test_only_what_was_changed_since_the_last_save_counts(tmp_path, trial):
 
 
 @pytest.mark.ci
+def test_an_entry_is_not_adopted_while_git_lacks_a_part_of_it(tmp_path):
+    async def scenario(rig):
+        await write_during_trial(rig, "interface Loopback4", "description trial", "shutdown")
+        await commit(rig, build_vlans(10, 20) | {"interfaces": {"loopbacks": [{"id": 4, "description": "trial"}]}})
+        assert await compare(rig) == HELD
+        assert (await rig.read_status())["byHand"]["unsaved"] == ["interface Loopback 4 shutdown (by colleague)"]
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
 def test_a_removal_is_adopted_by_deleting_the_value_from_git(tmp_path):
     async def scenario(rig):
         await commit(rig, build_vlans(10, 20))
@@ -171,7 +183,9 @@ def test_a_trial_that_begins_after_the_plan_is_found_under_the_lock(tmp_path, se
     async def scenario(rig):
         await start(rig)
         await rig.store_secret(backup="tulip-one")
-        rig.on_point = lambda point: rig.set_vlan(99, "trial") if point == "before lock" else None
+        rig.on_point = lambda point: (
+            type_by_hand(rig, *TRIAL) if point == "before lock" and 99 not in rig.read_vlans() else None
+        )
         added = USER if is_secret else {"system": {"hostname": "renamed"}}
         await rig.declare(build_vlans(10) | added, secretRefs=REFS if is_secret else [])
         await rig.wait_for_reason(HELD)

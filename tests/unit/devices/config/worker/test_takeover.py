@@ -86,6 +86,7 @@ def test_the_record_of_another_chassis_is_not_taken_over(tmp_path):
         await rig.wait_for_reason("InSync")
         other, uid = await rig.add_switch("other"), (await rig.admin.get(f"{rig.configs}/{DEVICE}"))["metadata"]["uid"]
         other.edit(etree.tostring(rig.switch.read().find("{*}vlan"), encoding="unicode"))
+        other.save()
         metadata = {"annotations": {ANNOTATION_TAKES_OVER: f"{DEVICE}/{uid}"}}
         await rig.admin.create(rig.configs, a_config("other", vlan=20, metadata=metadata, driftPolicy="revert"))
         await rig.grant(name="other")
