@@ -31,7 +31,7 @@ def list_changed_by_hand(repository: HistoryRepository, device: NamespacedName) 
     for entry in reversed(entries):
         if entry.is_outside_change:
             by_hand.append(EntryEdits(entry.id, entry.origin.users, _read_edits(repository, entry)))
-        elif entry.origin.trigger and entry.origin.users:
+        elif entry.origin.trigger and (entry.origin.users or entry.follows_loss):
             # Git declares what the worker has set, but nothing tells what it has removed.
             edits = [edit for edit in _read_edits(repository, entry) if not edit.is_removal]
             by_hand.append(EntryEdits(entry.id, entry.origin.users, edits, is_mixed=True))

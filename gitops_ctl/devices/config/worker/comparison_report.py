@@ -94,7 +94,7 @@ class ComparisonReporter:
         if history is None:
             return self._store.status.undeclared_changes
         paths = history.list_added_or_changed()
-        return await planner.count_undeclared(paths) if paths else 0
+        return len(await planner.list_undeclared(paths)) if paths else 0
 
     def _find_last_users(self, check: CheckResult) -> tuple[str, ...] | None:
         """Return the users who last changed a drifted device, according to the history; None if that is not known.

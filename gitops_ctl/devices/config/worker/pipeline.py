@@ -8,6 +8,7 @@ import asyncio
 from collections.abc import AsyncIterator
 from concurrent.futures import Executor
 from contextlib import asynccontextmanager, nullcontext
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import PublishedPlan
@@ -259,7 +260,7 @@ class ConfigPipeline:
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
-            saves = SaveGuard(self._store, device, self._recorder)
+            saves = SaveGuard(self._store, device, self._recorder, None if undone else planner)
             writer = DeviceWriter(self._store, device, record, saves=saves, mask_key=key, secrets=secrets)
             delay_s = await writer.recover(is_applied, undone)
             await self._store.update(self._store.status)
@@ -302,9 +303,9 @@ class ConfigPipeline:
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
-            if self._recorder is not None:  # a change by hand must not pass for a part of the undo
-                await self._recorder.record(device)
-            writer = self._create_writer(SaveGuard(store, device, self._recorder), record, planner)
+            saves = SaveGuard(store, device, self._recorder)
+            await saves.refresh_history()
+            writer = self._create_writer(saves, record, planner)
             delay_s = await writer.undo(undone, steps)
             device.context.samples.add(self._worker.clock.boot_s(), delays_s=NEW_LINK_DELAYS_S)
             await store.update(store.status)
@@ -372,9 +373,9 @@ class ConfigPipeline:
             return
 
         with store.suppress(ConfigBlocked, action="save to startup"):
-            if self._recorder is not None:
-                await self._recorder.record(device)
-            if not await SaveGuard(store, device, self._recorder).find_obstacles():
+            saves = SaveGuard(store, device, self._recorder)
+            await saves.refresh_history()
+            if not await saves.find_obstacles():
                 await device.read_state(lambda session: session.save_config())
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
@@ -424,31 +425,29 @@ class ConfigPipeline:
         self._schedule.lacks_rollback = comparison.lacks_rollback
         self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
         plan = await planner.publish(comparison, management)
-        trigger = find_trigger(store.status, plan, planner.secrets_version)
-        plan = await SaveGuard(store, device, self._recorder, planner, comparison, trigger).review(plan)
 
         declared_digest = digest_declared(comparison.changes)
-        decision = decide(
-            DecisionInputs(
-                driver=store.driver,
-                reference=store.reference,
-                declared_digest=declared_digest,
-                spec=store.spec,
-                status=store.status,
-                plan=plan,
-                mode=comparison.mode,
-                secrets_version=planner.secrets_version,
-                is_requested=store.is_retry_requested,
-                replaces_failed_secret=await planner.replaces_failed_secret(),
-                is_read_only=self._worker.read_only,
-                now=self._worker.clock.wall(),
-                unverified=comparison.unverified,
-                accepted=[item for item in comparison.plan.unverified if item not in comparison.unverified],
-                rewritten=comparison.plan.rewritten,
-                held=comparison.plan.held,
-                overridden=comparison.plan.overridden,
-            )
+        inputs = DecisionInputs(
+            driver=store.driver,
+            reference=store.reference,
+            declared_digest=declared_digest,
+            spec=store.spec,
+            status=store.status,
+            plan=plan,
+            mode=comparison.mode,
+            secrets_version=planner.secrets_version,
+            is_requested=store.is_retry_requested,
+            replaces_failed_secret=await planner.replaces_failed_secret(),
+            is_read_only=self._worker.read_only,
+            now=self._worker.clock.wall(),
+            unverified=comparison.unverified,
+            accepted=[item for item in comparison.plan.unverified if item not in comparison.unverified],
+            rewritten=comparison.plan.rewritten,
+            held=comparison.plan.held,
+            overridden=comparison.plan.overridden,
         )
+        plan = await SaveGuard(store, device, self._recorder, planner, comparison, find_trigger(inputs)).review(plan)
+        decision = decide(replace(inputs, status=store.status, plan=plan))
         if decision.leads_to_write and (hold := await store.fetch_hold()):
             decision = hold_decision(decision, hold)
 

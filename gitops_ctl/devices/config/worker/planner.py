@@ -2,7 +2,7 @@
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import Executor
 from dataclasses import dataclass, field, replace
 from typing import TypeVar
@@ -21,7 +21,6 @@ from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.config.driver import build_profile, load_driver
-from gitops_ctl.devices.config.history.hand_edits import HandEdit
 from gitops_ctl.devices.config.model import digest_write
 from gitops_ctl.devices.config.objects import list_signed_entries
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
@@ -404,24 +403,14 @@ class ConfigPlanner:
         _require_within_limit(len(ownership))
         return ownership
 
-    async def count_undeclared(self, paths: Sequence[NodePath]) -> int:
-        """Count the nodes of the device that no comparison covers, neither this object's nor that of another."""
-        sibling_keys = self._store.sibling_keys
-        inputs = (self._spec_digest, self._profile, sibling_keys, paths)
-        if (count := self._memo.undeclared.find(inputs)) is None:
-            count = await self._run(lambda: len(list_undeclared(paths, self._render(), self._profile, sibling_keys)))
-            self._memo.undeclared.keep(inputs, count)
-        return count
-
-    async def select_undeclared(self, edits: Sequence[HandEdit], *, has_foreign: bool) -> list[HandEdit]:
-        """Return the changes by hand that a write leaves. With `has_foreign`, it leaves entries in declared lists."""
-        by_path = {edit.path: edit for edit in edits}
-        foreign = {edit.path for edit in edits if has_foreign and not edit.is_removal}
+    async def list_undeclared(self, paths: Sequence[NodePath], foreign: Collection[NodePath] = ()) -> list[NodePath]:
+        """Return the nodes that no comparison of any object covers, and those of `foreign` that a declared list lacks."""
         keys = self._store.sibling_keys
-        paths = await self._run(
-            lambda: list_undeclared(by_path, self._render(), self._profile, keys, with_foreign=foreign)
-        )
-        return [by_path[path] for path in paths]
+        inputs = (self._spec_digest, self._profile, keys, paths, foreign)
+        if (found := self._memo.undeclared.find(inputs)) is None:
+            found = await self._run(lambda: list_undeclared(paths, self._render(), self._profile, keys, foreign))
+            self._memo.undeclared.keep(inputs, found)
+        return found
 
     async def hash_spec(self) -> str:
         """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""

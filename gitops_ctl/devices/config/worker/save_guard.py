@@ -44,7 +44,7 @@ class SaveGuard:
     """Decides whether one device may be saved, and keeps the changes that forbid it in `status.byHand`.
 
     Attributes:
-        planner, comparison: tell what Git declares. Without them each change by hand counts, as it must for a write
+        planner, comparison: tell what Git declares. Without a planner each change by hand counts, as it must for a write
             that leaves drift on the device.
         trigger: why the comparison's changes are to be written.
     """
@@ -76,6 +76,11 @@ class SaveGuard:
         if changes and self._changes_login():
             raise PlanOutdated
         return not changes
+
+    async def refresh_history(self) -> None:
+        """Add the device to the history, for a save that no read under the lock precedes."""
+        if self.recorder is not None:
+            await self.recorder.record(self.device)
 
     async def find_obstacles(self, *, is_write: bool = False) -> Sequence[str]:
         """Return the changes that forbid a save. Without a history, it takes `is_write` to look for new ones."""
@@ -124,12 +129,14 @@ class SaveGuard:
             return ChangesByHand(saved_entry=history.entries[-1].id)
 
         undeclared = edits
-        if self.planner is not None and self.comparison is not None:
-            has_foreign = bool(self.comparison.plan.held)
-            undeclared = await self.planner.select_undeclared(edits, has_foreign=has_foreign)
+        if self.planner is not None:
+            has_foreign = self.comparison is None or bool(self.comparison.plan.held)
+            foreign = {edit.path for edit in edits if has_foreign and not edit.is_removal}
+            paths = set(await self.planner.list_undeclared([edit.path for edit in edits], foreign))
+            undeclared = [edit for edit in edits if edit.path in paths]
 
         # Git adopts a removal by no longer declaring the node, so it has to be remembered that Git did.
-        declared = {_identify(edit) for edit in edits if edit.is_removal and edit not in undeclared}
+        declared = {_identify(edit) for edit in set(edits) - set(undeclared) if edit.is_removal}
         declared.update(known.declared_removals)
         standing = select_uppermost([edit for edit in undeclared if _identify(edit) not in declared])
         return ChangesByHand(

@@ -15,8 +15,7 @@ def list_undeclared(
     desired: DesiredConfig,
     profile: DeviceProfile,
     sibling_keys: Collection[str],
-    *,
-    with_foreign: Collection[NodePath] = (),
+    with_foreign: Collection[NodePath],
 ) -> list[NodePath]:
     """Return those of `paths` that `desired` says nothing about.
 
@@ -27,6 +26,7 @@ def list_undeclared(
     dialect = profile.dialect
     lists = find_declared_lists(desired, ConfigNode(desired.schema), dialect.modes.whole_lists)
     list_paths = {found.path for found in lists}
+    changed = set(paths)
 
     def is_compared(path: NodePath) -> bool:
         trail = find_trail(desired, path, desired.mask)
@@ -34,7 +34,7 @@ def list_undeclared(
             return True
         if len(trail) == len(path):
             # Any value of a secret that stays on the device is in sync, so only its entry can be adopted.
-            is_of_new_entry = any(path[:depth] in paths for depth in range(1, len(path)))
+            is_of_new_entry = any(path[:depth] in changed for depth in range(1, len(path)))
             return trail[-1].exists and (is_of_new_entry or not trail[-1].kept)
         # A declared list is compared whole, except for the lines in it that no table names.
         if path[-1][0].startswith("{") or path in with_foreign:

@@ -56,6 +56,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionOptions,
     TransactionOutcome,
     TransactionResult,
+    TransactionStep,
     decode_attempt,
     encode_attempt,
 )
@@ -313,11 +314,7 @@ class DeviceWriter:
             # No timer is running any more. Leave the Lease alone for as long as the device is unreachable.
             await self._require_device_back()
         await self._lease.hold()
-        attempt = await self._fetch_last_step()
-        with self._store.suppress(ConfigBlocked, action="find the unsaved changes"):
-            await self._saves.find_obstacles()  # someone may have begun a trial since the write
-        if describe_unsaved(self._store.status):
-            attempt = msgspec.structs.replace(attempt, skips_save=True)
+        attempt = await self._review_save(await self._fetch_last_step())
 
         context = self._build_context()
         async with self._watch_transaction():
@@ -327,6 +324,15 @@ class DeviceWriter:
             request_samples_of_all_links(self._device)
 
         return await self._record_outcome(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
+
+    async def _review_save(self, attempt: Attempt) -> Attempt:
+        """Return the step of an interrupted write without its save, if someone has begun a trial since."""
+        # While the device may still roll the write back, the history would take that for a change by hand.
+        if attempt.step is TransactionStep.SAVING or attempt.deadline < self._worker.clock.wall():
+            await self._saves.refresh_history()
+        with self._store.suppress(ConfigBlocked, action="find the unsaved changes"):
+            await self._saves.find_obstacles()
+        return msgspec.structs.replace(attempt, skips_save=True) if describe_unsaved(self._store.status) else attempt
 
     async def _require_device_back(self) -> None:
         """Raise ConfigBlocked if the device does not answer. The record then no longer says that it is locked.

@@ -325,7 +325,7 @@ def test_D26_an_interface_keeps_its_address_in_another_vrf(tmp_path, mode, is_de
         assert (status["phase"], list(rig.switch.requests).count("save-config")) == ("InSync", 1)
         assert "192.0.2.9" in rig.read_xml("startup")
 
-    run_with_worker(tmp_path, scenario, capabilities=mode)
+    run_with_worker(tmp_path, scenario, capabilities=mode, history_sessions=1)
 
 
 @BOTH_MODES

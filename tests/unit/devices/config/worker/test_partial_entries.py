@@ -25,6 +25,7 @@ def declare_entry(*numbers):
 async def adopt_half_entry(rig):
     recorded = build_device("XE", [etree.fromstring(RUNNING)])
     recorded.operational = rig.switch.operational
+    recorded.save()
     rig.switch = recorded
     await rig.declare(declare_entry(10))
     await rig.wait_for_reason("InSync")

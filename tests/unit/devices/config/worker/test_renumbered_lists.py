@@ -227,7 +227,7 @@ def test_no_temporary_entry_outlives_a_killed_worker(tmp_path, mode, commits):
         await rig.wait_for(lambda status: "attempt" not in status and status["phase"] == "InSync", within_s=1500)
         assert list_actions(rig) == {10: "deny", 20: "permit", 30: "permit"}
 
-    run_with_worker(tmp_path, scenario, capabilities=mode)
+    run_with_worker(tmp_path, scenario, capabilities=mode, history_sessions=1)
 
 
 def test_a_rollback_of_the_device_that_loses_an_entry_is_not_called_a_restore(tmp_path):
@@ -247,7 +247,7 @@ def test_a_rollback_of_the_device_that_loses_an_entry_is_not_called_a_restore(tm
         await rig.wait_for_reason("InSync")
         assert is_swapped()
 
-    run_with_worker(tmp_path, scenario)
+    run_with_worker(tmp_path, scenario, history_sessions=1)
 
 
 @pytest.mark.quick

@@ -211,6 +211,23 @@ def test_a_recovery_does_not_save_the_trial(tmp_path, sessions):
 
 
 @pytest.mark.ci
+@pytest.mark.parametrize("has_trial", [False, True])
+def test_a_recovery_finds_a_trial_that_began_while_the_worker_was_down(tmp_path, has_trial):
+    async def scenario(rig):
+        await start(rig)
+        rig.on_point = lambda point: rig.kill() if point == "before save-config" else None
+        await rig.declare(build_vlans(10, 20))
+        await rig.clock.sleep(5)
+        rig.on_point = lambda _point: None
+        if has_trial:
+            type_by_hand(rig, *TRIAL)
+        await rig.restart()
+        assert (await compare(rig), list_saved(rig)) == ((HELD, {10}) if has_trial else ("InSync", {10, 20}))
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
 def test_the_retry_of_a_failed_save_does_not_save_a_later_trial(tmp_path):
     async def scenario(rig):
         await start(rig)
