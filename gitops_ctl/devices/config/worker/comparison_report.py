@@ -7,9 +7,10 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.worker import status as statuses
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.decision import ConfigAction, ConfigDecision
 from gitops_ctl.devices.config.worker.model import WriteRecord
-from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.drivers.model import Payload

@@ -14,12 +14,13 @@ from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, Publishe
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.decision import find_failure
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.device_read import observe_device
 from gitops_ctl.devices.config.worker.given_specs import GivenSpec
 from gitops_ctl.devices.config.worker.model import WriteRecord
-from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison, InvalidSpec
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values

@@ -4,7 +4,7 @@ import asyncio
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import Executor
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import TypeVar
 
 import msgspec
@@ -26,6 +26,7 @@ from gitops_ctl.devices.config.objects import list_signed_entries
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.removals import list_done, list_due, render_removals
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison, risks_access
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.lockouts import ManagementRead, list_plan_risks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlannedConfig, build_blocker, limit_notes
@@ -39,13 +40,13 @@ from gitops_ctl.devices.config.worker.secret_values import (
 from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.status import list_unsent_blocks
-from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, PreparedChange, RunningConfig
+from gitops_ctl.devices.config.worker.transaction.model import PreparedChange, RunningConfig
 from gitops_ctl.devices.config.worker.undeclared import list_undeclared
 from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import describe_unlisted_foreign, is_accepted
-from gitops_ctl.devices.drivers.base import LockoutFinder, ManagementPath
+from gitops_ctl.devices.drivers.base import LockoutFinder
 from gitops_ctl.devices.drivers.lockouts import describe_lockout
-from gitops_ctl.devices.drivers.model import Payload, TransactionMode
+from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.section_parser import SectionParser
 from gitops_ctl.devices.yang.lists.foreign import ListPolicy, plan_foreign_entries
 from gitops_ctl.devices.yang.lists.given_up import note_given_up, retry_all, retry_changed_lists
@@ -74,33 +75,6 @@ T = TypeVar("T")
 
 class InvalidSpec(Exception):
     """The configuration cannot be planned. The message has the location and no secret."""
-
-
-@dataclass(frozen=True, slots=True)
-class DeviceComparison:
-    """The result of comparing one read of a device with its spec: the changes and CLI blocks to send.
-
-    Attributes:
-        digest: covers the changes and the CLI blocks, and is valid for one generation of one object only.
-        unverified: the values that were written and did not come back, without those that the spec accepts.
-    """
-
-    observation: RunningConfig
-    plan: PlanSummary = field(repr=False)
-    changes: tuple[Change, ...]
-    cli: tuple[OutgoingCliBlock, ...]
-    digest: str
-    unverified: tuple[Change, ...] = ()
-
-    @property
-    def mode(self) -> TransactionMode:
-        """The kind of transaction that the device supports, such as a confirmed commit."""
-        return self.observation.mode
-
-    @property
-    def lacks_rollback(self) -> bool:
-        """True if a part of the change would not be undone by the device's own timer."""
-        return bool(self.cli) or (bool(self.changes) and not self.mode.has_rollback_timer)
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -294,7 +268,7 @@ class ConfigPlanner:
         # A person must sign for a plan that removes much, or that may cut people or the worker off from the device.
         consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
         if management is not None and (
-            lockout_risks or await self._run(lambda: _risks_access(comparison, management.path))
+            lockout_risks or await self._run(lambda: risks_access(comparison, management.path))
         ):
             consents.append("ManagementChange")
 
@@ -603,14 +577,3 @@ def _require_within_limit(length: int) -> None:
 def _is_incomparable(change: Change) -> bool:
     """Return True for a change of a secret that is sent only because it is unknown whether the device has the value."""
     return change.is_secret and (change.operation == "update" or change.desired != REDACTED)
-
-
-def _risks_access(comparison: DeviceComparison, management: ManagementPath) -> bool:
-    """Return True if the plan could cut the worker off from the device in a way that no timer undoes."""
-    if any(management.is_cut_by_cli(block.content) for block in comparison.cli):
-        return True
-    if any(map(management.has_login, comparison.changes)):
-        return True
-    if comparison.mode.has_rollback_timer:
-        return False
-    return any(map(management.is_cut_by, comparison.changes))

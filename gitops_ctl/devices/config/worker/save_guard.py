@@ -26,9 +26,10 @@ from gitops_ctl.devices.config.history.hand_edits import HandEdit, HandHistory, 
 from gitops_ctl.devices.config.history.model import clean_text
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import PlanOutdated, Trigger, build_blocker, limit_notes
-from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
 from gitops_ctl.devices.config.worker.store import ConfigStore

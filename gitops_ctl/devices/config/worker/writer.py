@@ -21,6 +21,7 @@ from gitops_ctl.devices.access.netconf.exchanges import listen_to_exchanges
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker.change_steps import UndoSteps
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.decision import (
     describe_failure,
     find_failure,
@@ -40,7 +41,7 @@ from gitops_ctl.devices.config.worker.model import (
 )
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.write_guard import WriteGuard
-from gitops_ctl.devices.config.worker.planner import ConfigPlanner, DeviceComparison, InvalidSpec, PreparedWrite
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.resends import is_retry_postponed, limit_resends
 from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write

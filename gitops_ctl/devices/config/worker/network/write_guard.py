@@ -8,13 +8,13 @@ from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkChecks
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, Readiness, WriteRecord
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.gaps import GapList
 from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
-from gitops_ctl.devices.config.worker.planner import DeviceComparison
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 
