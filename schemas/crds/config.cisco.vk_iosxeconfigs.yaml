@@ -526,6 +526,29 @@ spec:
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.
+              byHand:
+                description: The changes by hand since the device was last saved to startup.
+                properties:
+                  unsaved:
+                    description: The first 20 that Git does not declare. While there are any, the worker does not save.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 20
+                    type: array
+                  savedEntry:
+                    maxLength: 256
+                    type: string
+                    description: The newest change by hand in the history that is known to be saved.
+                  declaredRemovals:
+                    description: Digests of the settings that were removed by hand while Git declared them.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 500
+                    type: array
+                type: object
+                x-kubernetes-map-type: atomic
               retained:
                 description: The first 10 entries that were removed from Git but are kept because they hold unmanaged configuration.
                 items:

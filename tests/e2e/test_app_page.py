@@ -102,6 +102,7 @@ def take_pods_off(terminal):
 async def test_the_page_leads_from_an_onboarded_switch_to_a_running_pod_and_back(tmp_path):
     switch = SimulatedSwitch("access-1", serial="FOC-access-1")
     switch.edit("<iox/>")
+    switch.save()
     terminal = open_terminal(tmp_path / "home", answers=YES)
     async with AsyncExitStack() as stack:
         network = stack.enter_context(SwitchServer())

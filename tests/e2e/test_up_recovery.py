@@ -90,6 +90,7 @@ def test_a_restore_after_damage_keeps_the_entries_that_are_newer_than_the_schedu
     switches = [SimulatedSwitch(name, serial=f"FOC-{name}") for name in ("sw1", "sw2")]
     for switch in switches:
         switch.edit(VLAN.format(10))
+        switch.save()
 
     with SwitchServer() as network:
         onboard(server, git_server, network, switches)
@@ -98,6 +99,7 @@ def test_a_restore_after_damage_keeps_the_entries_that_are_newer_than_the_schedu
         assert run_on_system(server, "server", "reset-database", "--yes", code=1).err.startswith("error GC9002")
         block_until(lambda: read_last_backup(system), timeout_s=180)
         switches[0].edit(VLAN.format(20), user="night-shift")
+        switches[0].save()
         block_until(lambda: len(history.list_entries(SW1)) == 2, timeout_s=60)
         entries = history.list_entries(SW1)
 

@@ -82,6 +82,7 @@ class SwitchFleet:
         if cables:
             for switch in self._switches:
                 switch.edit(f'<lldp xmlns="{_MODELS}lldp"><run/></lldp>')
+                switch.save()
         self._ports = {switch.name: self._server.add(switch).port for switch in self._switches}
         self._requests: list[_TimedRequests] = []
         self._most_sessions = 0

@@ -8,8 +8,8 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.devices.config.history.hand_edits import HandHistory
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, WriteRecord
-from gitops_ctl.devices.yang.plan.ownership import NodePath
 
 _MAX_USERS: Final = 8
 
@@ -59,7 +59,7 @@ class FollowedDevice:
     digest: str = ""
     problem: tuple[str, str] | None = None
     open_reads: int = 0
-    by_hand: asyncio.Task[list[NodePath]] | None = None
+    by_hand: asyncio.Task[HandHistory] | None = None
 
     @property
     def is_behind(self) -> bool:

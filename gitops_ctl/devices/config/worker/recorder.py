@@ -33,6 +33,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.history.hand_edits import HandHistory
 from gitops_ctl.devices.config.history.model import (
     HistoryDamaged,
     HistoryEntry,
@@ -52,7 +53,6 @@ from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked,
 from gitops_ctl.devices.config.worker.past_writes import describe_write, find_last_write
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
 from gitops_ctl.devices.drivers.base import ChangeSession, digest_payload
-from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 log = structlog.get_logger(__name__)
@@ -141,8 +141,8 @@ class HistoryRecorder:
         """Return whom the device named for the last change that the worker did not make; None if none is known."""
         return followed.changed_by if (followed := self._devices.get(name)) else None
 
-    async def list_changed_by_hand(self, name: str) -> list[NodePath] | None:
-        """Return the nodes of a device that a person has added or changed; None if the history cannot be read."""
+    async def list_changed_by_hand(self, name: str) -> HandHistory | None:
+        """Return what persons have changed on a device; None if the history cannot be read."""
         if (followed := self._devices.get(name)) is None:
             return None
         if followed.by_hand is None:

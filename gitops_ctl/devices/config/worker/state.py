@@ -10,6 +10,7 @@ from gitops_ctl.devices.config.worker.device_access import ChassisCheck
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.yang.plan.model import Change, HeldEntry
+from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.tables.branches import BranchCache
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
 
@@ -87,7 +88,7 @@ class PlanMemo:
     def __init__(self) -> None:
         self.spec_hash: LastResult[str] = LastResult()
         self.filter: LastResult[bytes] = LastResult()
-        self.undeclared: LastResult[int] = LastResult()
+        self.undeclared: LastResult[list[NodePath]] = LastResult()
         self._summary: LastResult[str] = LastResult()
 
     def find_summary(self, inputs: str) -> PlanSummary | None:

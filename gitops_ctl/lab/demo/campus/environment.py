@@ -142,6 +142,7 @@ def _add_switch(server: SwitchServer, repository: DemoRepository, zone: str) -> 
         release=_RELEASES[zone],
     )
     switch.edit(render_seed(_LOGINS, switch.profile))
+    switch.save()
     endpoint = server.add(switch)
     kept = {name: value for name, value in spec.items() if name not in ("username", "gnoi")}
     declared = {**device, "spec": {**kept, "address": endpoint.address, "netconfPort": endpoint.port}}

@@ -27,6 +27,7 @@ class ListedSwitches:
     def add(self, name: str, **properties) -> str:
         switch = self.by_name[name] = SimulatedSwitch(name, **{"serial": f"FOC-{name}", **properties})
         switch.edit(CONFIGURATION)
+        switch.save()
         trust_server(os.environ[_USER_HOME], self.server)
         return f"{name}=127.0.0.1:{self.server.add(switch).port}"
 
