@@ -136,6 +136,8 @@ async def _describe_writes(client: "KubeClient", namespace: str, uses: Sequence[
     for device, hold in holds.items():
         waiting.setdefault(hold.message, []).append(device.name)
     lines = [f"A new value is written to {format_list(sort_names(written))}."] if written else []
+    if len(written) > 1:
+        lines.append("One of them goes first, unless it is the previous value. A failure halts the others.")
     return lines + [f"It is not written to {format_list(names)} yet: {cause}." for cause, names in waiting.items()]
 
 

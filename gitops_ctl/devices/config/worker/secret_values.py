@@ -23,16 +23,18 @@ def compare_values(
     values: Mapping[str, str],
     mask: SecretMask,
     *,
+    generation: int,
     secrets_version: str,
 ) -> TrackedValues:
-    """Return an entry for each secret of a spec, with `stored` set if the device lacks the value.
+    """Return an entry for each secret of the spec `generation`, with `stored` set if the device lacks the value.
 
     `values` has the readable values by pointer, and `secrets_version` identifies all of them.
     """
     known = {item.source: item for item in status.secret_values or ()}
 
     # Up to 0.6.0, status only told that some value had changed.
-    earlier_version = status.outcome.secrets_version if status.outcome else ""
+    outcome = status.outcome
+    earlier_version = outcome.secrets_version if outcome and outcome.generation == generation else ""
     is_any_new = not known and earlier_version not in ("", secrets_version)
 
     compared = {}
