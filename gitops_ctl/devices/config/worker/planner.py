@@ -294,8 +294,15 @@ class ConfigPlanner:
 
     def compare_secret_values(self) -> TrackedValues:
         """Return `status.secretValues` for the values that this planner uses."""
-        refs = self._store.spec.secret_refs
-        return compare_values(self._store.status, refs, self._secrets, self.mask, secrets_version=self.secrets_version)
+        store = self._store
+        return compare_values(
+            store.status,
+            store.spec.secret_refs,
+            self._secrets,
+            self.mask,
+            generation=store.generation,
+            secrets_version=self.secrets_version,
+        )
 
     async def replaces_failed_secret(self) -> bool:
         """Return True if a write failed with a secret that has another value now. A failed commit needs a person."""
