@@ -12,7 +12,9 @@ from gitops_ctl.cli.scheduling.importing import JOB
 from gitops_ctl.cli.setup.options import SetupRequest
 from gitops_ctl.cli.setup.repository import RepositorySetup
 from gitops_ctl.cli.tenant_options import GitAccess
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster
 from tests.doubles.apiserver.request import Request
 from tests.doubles.apiserver.server import FakeApiServer
@@ -63,8 +65,8 @@ def test_bad_input_gets_an_error_that_names_it(capsys, options, named):
     assert named in err
 
 
-def test_an_uncommitted_edit_and_another_cluster_are_refused(directory):
-    request = SetupRequest(
+def build_request(directory):
+    return SetupRequest(
         directory=directory,
         path="",
         namespace="ml",
@@ -74,6 +76,22 @@ def test_an_uncommitted_edit_and_another_cluster_are_refused(directory):
         url="",
         git_access=GitAccess(),
     )
+
+
+def test_a_new_trust_root_is_not_put_on_top_of_a_rejected_commit(directory):
+    setup = RepositorySetup(build_request(directory), JOB)
+    setup.plan_files({})
+    setup.commit("Import", cluster=CheckoutCluster(directory / "kubeconfig", "", ""))
+    RepositorySetup(build_request(directory), JOB).plan_trust()
+
+    run_git("commit", "--allow-empty", "--no-gpg-sign", "-m", "Unsigned", directory=directory)
+    with pytest.raises(Refused) as caught:
+        RepositorySetup(build_request(directory), JOB).plan_trust()
+    assert caught.value.code is ErrorCode.UNSIGNED
+
+
+def test_an_uncommitted_edit_and_another_cluster_are_refused(directory):
+    request = build_request(directory)
     setup = RepositorySetup(request, JOB)
     setup.plan_files({"a.yaml": b"# first\n"})
     setup.commit("Import", cluster=CheckoutCluster(directory / "kubeconfig", "", ""))
