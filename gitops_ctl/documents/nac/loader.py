@@ -258,10 +258,11 @@ class YamlLoader:
         """Warn if YAML drops the first word of a text as an anchor or a tag, as in `description: &R&D lab`."""
         is_lost = event.tag == "!" or (event.anchor and f"*{event.anchor}" not in self._text)
         if is_lost and self._is_data and pasted_text.may_hold_punctuation(key):
-            self._warn("YAML drops the first word of a value if it starts with & or !", origin, pasted_text.QUOTE_HINT)
+            message = "YAML drops the first word of a value if it starts with & or !"
+            self._warn(message, origin, pasted_text.QUOTE_HINT, ErrorCode.VALUE_CUT)
 
-    def _warn(self, message: str, origin: Origin, hint: str) -> None:
-        self._problems.append(build_problem(message, origin, hint=hint, severity="warning"))
+    def _warn(self, message: str, origin: Origin, hint: str, code: ErrorCode = ErrorCode.NAC_DATA_INVALID) -> None:
+        self._problems.append(build_problem(message, origin, code=code, hint=hint, severity="warning"))
 
     def _build_scalar(self, event: Any, key: str) -> Node:
         text = event.value
@@ -290,7 +291,7 @@ class YamlLoader:
             and pasted_text.is_cut_by_comment(key, self._read_rest_of_line(event.end_mark))
         ):
             hint = f"{pasted_text.QUOTE_HINT}; before a comment, write two spaces"
-            self._warn("the value ends before the #, which starts a comment", origin, hint)
+            self._warn("the value ends before the #, which starts a comment", origin, hint, ErrorCode.VALUE_CUT)
         if text in _SPELLED_WORDS or (not is_text and text not in _WORDS and text != str(value)):
             self._needs_model = True
             return Node(value, origin, self._layer, None, variables, spelling=text)
