@@ -76,6 +76,7 @@ from gitops_ctl.workflows.changes.forecast import (
     list_enforced,
     list_secret_keys,
 )
+from gitops_ctl.workflows.changes.new_values import require_safe_values
 from gitops_ctl.workflows.changes.preview import ChangePreview, build_preview, list_wanted
 from gitops_ctl.workflows.changes.reverts import list_kept_enforced
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
@@ -350,6 +351,8 @@ def _check_and_preview(
         echo("Nothing to commit: the data and its resolved files are as in HEAD.")
         print_left_out(draft)
         return None
+
+    require_safe_values(checkout.store, changed, updates)
 
     # A consent brings no warning, and the check would list those of all the data.
     with hold_back_output() if is_quiet or _changes_only_metadata(changed) else nullcontext():
