@@ -4,6 +4,9 @@ import pytest
 
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.explain.verdict import judge_device
+from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
+from gitops_ctl.devices.yang.tables.importer import import_configuration
+from gitops_ctl.devices.yang.tree import KEPT_SECRET
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.lab.simulators.iosxe.console import enter_commands
@@ -119,6 +122,30 @@ def test_only_what_was_changed_since_the_last_save_counts(tmp_path, trial):
         await commit(rig, build_vlans(10, 20, 30))
         await rig.wait_for_reason(HELD)
         assert rig.read_vlans("startup") == {10: "users-10", 20: "users-20", 99: "trial"}
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+def test_new_entries_of_many_kinds_are_adopted_by_their_imported_data(tmp_path):
+    lines = (
+        "ip routing; ip route 198.51.100.0 255.255.255.0 192.0.2.1; ntp server 192.0.2.9; logging host 192.0.2.8",
+        "router ospf 1; network 10.0.0.0 0.0.0.255 area 0; passive-interface default; exit",
+        "ip access-list extended TRIAL; 10 permit tcp any host 192.0.2.7 eq 443; exit",
+        "interface Vlan99; ip address 10.0.0.1 255.255.255.0; ip access-group TRIAL in; standby 1 ip 10.0.0.3; exit",
+        "interface Port-channel3; switchport mode trunk; switchport trunk allowed vlan 10,20; exit",
+        "username visitor privilege 15 secret Example-Pass-1",
+    )
+
+    async def scenario(rig):
+        await write_during_trial(rig, *"; ".join(lines).split("; "))
+        profile = rig.switch.profile
+        data = import_configuration(IMPORTER.parse(rig.switch.read(), profile), profile).configuration
+        for user in data["aaa"]["usernames"]:
+            user["secret"] = KEPT_SECRET
+        await commit(rig, data)
+        assert await compare(rig) == "InSync", (await rig.read_status()).get("byHand")
+        assert "TRIAL" in rig.read_xml("startup")
 
     run_with_worker(tmp_path, scenario, history_sessions=1)
 
