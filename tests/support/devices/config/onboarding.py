@@ -28,8 +28,11 @@ class ListedSwitches:
         switch = self.by_name[name] = SimulatedSwitch(name, **{"serial": f"FOC-{name}", **properties})
         switch.edit(CONFIGURATION)
         switch.save()
+        return self.serve(switch)
+
+    def serve(self, device) -> str:
         trust_server(os.environ[_USER_HOME], self.server)
-        return f"{name}=127.0.0.1:{self.server.add(switch).port}"
+        return f"{device.name}=127.0.0.1:{self.server.add(device).port}"
 
     def list_requests(self) -> set[str]:
         return {request for switch in self.by_name.values() for request in switch.requests}

@@ -290,7 +290,7 @@ def test_the_url_of_the_cluster_becomes_the_remote_of_a_checkout_without_one(exi
 def add_router(switches, name):
     router = switches.by_name[name] = SimulatedRouter(name, serial=f"FOC-{name}")
     router.edit(a_config(an_interface("GigabitEthernet0/0/0/0", more="<mtu>9014</mtu>")))
-    return f"{name}=127.0.0.1:{switches.server.add(router).port}"
+    return switches.serve(router)
 
 
 def read_document(checkout, path):
