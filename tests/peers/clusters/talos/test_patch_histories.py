@@ -146,6 +146,7 @@ def run_history(seed, merge):
                 for name in re.findall(r"\w+-\d", names):
                     staying[name].add(setting)
             seen.update([kind, *("removed" for line in lines if "is removed from" in line)])
+            seen.update("restored" for line in lines if line.startswith("~ "))
             await history.until_green()
 
             assert {name: fleet[name].active for name in untouched} == untouched
@@ -167,7 +168,7 @@ def run_history(seed, merge):
 
 def test_seeded_histories_end_as_talosctl_merges_the_present_patches(merge):
     seen = sum((run_history(seed, merge) for seed in range(4)), Counter())
-    assert seen.keys() >= {"edit", "drop", "revert", "join", "hold", "removed", "stays", "equal"}, seen
+    assert seen.keys() >= {"edit", "drop", "revert", "join", "hold", "removed", "restored", "equal"}, seen
 
 
 @pytest.mark.soak
