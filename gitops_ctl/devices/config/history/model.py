@@ -92,15 +92,21 @@ class HistoryEntry:
 
 @dataclass(frozen=True, slots=True)
 class PastWrite:
-    """A write of the worker that the history may have missed, because it could not record or the worker ended."""
+    """A write of the worker that the history may have missed, because it could not record or the worker ended.
+
+    `is_open` marks one that is unfinished, or that no read has followed. No entry can have all of it.
+    """
 
     at: datetime
     trigger: str
     commit: str
     signer: str
+    is_open: bool = False
 
     def is_missing_after(self, last: HistoryEntry) -> bool:
         """Return True if the newest entry of the device does not have this write yet."""
+        if self.is_open:
+            return True
         is_same = (last.origin.trigger, last.origin.commit) == (self.trigger, self.commit)
         if not is_same:
             return self.at >= last.at  # an entry has whole seconds

@@ -14,8 +14,8 @@ from gitops_ctl.devices.config.worker.model import WriteRecord, decode_record
 
 
 def describe_write(record: WriteRecord, at: datetime) -> PastWrite:
-    """Return what the history needs to know of a write."""
-    return PastWrite(at, record.trigger, record.commit or "", record.signer)
+    """Return what the history needs to know of a write that it has not recorded."""
+    return PastWrite(at, record.trigger, record.commit or "", record.signer, is_open=True)
 
 
 def find_last_write(configs: Iterable[JsonObject], *, unfinished_at: datetime | None) -> PastWrite | None:

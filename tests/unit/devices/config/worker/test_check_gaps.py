@@ -178,7 +178,7 @@ def test_a_distant_outage_is_blamed_on_the_change_next_to_it(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
-@pytest.mark.parametrize("is_own_fault", [False, True])
+@pytest.mark.parametrize("is_own_fault", [False, pytest.param(True, marks=pytest.mark.quick)])
 def test_a_write_that_overlaps_a_distant_loss_of_management_is_sent_again_after_it(tmp_path, is_own_fault):
     async def scenario(rig):
         switches = await cable(rig, ("core", DEVICE), ("core", "b"), ("core", "c"))
