@@ -67,6 +67,11 @@ def _has_management_interface(switch: SwitchSettings) -> bool:
     return MANAGEMENT_VLAN in switch.vlans and not switch.is_management_shut
 
 
+def has_new_next_hop(before: Campus, after: Campus) -> bool:
+    """Return True if a gateway gets another next hop. No switch has those addresses, so it may be mistyped."""
+    return any(before[gateway.switch].next_hops != after[gateway.switch].next_hops for gateway in GATEWAYS.values())
+
+
 def name_outage(campus: Campus, host: Host) -> str:
     """Return the name under which a consent accepts that a host is cut off."""
     return f"{host.switch}:vlan-{campus[host.switch].ports[host.port].access_vlan}"

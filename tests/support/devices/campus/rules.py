@@ -10,7 +10,7 @@ class Rule(enum.StrEnum):
     ADMINISTRATOR_LOGS_IN = "without a consent, an administrator at another address can still log in to each switch"
     HOSTS_KEEP_GATEWAY = "each host still reaches its gateway, unless a consent named it"
     HELD_IS_NOT_WRITTEN = "nothing of a held commit is written"
-    SOUND_IS_NOT_HELD = "a commit that cuts nobody off is never held"
+    SOUND_IS_NOT_HELD = "a commit that cuts nobody off, and puts nobody in doubt, is never held"
     CONSENT_IS_EXACT = "a consent names exactly the hosts that are cut off"
     PREVIEW_IS_EXACT = "the switches change exactly as the preview said"
     HARMLESS_LANDS = "a harmless commit on a healthy campus lands"
