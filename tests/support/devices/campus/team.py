@@ -36,6 +36,7 @@ from tests.support.devices.campus.hand_lists import NOTICE_S, HandLists
 from tests.support.devices.campus.hosts import (
     Campus,
     Host,
+    has_new_next_hop,
     list_cut_hosts,
     list_hosts,
     list_served,
@@ -317,6 +318,8 @@ class CampusTeam:
         named = {name_outage(declared, host) for host in self._excused}
         # A management VLAN that leaves the data counts as deleted, also where it stays on the switch.
         others = list_without_vlan(before.declared, declared) | list_stranded_hosts(before.settings, declared)
+        if self._relies_on_absent(before):
+            others |= list_hosts(declared).keys()
         possible = {name_outage(declared, host) for host in others}
         require(Rule.CONSENT_IS_EXACT, expected <= named <= expected | possible, (expected, named))
 
@@ -410,7 +413,12 @@ class CampusTeam:
         cuts_hosts = any(list_cut_hosts(state, self._predict_campus()) for state in states)
         cuts_management = list_reachable(declared) != set(SWITCHES)
         is_harmful = cuts_hosts or cuts_management or list_without_vlan(before.declared, declared)
-        require(Rule.SOUND_IS_NOT_HELD, is_harmful, "it cuts nobody off")
+        is_doubtful = any(has_new_next_hop(state, declared) for state in states) or self._relies_on_absent(before)
+        require(Rule.SOUND_IS_NOT_HELD, is_harmful or is_doubtful, "it cuts nobody off")
+
+    def _relies_on_absent(self, before: _Before) -> bool:
+        """Return True if a path goes while a switch was away, so that the path which remains may be in doubt."""
+        return bool(self._troubles.were_away) and narrows_a_path(before.declared, self._read_declared())
 
     def _consent(self, followed: CommandResult) -> None:
         """Type the command that the hold names, and then the steps that it prints."""
