@@ -109,10 +109,12 @@ def summarize(table):
 
 
 @contextmanager
-def start_site(home, programs=None):
+def start_site(home, programs=None, *, has_queues=False):
     terminal = open_terminal(home, programs=programs)
     reader = Reader(terminal)
     try:
+        if has_queues:
+            terminal.run("lab", "site", "--queues")
         reader.follow("Start the site")
         yield reader
     finally:
@@ -166,3 +168,16 @@ def test_the_page_is_short_and_needs_only_git_the_forge_and_kubectl():
     commands = re.findall(r"(?m)^\$ (gitops-ctl lab|\S+)", PAGE)
     assert set(commands) == {"gitops-ctl lab", "git", "kubectl", "cd", "export", "mkdir", "cp"}
     assert commands.count("gitops-ctl lab") == 2
+
+
+@pytest.mark.slow
+@pytest.mark.needs("gitea", "nfd", "kueue")
+def test_with_queues_a_commit_moves_a_gpu_node_to_another_zone(tmp_path):
+    with start_site(tmp_path, has_queues=True) as reader:
+        zone = "gpu-n02: {topology.gpustack.ai/region: north, topology.gpustack.ai/zone: hall7-"
+        reader.edit("clusters/hall/inventory/hall-7.yaml", f"-      {zone}a}}\n+      {zone}b}}\n")
+        reader.edit("clusters/hall/inventory/hall-7.yaml", "-    revision: hall-7/1\n+    revision: hall-7/2\n")
+        reader.type("git commit -am 'Move gpu-n02' && git push")
+
+        reader.type("kubectl get nodes -l topology.gpustack.ai/zone=hall7-a -o name", "node/gpu-n01\n")
+        reader.type("kubectl wait clusterqueue/epyc --for=condition=Active --timeout=2m")
