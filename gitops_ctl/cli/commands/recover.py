@@ -59,7 +59,6 @@ def recover() -> None:
 
 def _add_options(function: _FunctionT) -> _FunctionT:
     for option in (
-        cluster_options,
         directory_option,
         policy_path_option,
         click.option("--root", metavar="COMMIT", help="Pinned root. Default: the first commit with a trust policy."),
@@ -74,6 +73,7 @@ def _add_options(function: _FunctionT) -> _FunctionT:
 @click.option("--drop", metavar="COMMIT", multiple=True, help="Drop this commit too. Repeatable.")
 @click.option("--keep", metavar="COMMIT", multiple=True, help="Keep this commit, whatever its verdict. Repeatable.")
 @_add_options
+@cluster_options
 def revert(  # noqa: PLR0913 - one parameter per option
     *,
     drop: Sequence[str],
@@ -100,6 +100,7 @@ def revert(  # noqa: PLR0913 - one parameter per option
 
 @recover.command()
 @_add_options
+@cluster_options
 def ratify(
     *, yes: bool, directory: Path, accepted: str, root: str | None, policy_path: str, target: ClusterTarget
 ) -> None:

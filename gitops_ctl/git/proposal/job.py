@@ -68,8 +68,7 @@ def _list_proposal_findings(row: JsonObject) -> Iterator[Finding]:
     namespace, name = get_key(row)
     phase = get_str(row, "phase")
     if get_str(row, "reason") == ErrorCode.WOULD_BE_REJECTED.reason:
-        text = "Change the trust policy as the message says, sign and push. The proposal then goes on by itself."
-        yield build_finding(row, NextStep(text), is_failure=True)
+        yield build_finding(row, NextStep("Commit that change of the trust policy, and push."), is_failure=True)
     elif get_str(row, "ready") == "False":
         text = "Correct what the message names. To propose the change again:"
         step = build_cluster_step(text, "proposal", "reopen", name, namespace=namespace)
