@@ -65,7 +65,9 @@ def assert_same_output(system, home, command):
     result = system.run(command, "-o", "json")
     printed, _ = json.JSONDecoder().raw_decode(result.text[result.text.index("{") :])
     assert result.code == recorded["exitCode"]
-    assert sorted(set(list_output(recorded["output"])) - set(list_output(printed))) == []
+    # Up to 0.6.0, each written device had a note about the save. The list is still there, and may be empty.
+    expected = set(list_output(recorded["output"])) - {".devices[].notes[]"}
+    assert sorted(expected - set(list_output(printed))) == []
 
 
 def test_signed_consents_let_their_writes_through(tmp_path):
