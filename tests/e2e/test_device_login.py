@@ -139,7 +139,7 @@ def change_name_during_a_pause(network, file):
 def store_a_password_that_was_changed_by_hand(network, file):
     assert network.run("pause").code == 0
     for name in ("old", "sw1", "sw2"):
-        enter_commands(network.switches[name], ["username gitops secret tulip-3"], user="console")
+        enter_commands(network.switches[name], ["username gitops secret tulip-3", "write memory"], user="console")
     file.write_text("tulip-3")
     results = network.log_in("device", "login", "--stored-only", "--password-file", str(file))
     assert results == {"central": "Rejected", "old": "NotTried", "sw1": "NotTried", "sw2": "NotTried"}, network.last
