@@ -87,7 +87,8 @@ class SaveGuard:
         """Return the changes that forbid a save. Without a history, it takes `is_write` to look for new ones."""
 
         async def read_flag() -> _Flag:
-            return await self.device.read_held(_read_flag) or await self.device.read_state(_read_flag)
+            flag = await self.device.read_held(_read_flag)
+            return await self.device.read_state(_read_flag) if flag is None else flag
 
         return await self._update(read_flag, is_write=is_write)
 

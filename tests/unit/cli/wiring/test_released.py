@@ -25,7 +25,7 @@ def commit_removal(site, **grant):
     site.run("commit", "--enforce", "--push", "--yes")
     base = site.read_pushed_commit()
     site.checkout.edit(DATA, "id: 10, name: users", "id: 11, name: users")
-    site.run("commit", "--push", "--yes")
+    site.run("commit", "--push", "--yes", "--deleted-values", "leave")
 
     configs = site.list_live(IOSXE_CONFIG)[:2]
     site.cluster.reconcile = lambda: None
