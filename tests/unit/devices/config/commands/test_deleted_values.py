@@ -28,7 +28,7 @@ def read_removals(made, name="sw1"):
 
 def list_signs(done):
     """The signs of VLAN 20 in the preview, which follows the list for the question."""
-    preview = done.out[done.out.find("  ! ") :]
+    preview = done.out[max(done.out.find("  ! "), 0) :]
     return {line.split()[0] for line in preview.splitlines() if VLAN in line}
 
 
