@@ -262,9 +262,8 @@ def restore(  # noqa: PLR0913 - one for each option
 ) -> int:
     """Restore the backup in FILE into a new installation.
 
-    A switch that differs from Git waits for a signed consent. Applications on switches, and sources and controller
-    configs that are newer than the backup, are not held. If the command is interrupted, the manager stays stopped until
-    you run it again.
+    A switch that differs from Git waits for a signed consent. Applications on switches are not held. If the command
+    is interrupted, the manager stays stopped until you run it again.
 
     For an earlier configuration of one switch, use `gitops-ctl nac restore`.
 

@@ -252,9 +252,6 @@ def list_notes(backup: Backup) -> Iterator[str]:
     """Yield the warnings that the user must read before restoring this backup."""
     if not backup.is_moved:
         yield f"The installation at {backup.server} must be stopped for good. Two would both write each new commit."
-    yield "Before you create a GitSource that is newer than the backup, remove the CLI blocks that it has sent from Git."
-    if backup.list_kind("NetworkController"):
-        yield "A NetworkControllerConfig that is newer than the backup sends its passwords once more."
     yield from (f"The backup lacks {gap}." for gap in backup.gaps)
     if unfinished := [format_name(obj) for obj in list_unfinished(backup)]:
         yield f"Not continued: {format_list(unfinished)}. Inspect the devices, and request it again in Git."

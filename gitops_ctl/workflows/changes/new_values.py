@@ -12,7 +12,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import TreeEntry, find_entry
+from gitops_ctl.core.repository.tree import find_entry
+from gitops_ctl.core.repository.tree_entries import TreeEntry
 from gitops_ctl.devices.config.driver import describe_unusable_driver
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
