@@ -113,9 +113,7 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
         return draft, manager, models
 
     draft, manager, models = run_with_client(target, prepare)
-    snapshot = {
-        item.id: CONFIG_MAP for item in draft.files.list_documents("ConfigMap") if draft.files.is_snapshot(item)
-    }
+    snapshot = dict.fromkeys(draft.files.list_snapshots(), CONFIG_MAP)
     setup.plan_files(draft.files.contents, more={**snapshot, **models.resources})
     setup.plan_trust()
     steps = [*manager.describe(f"the cluster {host}"), *models.describe(), *setup.describe(f"the cluster {host}")]
@@ -138,6 +136,10 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
 
     run_with_client(target, apply)
     echo(*format_usage(draft.plan, draft.files))
+    _name_other_cluster(setup, cluster)
+
+
+def _name_other_cluster(setup: RepositorySetup, cluster: CheckoutCluster) -> None:
     recorded = read_checkout_cluster(setup.checkout) or cluster
     if (recorded.kubeconfig, recorded.context) != (cluster.kubeconfig, cluster.context):
         options = ["--kubeconfig", str(cluster.kubeconfig), "--context", cluster.context, "-n", setup.tenant.namespace]

@@ -23,6 +23,7 @@ from gitops_ctl.clusters.scheduling.sources.snapshot_rules import SNAPSHOT_API_V
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.documents.loader import Document, load
 
@@ -63,9 +64,10 @@ class TopologyFiles:
     def _find_own(self, kind: str) -> Document | None:
         return next((item for item in self.list_documents(kind) if item.id.name == SOURCE_NAME), None)
 
-    def is_snapshot(self, document: Document) -> bool:
-        """Return True for the ConfigMap that an import writes."""
-        return {"name": document.id.name, "namespace": document.id.namespace} == self._reference
+    def list_snapshots(self) -> list[ObjectId]:
+        """Return the ConfigMap that an import writes, if the files have it."""
+        names = (item.id for item in self.list_documents("ConfigMap"))
+        return [item for item in names if {"name": item.name, "namespace": item.namespace} == self._reference]
 
     def get_source_spec(self) -> JsonObject:
         source = self._find_own(SOURCE_KIND)
