@@ -75,11 +75,12 @@ async def verify_tip(
             verify_source, request.repository, request=attempt, caches=state.caches, limits=limits
         )
 
+    state.forget_unstored_reviews()
     result = await verify_with_reviews(
         state.add_retained(replace(initial, is_polled=is_polled)),
         verify=verify_once,
-        read=lambda merge: state.call_remote(partial(read, merge)),
-        inspect=lambda merge, attempt: state.call_remote(partial(inspect, merge, attempt)),
+        read=lambda merge: state.read_reviews(partial(read, merge)),
+        inspect=lambda merge, attempt: state.read_reviews(partial(inspect, merge, attempt)),
         known=state.readings,
     )
     may_change = state.record_reviews(result)

@@ -51,6 +51,7 @@ class GitSourceState:
         readings: the reviews read in the last reconcile, by merge.
         retained: evidence of the accepted history that the status may have no room for.
         has_unread_reviews: the last reconcile stopped at its limit of readings.
+        has_unstored_reviews: reviews were asked for, and no status has been stored since.
         lease: keeps the clone generation that the Syncs read.
         last_success_s: the boot time of the last successful poll, or of the first reconcile.
         stored: the object after the last write, used until the cache catches up.
@@ -69,6 +70,7 @@ class GitSourceState:
     readings: dict[str, ReviewReading] = field(default_factory=dict)
     retained: dict[str, ReviewEvidence] = field(default_factory=dict)
     has_unread_reviews: bool = False
+    has_unstored_reviews: bool = False
     poll_due_s: float = 0.0
     poll_requested: bool = False
     push_announced: bool = False
@@ -96,6 +98,21 @@ class GitSourceState:
             if self.snapshot.effects_allowed:
                 self.snapshot = clear_verdict(self.snapshot)
         self.inputs = inputs
+
+    def forget_unstored_reviews(self) -> None:
+        """Drop what rests on reviews that never reached the status, as after a conflict, so that they are read again.
+
+        Otherwise their merge would pass from the cache without evidence, and what it approved would count as revoked.
+        """
+        if not self.has_unstored_reviews:
+            return
+        self.caches = SourceCaches(VerdictCache(), self.caches.documents)
+        self.retained = {merge: evidence for merge, evidence in self.retained.items() if merge not in self.readings}
+
+    async def read_reviews(self, call: Callable[[], Awaitable[ReviewReading]]) -> ReviewReading:
+        """Await a remote call for the reviews of a merge, which the next status must store."""
+        self.has_unstored_reviews = True
+        return await self.call_remote(call)
 
     def add_retained(self, request: RangeRequest) -> RangeRequest:
         """Return the verification request with the review evidence in `retained` added, as if the status stored it."""
