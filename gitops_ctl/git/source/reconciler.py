@@ -260,6 +260,7 @@ class GitSourceReconciler:
             raise SourceOutdated
 
         state.snapshot = result.snapshot
+        state.has_unstored_reviews = False
         self._publish_or_withdraw_revision(context, result)
 
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
