@@ -3,6 +3,7 @@
 import os
 import shlex
 import tempfile
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -116,11 +117,8 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
     snapshot = dict.fromkeys(draft.files.list_snapshots(), CONFIG_MAP)
     setup.plan_files(draft.files.contents, more={**snapshot, **models.resources})
     setup.plan_trust()
-    steps = [*manager.describe(f"the cluster {host}"), *models.describe(), *setup.describe(f"the cluster {host}")]
     nodes = pluralize(len(draft.plan.nodes), "Node")
-    if setup.files:
-        steps.append(f"have the manager of {host} label {nodes}, and write the flavors and quotas of the queues")
-    setup.confirm(steps)
+    setup.confirm(_describe_steps(setup, manager, models, host=host, nodes=nodes))
     setup.commit(f"Import the racks of {nodes}", cluster=cluster)
 
     async def apply(client: KubeClient) -> None:
@@ -137,6 +135,16 @@ def run_import(request: SetupRequest, choices: ImportChoices, target: ClusterTar
     run_with_client(target, apply)
     echo(*format_usage(draft.plan, draft.files))
     _name_other_cluster(setup, cluster)
+
+
+def _describe_steps(
+    setup: RepositorySetup, manager: ManagerSetup, models: ModelServerSetup, *, host: str, nodes: str
+) -> Iterator[str]:
+    yield from manager.describe(f"the cluster {host}")
+    yield from models.describe()
+    yield from setup.describe(f"the cluster {host}")
+    if setup.files:
+        yield f"have the manager of {host} label {nodes}, and write the flavors and quotas of the queues"
 
 
 def _name_other_cluster(setup: RepositorySetup, cluster: CheckoutCluster) -> None:
