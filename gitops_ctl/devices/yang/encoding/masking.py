@@ -121,8 +121,8 @@ def find_child_schema(parent: YangNode | None, element: etree._Element) -> YangN
 def _is_named_secret(leaf: etree._Element) -> bool:
     """Return True for a `value` leaf whose sibling `name` suggests a secret, such as `_email_password`."""
     parent = leaf.getparent() if leaf.tag.endswith("}value") else None
-    name = "" if parent is None else parent.findtext("{*}name") or parent.findtext("{*}varname", "")
-    return SENSITIVE.search(name) is not None
+    name = "" if parent is None else parent.findtext("{*}name", "") or parent.findtext("{*}varname", "")
+    return SENSITIVE.search(name or "") is not None
 
 
 def _is_secret(text: str, node: YangNode | None, *, is_below_word: bool) -> bool:
