@@ -11,11 +11,12 @@ import os
 
 import pytest
 
+from tests.support.devices.campus.choices import Answer, Manner
 from tests.support.devices.campus.edits import DataEditor
 from tests.support.devices.campus.logins import RISKY_LOGIN_EDITS, SOUND_LOGIN_EDITS
 from tests.support.devices.campus.network import SWITCHES
 from tests.support.devices.campus.system import CampusSystem, PackedCampusSystem, open_campus_system
-from tests.support.devices.campus.team import Answer, CampusTeam, Manner
+from tests.support.devices.campus.team import CampusTeam
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 

@@ -3,7 +3,6 @@
 The team types only commands of the manual and those that the product prints. The verdicts come from the switches.
 """
 
-import enum
 import random
 import re
 import shlex
@@ -13,6 +12,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
+from tests.support.devices.campus.choices import Answer, Manner
 from tests.support.devices.campus.differences import (
     is_harmless_in_any_order,
     list_differences,
@@ -66,23 +66,6 @@ _YES_TO_ALL = "y\ny\n"
 """`commit` may ask for a consent before it asks for the signature."""
 _REMOVE = "remove\n"
 """After a revert, `commit` may first ask what becomes of deleted values. Any other question rejects this and is asked again."""
-
-
-class Manner(enum.StrEnum):
-    """How the team commits. The last two give a consent if one is needed."""
-
-    COMMIT = "commit --yes"
-    PLAIN_GIT = "git commit"
-    ALLOW_OUTAGE = "commit --allow-outage"
-    AT_THE_PROMPT = "commit, with yes to each question"
-
-
-class Answer(enum.StrEnum):
-    """What the team does about a held commit."""
-
-    CONSENT = "consent"
-    REVERT = "revert"
-    COMMIT_ON_TOP = "commit on top"
 
 
 @dataclass(frozen=True)
