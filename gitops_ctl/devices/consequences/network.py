@@ -10,6 +10,7 @@ from gitops_ctl.devices.consequences.flood import Graph, Hop, Reach
 from gitops_ctl.devices.consequences.link_builder import build_link
 from gitops_ctl.devices.consequences.link_rules import MIN_LINKS
 from gitops_ctl.devices.consequences.links import End, Link, Traffic
+from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE
 from gitops_ctl.devices.consequences.spanning_tree import RootElection
 from gitops_ctl.devices.consequences.switch import Port, Switch
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, unite
@@ -89,6 +90,16 @@ class Network:
     def has_guards(self) -> bool:
         """True if any switch snoops DHCP or inspects ARP."""
         return any(switch.dhcp.snooped or switch.dhcp.inspected for switch in self.switches.values())
+
+    @cached_property
+    def default_routers(self) -> Sequence[str]:
+        """The switches that route between subnets, and have a static or leased default route."""
+        return [
+            name
+            for name, switch in self.switches.items()
+            if switch.routes and len(switch.interfaces) > 1
+            if any(route.prefix == DEFAULT_ROUTE for route in switch.forwarding.static_routes)
+        ]
 
     @cached_property
     def has_doubtful_links(self) -> bool:

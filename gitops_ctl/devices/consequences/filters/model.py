@@ -48,6 +48,18 @@ class Match(SummaryPart, frozen=True):
     is_established: bool | None = None
 
 
+class Netmasks(SummaryPart, frozen=True):
+    """The sides of an entry that have a subnet mask in the place of the wildcard, each as its address and that mask.
+
+    Attributes:
+        condition: that of the entry, without these masks.
+    """
+
+    source: tuple[int, int] | None = None
+    destination: tuple[int, int] | None = None
+    condition: str = ""
+
+
 class Entry(SummaryPart, frozen=True):
     """One `permit` or `deny`.
 
@@ -65,6 +77,7 @@ class Entry(SummaryPart, frozen=True):
     matches: tuple[Match, ...]
     condition: str = ""
     is_rare: bool = False
+    netmasks: Netmasks | None = None
 
     @property
     def meaning(self) -> tuple[bool, tuple[Match, ...], str]:

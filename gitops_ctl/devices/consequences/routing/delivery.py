@@ -14,11 +14,17 @@ from gitops_ctl.devices.consequences.routing.segments import Attachment, Filter,
 
 
 class Drop(NamedTuple):
-    """A place where a path fails, or with a `doubt` may fail. `is_aimed`: an entry denies these very addresses."""
+    """A place where a path fails, or with a `doubt` may fail.
+
+    Attributes:
+        is_aimed: an entry denies these very addresses.
+        is_implicit: no entry of a list denies them, but its end does.
+    """
 
     cause: Cause
     doubt: str = ""
     is_aimed: bool = False
+    is_implicit: bool = False
 
 
 @dataclass(slots=True)
@@ -246,7 +252,8 @@ class Trip:
             doubt = doubt or f"the list {applied.use.name} has a condition that is not computed"
         if not self._is_way_back(router, hop):
             cause = explain_denial(place.device, applied, packets, stopped="the replies" if self._is_reply else "that")
-            self._add_drop(Drop(cause, doubt, is_aimed(find_last_denial(applied, packets))))
+            denial = find_last_denial(applied, packets)
+            self._add_drop(Drop(cause, doubt, is_aimed(denial), is_implicit=denial is None))
         return passing, doubt
 
     def _is_way_back(self, router: Router | None, hop: Hop) -> bool:

@@ -10,8 +10,9 @@ from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.delivery import Outcome
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
+from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Speaker, list_refusals
-from gitops_ctl.devices.consequences.routing.segments import Attachment
+from gitops_ctl.devices.consequences.routing.segments import Attachment, is_router
 from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix, Process, StaticRoute
 
 _MAX_CAUSES: Final = 8
@@ -47,9 +48,11 @@ class Differences:
             return edit.cause.device in devices and any(_may_route(edit.prefix, target) for target in targets)
 
         crossed = {(hop.out.key, hop.entry.key) for hop in hops if hop.out and hop.entry}
+        exits = {hop.out.key for hop in hops if hop.out and hop.end is PathEnd.OUTSIDE}
         causes = [
             *(cause for key, cause in self._lost_interfaces.items() if key in used),
             *(cause for pair in sorted(crossed) for cause in self._explain_pair(*pair)),
+            *(cause for key in sorted(exits) for cause in self._explain_exit(key)),
             *(edit.cause for edit in self.route_edits if is_relevant(edit)),
         ]
         return list(dict.fromkeys(causes))[:_MAX_CAUSES]
@@ -103,15 +106,25 @@ class Differences:
     def _explain_interface(self, old: Attachment) -> Cause | None:
         new = self._after.segments.attachments.get(old.key)
         if new is None:
-            if not self._after.network.switches[old.device].routes:
-                return Cause(Fault.ROUTING_OFF, old.device)
-            deleted = Cause(Fault.INTERFACE_DELETED, *old.key, old.interface.pointer.rpartition("/")[0])
-            return self._after.segments.faults.get(old.key, deleted)
+            return self._explain_absence(old)
         if new.router != old.router:
             return new.blame(Fault.OTHER, "changes its VRF")
         if new.addresses[0] != old.addresses[0] or new.subnets[0] != old.subnets[0]:
             return new.blame(Fault.ADDRESS_REMOVED, old.interface.ipv4[0].text)
+        if gone := [ip for ip in old.interface.virtual if not self._after.network.find_owners(ip)]:
+            return new.blame(Fault.OTHER, f"no longer has the virtual address {gone[0]}")
         return None
+
+    def _explain_absence(self, old: Attachment) -> Cause:
+        switch = self._after.network.switches[old.device]
+        if not switch.routes:
+            return Cause(Fault.ROUTING_OFF, old.device)
+        kept = switch.find_interface(old.interface.name)
+        if kept and kept.ipv4 and not is_router(switch):
+            detail = "is the last interface with an address, so there is nothing to route between"
+            return Cause(Fault.OTHER, *old.key, kept.pointer, detail)
+        deleted = Cause(Fault.INTERFACE_DELETED, *old.key, old.interface.pointer.rpartition("/")[0])
+        return self._after.segments.faults.get(old.key, deleted)
 
     def _explain_pair(self, first: _Key, second: _Key) -> Sequence[Cause]:
         """Return why two interfaces that stay up no longer hear each other, or stop being neighbors."""
@@ -121,6 +134,13 @@ class Differences:
         if self._after.segments.attachments[second] not in self._after.segments.find_peers(own):
             return self._explain_segment(self._before.segments.attachments[first])
         return self._lost_by_pair.get((first, second), ())
+
+    def _explain_exit(self, key: _Key) -> Sequence[Cause]:
+        """Return why an interface that stays up no longer reaches its unmanaged router."""
+        new = self._after.segments.attachments.get(key)
+        if new is None or self._after.segments.describe_lost_router(new) is None:
+            return ()
+        return self._explain_segment(self._before.segments.attachments[key])
 
     def _explain_segment(self, old: Attachment) -> list[Cause]:
         """Return the edits of the links that an interface's VLAN took."""
@@ -245,9 +265,8 @@ def _list_process_edits(device: str, old: Process, new: Process) -> Iterator[Rou
         detail = f"changes or loses `default-information originate` in {new.name}"
         yield RouteEdit(DEFAULT_ROUTE, _blame(device, new.pointer, detail))
     for source in old.redistributed.keys() - new.redistributed.keys():
-        yield RouteEdit(
-            None, _blame(device, new.pointer, f"no longer has `redistribute {source.lower()}` in {new.name}")
-        )
+        lost = "has no metric for" if source in new.without_metric else "no longer has"
+        yield RouteEdit(None, _blame(device, new.pointer, f"{lost} `redistribute {source.lower()}` in {new.name}"))
     if (old.distance, old.external_distance) != (new.distance, new.external_distance):
         yield RouteEdit(None, _blame(device, new.pointer, f"changes the distance of {new.name}"))
     if new.restriction and new.restriction != old.restriction:

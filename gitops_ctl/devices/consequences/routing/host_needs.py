@@ -44,6 +44,8 @@ _HTTPS_PORT: Final = 443
 _VRRP: Final = 112
 _CONTROL_PORTS: Final = ((67, 68), (1985, 1985))
 """Of DHCP and HSRP."""
+_WEB_SERVER: Final = parse_address("93.184.215.14")
+"""It stands for any public server. Lists and subnets often name the ranges for documentation."""
 _UNICAST: Final = ((parse_address("1.0.0.0"), parse_address("223.255.255.255")),)
 _PRIVATE: Final = unite_packets(
     build_packets(destination=item) for item in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
@@ -70,6 +72,19 @@ def select_beyond(subnet: Prefix) -> PacketSet:
     """Return what the hosts of a subnet send to any other."""
     addresses = ((subnet.first, subnet.last),)
     return (_PAYLOAD & build_packets(source=addresses)) - build_packets(destination=addresses)
+
+
+def select_web(subnet: Prefix, target: Target = WAY_OUT) -> PacketSet:
+    """Return the HTTPS requests of the hosts of a subnet to one server beyond a way out."""
+    server = _WEB_SERVER if target == WAY_OUT else target.address
+    return build_packets(
+        protocol=TCP,
+        source=((subnet.first, subnet.last),),
+        destination=((server, server),),
+        source_port=HIGH_PORTS,
+        destination_port=_HTTPS_PORT,
+        is_established=False,
+    )
 
 
 def check_filter(
@@ -233,22 +248,21 @@ class HostNeeds:
     @cached_property
     def _web(self) -> PacketSet | None:
         """The hosts' HTTPS requests to one public address; None unless the gateways admit all of them and their replies."""
-        hosts = ((self.subnet.first, self.subnet.last),)
-        server = ((WAY_OUT.address, WAY_OUT.address),)
-        requests = build_packets(
-            protocol=TCP,
-            source=hosts,
-            destination=server,
-            source_port=HIGH_PORTS,
-            destination_port=_HTTPS_PORT,
-            is_established=False,
-        )
+        requests = select_web(self.subnet)
         for gateway in self.gateways:
             if gateway.inbound and apply_filter(gateway.inbound, requests).passing is not requests:
                 return None
             if gateway.outbound and not apply_filter(gateway.outbound, build_replies(requests) & ANSWERING).passing:
                 return None
         return requests
+
+    @property
+    def admits_web(self) -> bool:
+        return self._web is not None
+
+    def follow_web(self, target: Target) -> Outcome:
+        """Follow HTTPS beyond a way out, also through the lists of the gateways."""
+        return self.send(target, Exchange(select_web(self.subnet, target), ANSWERING))
 
     def follow_internet(self) -> Outcome:
         """Follow the default route with only the traffic to public addresses."""

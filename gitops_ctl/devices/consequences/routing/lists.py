@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from gitops_ctl.devices.consequences.filters.evaluate import FilterResult, filter_packets
 from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES, AccessList, Entry
+from gitops_ctl.devices.consequences.filters.netmasks import resolve_netmasks
 from gitops_ctl.devices.consequences.filters.packets import PacketSet
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.segments import Filter
@@ -26,7 +27,7 @@ class Verdict(NamedTuple):
 
 @lru_cache(maxsize=4096)  # both gateways of a VLAN have the same list, and most lists are the same before a change
 def _evaluate(access_list: AccessList, packets: PacketSet) -> FilterResult:
-    return filter_packets(access_list, packets)
+    return filter_packets(resolve_netmasks(access_list, packets), packets)
 
 
 def apply_filter(applied: Filter, packets: PacketSet) -> Verdict:
@@ -49,6 +50,17 @@ def find_last_denial(applied: Filter, packets: PacketSet) -> Entry | None:
     """Return the entry that denies what the earlier ones leave of some packets; None for the implicit deny."""
     denials = [item.entry for item in _evaluate(applied.access_list, packets).decisions if not item.permits]
     return denials[-1] if denials else None
+
+
+def lacks_permit(applied: Filter, packets: PacketSet) -> bool:
+    """Return True if a list passes none of some packets, and leaves some of them to the implicit deny."""
+    return not apply_filter(applied, packets).passing and find_last_denial(applied, packets) is None
+
+
+def advise_last_entry(cause: Cause) -> Cause:
+    """Return the cause of a loss to the implicit deny, with the two ways to end the list."""
+    hint = "end it with `permit ip any any`, or with `deny ip any any` if that is meant"
+    return cause._replace(detail=f"{cause.detail}; {hint}") if cause.fault == Fault.LIST_DENIES else cause
 
 
 def explain_denial(device: str, applied: Filter, packets: PacketSet, *, stopped: str = "that") -> Cause:

@@ -201,6 +201,7 @@ def _describe_segments(state: RoutedNetwork) -> Mapping[tuple[str, str], object]
         key: (
             {peer.key: doubt for peer, doubt in segments.find_peers(item).items()},
             segments.has_unmanaged_device(item.segment),
+            segments.has_unmanaged_router(item.segment),
         )
         for key, item in segments.attachments.items()
     }

@@ -7,8 +7,8 @@ from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.filters.packets import PacketSet, unite_packets
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Level
 from gitops_ctl.devices.consequences.network import Network
-from gitops_ctl.devices.consequences.routing.host_needs import DISCOVER, select_beyond
-from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
+from gitops_ctl.devices.consequences.routing.host_needs import DISCOVER, select_beyond, select_web
+from gitops_ctl.devices.consequences.routing.lists import advise_last_entry, apply_filter, explain_denial, lacks_permit
 from gitops_ctl.devices.consequences.routing.segments import find_filter
 from gitops_ctl.devices.consequences.routing.summary import parse_subnet
 from gitops_ctl.devices.consequences.switch import Interface
@@ -16,7 +16,7 @@ from gitops_ctl.devices.consequences.vlans import list_vlans
 
 
 def list_port_losses(change: NetworkChange) -> Iterator[Consequence]:
-    """Yield the desks whose own list newly stops DHCP, or all traffic beyond their subnet."""
+    """Yield the desks whose own list newly stops DHCP or all traffic beyond their subnet, or forgets the web."""
     for device in change.edited:
         old = change.before.switches[device]
         new = change.after.switches[device]
@@ -44,11 +44,17 @@ def _judge_desks(change: NetworkChange, device: str) -> Iterator[Consequence]:
             if vlan not in needs:
                 needs[vlan] = list(_list_needs(change.after, vlan))
             for effect, packets in needs[vlan]:
-                if not apply_filter(new, packets).passing and (old is None or apply_filter(old, packets).is_certain):
-                    stopped[effect, vlan][name] = explain_denial(device, new, packets)
+                if apply_filter(new, packets).passing or (old and not apply_filter(old, packets).is_certain):
+                    continue
+                cause = explain_denial(device, new, packets)
+                if effect is not Effect.ROUTE_OUT_LOST:
+                    stopped[effect, vlan][name] = cause
+                elif lacks_permit(new, packets) and name not in stopped.get((Effect.TRAFFIC_LOST, vlan), ()):
+                    stopped[effect, vlan][name] = advise_last_entry(cause)
 
     for (effect, vlan), causes in stopped.items():
-        yield Consequence(Level.OUTAGE, effect, device, 1 << vlan, tuple(causes), tuple(causes.values()))
+        way_out = change.after.default_routers[0] if effect is Effect.ROUTE_OUT_LOST else ""
+        yield Consequence(Level.OUTAGE, effect, device, 1 << vlan, tuple(causes), tuple(causes.values()), way_out)
 
 
 def _list_needs(network: Network, vlan: int) -> Iterator[tuple[Effect, PacketSet]]:
@@ -67,5 +73,7 @@ def _list_needs(network: Network, vlan: int) -> Iterator[tuple[Effect, PacketSet
 
     subnets = {parse_subnet(address.text) for interface in gateways for address in interface.ipv4}
     yield Effect.TRAFFIC_LOST, unite_packets(map(select_beyond, subnets))
+    if network.default_routers:
+        yield Effect.ROUTE_OUT_LOST, unite_packets(map(select_web, subnets))
     if any(has_dhcp):
         yield Effect.DHCP_LOST, DISCOVER

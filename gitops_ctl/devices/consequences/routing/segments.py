@@ -11,7 +11,13 @@ from gitops_ctl.devices.consequences.flood import Reach
 from gitops_ctl.devices.consequences.links import Traffic
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.network import Network
-from gitops_ctl.devices.consequences.routing.summary import Features, Prefix, parse_address, parse_subnet
+from gitops_ctl.devices.consequences.routing.summary import (
+    Features,
+    Prefix,
+    format_address,
+    parse_address,
+    parse_subnet,
+)
 from gitops_ctl.devices.consequences.switch import Interface, Switch
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set, has_vlan, unite
 
@@ -312,6 +318,33 @@ class Segments:
             return False
         floods = (flood for node in self._unmanaged_nodes for flood in self._flooded.get(node, ()))
         return any(source == segment.node and has_vlan(vlans, segment.vlan) for vlans, source in floods)
+
+    def has_unmanaged_router(self, segment: Segment | None) -> bool:
+        """Return True if one of those devices announces that it routes, or is declared to."""
+        return self.has_unmanaged_device(segment) and not self.network.routers.isdisjoint(self.list_nodes(segment))
+
+    def describe_lost_router(self, attachment: Attachment) -> str | None:
+        """Return None unless a change cuts an interface off from its unmanaged router, or else the doubt about that."""
+        old = self.before.attachments.get(attachment.key) if self.before else None
+        if self.before is None or old is None or not self.before.has_unmanaged_device(old.segment):
+            return None
+        if not self._has_unknown_cable(attachment, counts_desks=True):
+            return ""
+        if self.before.has_unmanaged_router(old.segment) and not self.has_unmanaged_router(attachment.segment):
+            return f"another port of VLAN {attachment.interface.vlan} may lead to a router"
+        return None
+
+    def has_lost_virtual(self, attachment: Attachment, address: int) -> bool:
+        """Return True if a change takes an address of HSRP or VRRP off a segment that shows no other router."""
+        owners = self.before.by_address.get(address, ()) if self.before else ()
+        was_virtual = any(format_address(address) in item.interface.virtual for item in owners)
+        return was_virtual and address not in self.by_address and not self.has_unmanaged_device(attachment.segment)
+
+    def leases_from_outside(self, router: Router) -> bool:
+        """Return True if a router has addresses from DHCP, and no managed router is on their segments."""
+        interfaces = self.network.switches[router.device].interfaces
+        places = [self._place(router.device, item) for item in interfaces if item.is_leased and item.vrf == router.vrf]
+        return bool(places) and not any(place and (place.is_cable or place in self._by_segment) for place in places)
 
     @cached_property
     def _unmanaged_nodes(self) -> Set[str]:

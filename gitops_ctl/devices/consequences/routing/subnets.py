@@ -13,6 +13,7 @@ from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
 from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT, HostNeeds, Servers
+from gitops_ctl.devices.consequences.routing.lists import advise_last_entry
 from gitops_ctl.devices.consequences.routing.scope import Scope
 from gitops_ctl.devices.consequences.routing.segments import POINT_TO_POINT_LENGTH, TRANSIT_LENGTH, Attachment, Segment
 from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix
@@ -232,16 +233,36 @@ class _SubnetJudge:
         return {item: self._after.follow_way_out(item) for item in self._old_ways_out}
 
     def _judge_way_out(self) -> Iterator[_Finding]:
+        loss = self._judge_routes_out()
+        if loss is None or loss.level is not Level.OUTAGE:
+            loss = self._judge_last_permit() or loss
+        if loss:
+            yield _Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
+
+    def _judge_last_permit(self) -> Loss | None:
+        """Judge hosts that lose the web to the implicit deny. Whoever writes a `deny` means it."""
+        if self._after.admits_web and all(item.is_whole for item in self._ways_out.values()):
+            return None
+        after = {target: self._after.follow_web(target) for target in self._old_ways_out}
+        if not any(found.is_implicit for outcome in after.values() for found in outcome.drops.values()):
+            return None
+        before = {target: self._before.follow_web(target) for target in after}
+        loss = self._judge(Need(_key_by_prefix(after), lambda: _key_by_prefix(before), is_named=False))
+        if loss is None or loss.level is not Level.OUTAGE:
+            return None
+        return loss._replace(causes=tuple(map(advise_last_entry, loss.causes)))
+
+    def _judge_routes_out(self) -> Loss | None:
         if not self._after.may_leave:
-            return
+            return None
         need = Need(_key_by_prefix(self._ways_out), lambda: _key_by_prefix(self._old_ways_out), is_named=False)
         loss = self._judge(need) or self._judge_internet()
         if loss is None or not self._before.may_leave:
-            return
+            return None
         is_by_lists = all(cause.fault == Fault.LIST_DENIES for cause in loss.causes)
         if loss.needs_consent and is_by_lists and loss.is_aimed:
-            loss = loss._replace(level=Level.RISK, doubt="the entry names addresses, so that may be meant")
-        yield _Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
+            return loss._replace(level=Level.RISK, doubt="the entry names addresses, so that may be meant")
+        return loss
 
     def _judge_internet(self) -> Loss | None:
         """Judge a list on the way out that leaves only the traffic to private addresses."""

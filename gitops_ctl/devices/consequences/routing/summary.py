@@ -75,6 +75,7 @@ class StaticRoute(SummaryPart, frozen=True):
         next_hop: 0 if it names only an interface.
         is_tracked: it is in the table only while a tracked object is up.
         uncomputed: why the model cannot tell where it leads, such as `a next hop from DHCP`.
+        is_leased: its next hop is the router of a DHCP lease.
     """
 
     prefix: Prefix
@@ -86,6 +87,7 @@ class StaticRoute(SummaryPart, frozen=True):
     is_permanent: bool = False
     is_tracked: bool = False
     uncomputed: str = ""
+    is_leased: bool = False
 
     def __str__(self) -> str:
         name = "default route" if self.prefix == DEFAULT_ROUTE else f"route to {self.prefix}"
@@ -135,6 +137,7 @@ class Process(SummaryPart, frozen=True):
             template, since classic EIGRP has no key for it, and OSPF has one only from IOS XE 17.16.
         originates_default: as in `default-information originate`.
         redistributed: for `CONNECTED`, `STATIC` or the name of a process, whether a route map filters its routes.
+        without_metric: what EIGRP is told to redistribute, and does not for want of a metric.
         networks: the static routes to an interface that EIGRP announces, because a `network` line covers them.
         restriction: a setting that may hold routes back, such as `a distribute list`.
         summaries: what it may announce in the place of other routes, as the default route of a stub area.
@@ -152,6 +155,7 @@ class Process(SummaryPart, frozen=True):
     hides_exceptions: bool = False
     originates_default: Literal["", "if-routed", "always"] = ""
     redistributed: dict[str, bool] = field(default_factory=dict)
+    without_metric: tuple[str, ...] = ()
     networks: tuple[Prefix, ...] = ()
     restriction: str = ""
     summaries: tuple[Prefix, ...] = ()

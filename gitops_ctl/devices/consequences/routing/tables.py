@@ -192,7 +192,10 @@ class RouteTables:
             yield drop(_blame(router, static, Fault.ROUTE_DISCARDS, "which discards that traffic"))
             return
         if uncomputed := static.uncomputed or self._name_unknown_interface(router, static.interface):
-            yield Hop(end=PathEnd.UNKNOWN, doubt=f"{router.device} has {uncomputed}, which is not computed")
+            # The router of a provider's lease knows no more of the inner subnets than a firewall does.
+            leads_out = static.is_leased and self._segments.leases_from_outside(router)
+            doubt = f"{router.device} has {uncomputed}, which is not computed"
+            yield Hop(end=PathEnd.OUTSIDE if leads_out else PathEnd.UNKNOWN, doubt=doubt)
             return
 
         own = self._segments.by_router.get(router, ())
@@ -254,6 +257,12 @@ class RouteTables:
         elif self._borders.is_managed(address) and not self._has_unknown_side(text):
             # If the cable goes straight to that interface, this one is down too, and the route leaves the table.
             yield drop(silent, "" if out.segment else f"the cable of {out.device} {out.interface.name} is not known")
+        elif self._segments.has_lost_virtual(out, address):
+            yield drop(silent)
+        elif (doubt := self._segments.describe_lost_router(out)) is not None:
+            yield drop(silent, doubt)
+            if doubt:
+                yield Hop(out, end=PathEnd.OUTSIDE, doubt=doubt)
         elif address and (self._borders.is_new(address) or self._borders.was_managed(address)):
             doubt = f"no managed device has the address {text}"
             yield drop(silent, doubt)

@@ -64,7 +64,7 @@ OUTAGES = {
     "the list of a desk's port admits only DHCP": (f"acc-1: {apply_list(BOOTP, 'gi1/0/1')}", {"vlan-10"}),
     "the list of both uplinks admits only SSH": (
         f"acc-1: {apply_list('permit tcp any any eq 22', 'range te1/1/1 - 2')}",
-        {"dhcp-10", "dhcp-20"},
+        {"dhcp-10", "dhcp-20"} | WAY_OUT,
     ),
     "the list of both downlinks admits only DHCP": (on_pair(apply_list(BOOTP, "te1/0/1")), {"vlan-10", "vlan-20"}),
     "one end has a key": (f"core: {UPLINKS}; ip ospf authentication message-digest", EVERYTHING),
@@ -92,7 +92,7 @@ RISKS = {
     "one AAA server is lost": ("core: ip route 192.0.2.71 255.255.255.255 Null0", "AaaLost", "acc-1"),
     "one gateway's list admits only DHCP": (f"dist-1: {apply_list(BOOTP)}", "TrafficLost", "acc-1"),
     "the hosts can only answer": (
-        on_pair(apply_list(f"{BOOTP}; permit tcp any any established", "vlan20")),
+        on_pair(apply_list(f"{BOOTP}; permit tcp any any established; deny ip any any", "vlan20")),
         "TrafficLost",
         "acc-1",
     ),
@@ -122,7 +122,7 @@ RISKS = {
 }
 SOUND = {
     "replies are admitted by `established`": f"core: {apply_list('permit tcp any any established', 'te1/0/20')}",
-    "a VLAN is kept inside": on_pair(apply_list(f"{BOOTP}; permit ip any 192.0.2.64 0.0.0.31")),
+    "a VLAN is kept inside": on_pair(apply_list(f"{BOOTP}; permit ip any 192.0.2.64 0.0.0.31; deny ip any any")),
     "a trunk blocks telnet": on_pair(apply_list("deny tcp any any eq 23; permit ip any any", "te1/0/1")),
     "one host is blocked": on_pair(apply_list("deny ip host 198.51.100.77 any; permit ip any any")),
     "one host is routed away": "core: ip route 198.51.100.77 255.255.255.255 Null0",

@@ -14,8 +14,10 @@ from gitops_ctl.devices.consequences.filters.model import (
     AccessList,
     Entry,
     Match,
+    Netmasks,
     Ranges,
 )
+from gitops_ctl.devices.consequences.filters.netmasks import is_netmask
 from gitops_ctl.devices.drivers.iosxe.config.summary.list_words import (
     UnknownWord,
     read_address,
@@ -77,18 +79,24 @@ def _read_entry(item: JsonObject, position: int, groups: JsonObject) -> Entry:
 
     # A field that cannot be read may have any value, and the entry says that it is not certain.
     addresses = []
-    for side in (get_object(item, "source") or item, get_object(item, "destination")):
+    sides = (get_object(item, "source") or item, get_object(item, "destination"))
+    masks = [_read_netmask(side) for side in sides]
+    of_masks = []
+    for side, mask in zip(sides, masks, strict=True):
         try:
             addresses.append(_read_addresses(side, groups))
         except UnknownWord as word:
             addresses.append(ALL_ADDRESSES)
             conditions.append(str(word))
+            if mask:
+                of_masks.append(str(word))
     try:
         services = _read_services(item, groups)
     except UnknownWord as word:
         services = [Match()]
         conditions.append(str(word))
 
+    others = ", ".join(condition for condition in conditions if condition not in of_masks)
     return Entry(
         sequence=sequence,
         position=position,
@@ -96,7 +104,18 @@ def _read_entry(item: JsonObject, position: int, groups: JsonObject) -> Entry:
         matches=tuple(replace(match, sources=addresses[0], destinations=addresses[1]) for match in services),
         condition=", ".join(conditions),
         is_rare=any(item.get(key) not in (None, False) for key in _RARE_CONDITIONS),
+        netmasks=Netmasks(masks[0], masks[1], others) if any(masks) else None,
     )
+
+
+def _read_netmask(side: JsonObject) -> tuple[int, int] | None:
+    """Return the address and the wildcard of a source or a destination, if that wildcard is a subnet mask."""
+    try:
+        address = read_address(side.get("prefix"))
+        wildcard = read_address(side.get("prefix_mask"))
+    except UnknownWord:
+        return None
+    return (address, wildcard) if is_netmask(wildcard) else None
 
 
 def _describe_condition(key: str, item: JsonObject) -> str:

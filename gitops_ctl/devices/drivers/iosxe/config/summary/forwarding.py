@@ -68,7 +68,9 @@ def _list_static_routes(configuration: JsonObject) -> Iterator[StaticRoute]:
         vrf = str(item.get("vrf", ""))
         if item.get("dhcp") is True:
             distance = read_number(item.get("dhcp_distance"), 1)
-            yield StaticRoute(prefix, pointer, vrf, distance=distance, uncomputed="a next hop from DHCP")
+            yield StaticRoute(
+                prefix, pointer, vrf, distance=distance, uncomputed="a next hop from DHCP", is_leased=True
+            )
         for index, hop in enumerate(get_objects(item, "next_hops")):
             if hop.get("multicast") is not True:
                 yield _read_next_hop(hop, prefix, f"{pointer}/next_hops/{index}", vrf)
@@ -97,6 +99,7 @@ def _read_next_hop(hop: JsonObject, prefix: Prefix, pointer: str, vrf: str) -> S
         is_permanent=hop.get("permanent") is True,
         is_tracked="track_id" in hop,
         uncomputed=uncomputed,
+        is_leased=hop.get("dhcp") is True,
     )
 
 
@@ -104,7 +107,9 @@ def _list_leased_routes(interfaces: Sequence[Interface]) -> Iterator[StaticRoute
     for item in interfaces:
         if item.is_leased and not item.is_shut:
             uncomputed = "an address from DHCP"
-            yield StaticRoute(DEFAULT_ROUTE, item.pointer, item.vrf, distance=_LEASED_DISTANCE, uncomputed=uncomputed)
+            yield StaticRoute(
+                DEFAULT_ROUTE, item.pointer, item.vrf, distance=_LEASED_DISTANCE, uncomputed=uncomputed, is_leased=True
+            )
 
 
 def _name_other_routes(configuration: JsonObject) -> str:

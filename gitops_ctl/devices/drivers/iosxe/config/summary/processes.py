@@ -5,6 +5,7 @@ from typing import Final, Literal
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.routing.summary import (
+    BACKBONE,
     CONNECTED,
     DEFAULT_ROUTE,
     EIGRP,
@@ -24,6 +25,7 @@ from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 from gitops_ctl.devices.model.interfaces import is_same_interface
 
+_BGP: Final = "BGP"
 _OSPF_DISTANCE: Final = 110
 _EIGRP_DISTANCE: Final = 90
 _EIGRP_EXTERNAL_DISTANCE: Final = 170
@@ -76,7 +78,7 @@ class ProcessReader:
             families = {f"{pointer}/vrfs/{index}": family for index, family in enumerate(get_objects(item, "vrfs"))}
             for where, family in {pointer: item, **families}.items():
                 if family.get("shutdown") is not True:
-                    yield self._read_eigrp(family, where)
+                    yield self._read_eigrp(family, where, get_objects(configuration, "route_maps"))
 
     def _list_ospf(self, processes: Sequence[JsonObject]) -> Iterator[Process]:
         declared = {str(item.get("id")): (item, f"/routing/ospf_processes/{n}") for n, item in enumerate(processes)}
@@ -127,6 +129,7 @@ class ProcessReader:
         }
         agreed = {
             "OSPF area": area,
+            "OSPF area type": _read_area_type(process, pointer, area.value),
             **timers,
             "OSPF authentication": authentication,
         }
@@ -152,7 +155,7 @@ class ProcessReader:
             ignores_mtu=ospf.get("mtu_ignore") is True,
         )
 
-    def _read_eigrp(self, process: JsonObject, pointer: str) -> Process:
+    def _read_eigrp(self, process: JsonObject, pointer: str, route_maps: Sequence[JsonObject]) -> Process:
         number = str(process.get("autonomous_system"))
         vrf = str(process.get("vrf", ""))
         members = (self._read_eigrp_member(process, pointer, item) for item in self._select_interfaces(process))
@@ -162,6 +165,7 @@ class ProcessReader:
 
         summaries = tuple(self._list_eigrp_summaries(process, number))
         restrictions = {"a stub router": "stub" in process, "a distribute list": bool(process.get("distribute_lists"))}
+        idle = tuple(_list_without_metric(process, route_maps))
         return Process(
             protocol=EIGRP,
             name=f"{EIGRP} {number}",
@@ -171,11 +175,12 @@ class ProcessReader:
             vrf=vrf,
             members=tuple(filter(None, members)),
             hides_exceptions=process.get("passive_interface_default") is True,
-            redistributed=_read_redistributed(process),
+            redistributed={name: item for name, item in _read_redistributed(process).items() if name not in idle},
+            without_metric=idle,
             networks=tuple(prefix for prefix in to_interfaces if _is_in_eigrp(process, prefix.first)),
             restriction=_select_first(restrictions | {"a summary": bool(summaries)}),
             summaries=summaries,
-            addition=_name_bgp(process) or self._other_links,
+            addition=("" if _BGP in idle else _name_bgp(process)) or self._other_links,
         )
 
     def _list_eigrp_summaries(self, process: JsonObject, number: str) -> Iterator[Prefix]:
@@ -328,8 +333,40 @@ def _read_redistributed(process: JsonObject) -> dict[str, bool]:
     return sources
 
 
+def _list_without_metric(process: JsonObject, route_maps: Sequence[JsonObject]) -> Iterator[str]:
+    """Yield the sources whose routes EIGRP leaves out. Static, connected and EIGRP routes bring a metric of their own.
+
+    See Cisco's document 8606, "Redistributing Routing Protocols".
+    """
+    if "default_metric" in process:
+        return
+    for item in get_objects(process, "redistribute", "ospf"):
+        if not _may_have_metric(item, route_maps):
+            yield f"{OSPF} {item.get('process_id')}"
+    if any(not _may_have_metric(item, route_maps) for item in get_objects(process, "redistribute", "bgp")):
+        yield _BGP
+
+
+def _may_have_metric(line: JsonObject, route_maps: Sequence[JsonObject]) -> bool:
+    if "metric" in line or "route_map" not in line:
+        return "metric" in line
+    named = [item for item in route_maps if str(item.get("name")) == str(line["route_map"])]
+    entries = (entry for item in named for entry in get_objects(item, "entries"))
+    # The switch may have a route map that the data lacks.
+    return not named or any("metric_value" in get_object(entry, "set") for entry in entries)
+
+
 def _name_bgp(process: JsonObject) -> str:
-    return "BGP" if get_list(process, "redistribute", "bgp") else ""
+    return _BGP if get_list(process, "redistribute", "bgp") else ""
+
+
+def _read_area_type(process: JsonObject, pointer: str, area: str) -> Agreed:
+    """Return what the hellos say of an area (RFC 2328, 10.5; RFC 3101, 2.1). IOS makes no stub of the backbone."""
+    for position, item in enumerate(get_objects(process, "areas")):
+        if area != BACKBONE and _format_area(item.get("id")) == area and _is_stub(item):
+            is_nssa = any(key.startswith("nssa") and value is True for key, value in item.items())
+            return Agreed("NSSA" if is_nssa else "stub", f"{pointer}/areas/{position}")
+    return Agreed("normal", pointer)
 
 
 def _is_stub(area: JsonObject) -> bool:
