@@ -151,6 +151,60 @@ class AddressingSample(CiscoModel):
     """Its HSRP and VRRP addresses. A group that learns its address has the subnet of its interface."""
 
 
+MAX_NEEDS: Final = 32
+MAX_ROUTING_NEIGHBORS: Final = 256
+_PREFIX_LENGTHS: Final = 33
+VrfName = Annotated[str, Field(max_length=256)]
+
+
+class RoutingNeighborSample(CiscoModel):
+    """A neighbor in a routing protocol, in any state."""
+
+    protocol: AddressText
+    """`OSPF` or `EIGRP`."""
+    address: AddressText = ""
+    """IPv4 address of the neighbor."""
+
+
+class NeedSample(CiscoModel):
+    """A destination whose routes were asked for."""
+
+    vrf: VrfName = ""
+    """VRF of the table. Empty for the global one."""
+    address: AddressText
+    """Address of a DHCP, DNS or AAA server, or `0.0.0.0/0` for the way out."""
+
+
+class RouteSample(CiscoModel):
+    """The best route to a prefix."""
+
+    vrf: VrfName = ""
+    """VRF of the table. Empty for the global one."""
+    prefix: AddressText
+    """Destination of the route."""
+    protocol: AddressText = ""
+    """Source of the route, such as `OSPF` or `static`."""
+    next_hop: AddressText = ""
+    """Address of its next hop, if it has one."""
+    distance: Annotated[int, Field(ge=0, le=255)] = 0
+    """Administrative distance, or 0 if the device reports none."""
+
+
+class RoutingSample(CiscoModel):
+    """The neighbors and some routes of a switch with OSPF, EIGRP or BGP. They show what an unmanaged router announces."""
+
+    valid_until: Timestamp
+    """Time after which they settle no doubt about an outage."""
+    protocols: Annotated[tuple[AddressText, ...], Field(max_length=8)] = ()
+    """The protocols of which all neighbors are listed."""
+    neighbors: Annotated[tuple[RoutingNeighborSample, ...], Field(max_length=MAX_ROUTING_NEIGHBORS)] = ()
+    """Its neighbors in OSPF and EIGRP."""
+    needs: Annotated[tuple[NeedSample, ...], Field(max_length=MAX_NEEDS)] = ()
+    """The destinations of which all routes are listed."""
+    routes: Annotated[tuple[RouteSample, ...], Field(max_length=MAX_NEEDS * _PREFIX_LENGTHS)] = ()
+    """The routes that lead to one of them."""
+
+
 class NetworkSample(CiscoModel):
     """One sample of the device's interfaces and neighbors."""
 
@@ -187,6 +241,7 @@ class NetworkSample(CiscoModel):
     """The VLANs that had hosts on each port in the last day, by the MAC address table."""
     session_source: AddressText | None = None
     """The address from which the device sees the worker's NETCONF session come, if it reports one."""
+    routing: RoutingSample | None = None
 
     @rule(
         "self.complete || (has(self.unknownReason) && self.unknownReason != '')",

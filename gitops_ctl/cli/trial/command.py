@@ -52,7 +52,8 @@ def try_change(
     """Say who would lose the network by a change, from a folder of backups. It contacts and changes nothing.
 
     FOLDER has the `show running-config` of each switch, and the cables: the output of `show cdp neighbors detail`, or
-    a sheet in CSV or Excel. `example` names a small campus that comes with gitops-ctl.
+    a sheet in CSV or Excel. The output of `show ip route`, `show ip ospf neighbor` and `show ip eigrp neighbors` tells
+    what a firewall announces. `example` names a small campus that comes with gitops-ctl.
 
     SWITCHES has names with commas; `global` stands for all. Each of LINES is one IOS command. Without any, they are
     read from --file or stdin. Without a change, it checks the folder for mistakes between devices.

@@ -3,10 +3,11 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from functools import cache
 from typing import Final, NamedTuple
 
-from gitops_ctl.core.json_fields import get_strings
+from gitops_ctl.core.json_fields import get_strings, get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
@@ -21,6 +22,7 @@ from gitops_ctl.devices.model.neighbors import (
     read_aliases,
 )
 from gitops_ctl.devices.model.port_lists import expand_port_ranges, read_learned_vlans
+from gitops_ctl.devices.model.routes import ObservedRouting, decode_routing
 
 _NETCONF_PORT: Final = 830
 _CAPABILITIES: Final = {item.value: item for item in Capability}
@@ -46,6 +48,7 @@ class DeviceSample(NamedTuple):
         learned: the VLANs that had hosts on each port or port channel in the last day. A name may be short.
         session_source: where the switch sees the worker's NETCONF session come from; empty if it does not say.
         port: that of NETCONF.
+        routing_until: when `routing` gets stale.
     """
 
     address: str = ""
@@ -56,6 +59,16 @@ class DeviceSample(NamedTuple):
     learned: Mapping[str, VlanSet] = {}
     session_source: str = ""
     port: int = _NETCONF_PORT
+    routing: ObservedRouting = ObservedRouting()
+    routing_until: datetime | None = None
+
+    def drop_stale(self, now: datetime) -> "DeviceSample":
+        """Return the sample as it counts at a time. A later one that says the same is then equal to it."""
+        if self.routing_until is None:
+            return self
+        return self._replace(
+            routing=self.routing if now <= self.routing_until else ObservedRouting(), routing_until=None
+        )
 
 
 class Cable(NamedTuple):
@@ -108,6 +121,8 @@ def read_sample(device: JsonObject) -> DeviceSample:
         learned={port: build_vlan_set(vlans) for port, vlans in read_learned_vlans(sample).items()},
         session_source=get_str(sample, "sessionSource"),
         port=get_int(device, "spec", "netconfPort", default=_NETCONF_PORT),
+        routing=decode_routing(get_object(sample, "routing")),
+        routing_until=get_time(get_object(sample, "routing"), "validUntil"),
     )
 
 

@@ -4,7 +4,7 @@ A module with the functions of a protocol implements it. Results are vendor-neut
 read lists what it could not get in `DeviceReading.gaps`, and raises only if the session is lost.
 """
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from typing import Final, Protocol, TypeVar, runtime_checkable
 
 from gitops_ctl.core.errors import Unavailable
@@ -28,6 +28,7 @@ from gitops_ctl.devices.access.shell import DeviceShell
 from gitops_ctl.devices.apps.model import AppInventory, AppSpec, AppStep, AppWorkload
 from gitops_ctl.devices.drivers.registry import DriverCapability, load_capability, supports
 from gitops_ctl.devices.model.port_lists import LearnedVlans
+from gitops_ctl.devices.model.routes import ObservedRouting, RouteNeed, RoutingScope
 
 T = TypeVar("T")
 
@@ -58,6 +59,14 @@ class MacTableReader(Protocol):
     """An optional part of a `StateReader`. Without it, only the configuration tells which VLANs have hosts."""
 
     async def read_learned_vlans(self, session: NetconfSession) -> DeviceReading[LearnedVlans]: ...
+
+
+@runtime_checkable
+class RoutingReader(Protocol):
+    """An optional part of a `StateReader`. Without it, what an unmanaged router announces stays a doubt."""
+
+    async def read_routing_scope(self, session: NetconfSession) -> RoutingScope: ...
+    async def read_routing(self, session: NetconfSession, needs: Sequence[RouteNeed]) -> ObservedRouting: ...
 
 
 class InstallReader(StateReader, Protocol):

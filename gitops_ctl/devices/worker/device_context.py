@@ -31,6 +31,7 @@ from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.devices.model.jump_host import list_secret_names
+from gitops_ctl.devices.model.routes import SiteNeeds
 from gitops_ctl.devices.model.worker_revision import DeviceSecrets, worker_revision
 from gitops_ctl.devices.worker.change_progress import ChangeProgress
 from gitops_ctl.devices.worker.credentials import DeviceCredentials, build_credentials
@@ -138,6 +139,7 @@ class NetworkWorkerDependencies(DeviceWorkerDependencies):
     share: WorkerShare = field(default_factory=WorkerShare)
     changes: ChangeProgress = field(default_factory=ChangeProgress)
     sample_turns: SampleTurns = field(default_factory=SampleTurns)
+    site_needs: SiteNeeds = field(default_factory=SiteNeeds)
     read_only: bool = False
     block_on_unsaved: bool = True
     freshness_s: int = DEFAULT_OBSERVATION_AGE_S

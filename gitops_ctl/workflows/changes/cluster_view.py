@@ -106,8 +106,9 @@ async def add_networks(
 ) -> None:
     """Add the samples and statuses of all devices in some namespaces. Samples that the waves have are not read again."""
     listed = view.fleet.devices if view.fleet else {}
+    now = client.clock.wall()
     for namespace in filter(None, namespaces):
-        known = {key.name: state.sample for key, state in listed.items() if key.namespace == namespace}
+        known = {key.name: state.sample.drop_stale(now) for key, state in listed.items() if key.namespace == namespace}
         try:
             view.samples[namespace] = known or await fetch_samples(client, validate_namespace(namespace))
         except Forbidden as error:
@@ -123,7 +124,7 @@ async def fetch_samples(client: "KubeClient", namespace: str) -> dict[str, Devic
     """Return the sample of each CiscoDevice in a namespace, by its name."""
 
     def keep(device: JsonObject) -> tuple[str, DeviceSample]:
-        return get_str(device, "metadata", "name"), read_sample(device)
+        return get_str(device, "metadata", "name"), read_sample(device).drop_stale(client.clock.wall())
 
     return dict((await client.collect(DEVICE.path(namespace), keep=keep)).items)
 

@@ -133,6 +133,15 @@ def a_sample(**members: Any) -> dict[str, Any]:
         "otherDownPorts": ["GigabitEthernet2/0/1-48"],
         "learnedVlans": [{"vlans": "10,20", "ports": ["Gi1/0/1-3"], "lastSeen": MOMENT}],
         "sessionSource": "192.0.2.80",
+        "routing": {
+            "validUntil": MOMENT,
+            "protocols": ["OSPF"],
+            "neighbors": [{"protocol": "OSPF", "address": "192.0.2.1"}],
+            "needs": [{"vrf": "guests", "address": "0.0.0.0/0"}],
+            "routes": [
+                {"vrf": "guests", "prefix": "0.0.0.0/0", "protocol": "OSPF", "nextHop": "192.0.2.1", "distance": 110}
+            ],
+        },
     }
     return {key: value for key, value in {**least, **members}.items() if value is not None}
 

@@ -20,6 +20,8 @@ ERROR_DISABLED: Final = "error-disabled"
 """The state of a port that the device has turned off, such as by BPDU guard."""
 STANDBY: Final = "standby"
 """The state of a member that its bundle holds in reserve."""
+DISCARDED: Final = "discarded"
+"""The state of a route that leads nowhere, as one to Null0."""
 NOT_REPORTED: Final = "not reported"
 """The state of an entry that stands for a whole protocol, which is configured but missing from the device's state."""
 

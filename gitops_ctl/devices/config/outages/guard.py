@@ -113,7 +113,11 @@ class OutageGuard:
                 commit=revision.commit,
                 versions=frozenset(_get_version(*member) for member in members),
                 behind=frozenset(_describe_behind(fleet, *member) for member in behind),
-                samples={key.name: item.sample for key, item in fleet.devices.items() if key.namespace == namespace},
+                samples={
+                    key.name: item.sample.drop_stale(fleet.now)
+                    for key, item in fleet.devices.items()
+                    if key.namespace == namespace
+                },
                 graph=graph,
             )
             memory = self._memories[source, namespace]

@@ -10,9 +10,11 @@ from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.routing.borders import Borders
 from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Neighbors
+from gitops_ctl.devices.consequences.routing.outside_routes import BGP_DISTANCE, OutsideRoutes
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
 from gitops_ctl.devices.consequences.routing.summary import CONNECTED, DEFAULT_ROUTE, STATIC, Prefix, format_address
-from gitops_ctl.devices.consequences.routing.tables import BGP_DISTANCE, RouteTables
+from gitops_ctl.devices.consequences.routing.tables import RouteTables
+from gitops_ctl.devices.model.routes import WAY_OUT
 
 HOST_LENGTH: Final = 32
 
@@ -56,11 +58,14 @@ class RoutedNetwork:
         self.segments: Segments = Segments(network, before.segments if before else None)
         self.borders: Borders = Borders(self.segments, before.borders if before else None)
         self.neighbors = Neighbors(self.segments)
+        self.outside: OutsideRoutes = OutsideRoutes(
+            self.segments, self.neighbors, self.borders, before.outside if before else None
+        )
         self._paths: dict[Target, Paths] = {}
 
     @cached_property
     def tables(self) -> RouteTables:
-        return RouteTables(self.segments, self.neighbors, self.borders)
+        return RouteTables(self.segments, self.neighbors, self.borders, self.outside)
 
     def find_paths(self, target: Target) -> "Paths":
         if target not in self._paths:
@@ -101,6 +106,9 @@ class Paths:
             ]  # two halves can stand for the default route
         self._prefixes = [prefix for prefix in matching if not target.is_range or prefix.length < HOST_LENGTH]
         self._owners = () if target.is_range else state.segments.by_address.get(target.address, ())
+        # The route to a managed subnet hides what a neighbor announces of it, so no sample settles that.
+        need = WAY_OUT if target.subnet == DEFAULT_ROUTE else format_address(target.address)
+        self._uncomputed = state.tables.find_uncomputed("" if target.is_inside else need)
         self._inside: dict[Router, Choice] = {}
         self._choices: dict[Router, Choice] = {}
         self._loops: dict[Router, Router | None] = {}
@@ -151,7 +159,7 @@ class Paths:
 
         Nobody is taken to announce a part of a managed subnet, and only BGP to bring more than a default route out.
         """
-        uncomputed = self._state.tables.uncomputed_routes.get(router, ())
+        uncomputed = self._uncomputed.get(router, ())
         if prefix is None or not uncomputed:
             return uncomputed
         if known[-1].source == CONNECTED:

@@ -20,11 +20,12 @@ from gitops_ctl.devices.access.operational.network_sample import (
     build_sample,
     encode_addressing,
 )
-from gitops_ctl.devices.access.suppression import log_device_event
+from gitops_ctl.devices.access.suppression import log_and_suppress, log_device_event
 from gitops_ctl.devices.drivers.operations import (
     STATE,
     AddressingReader,
     MacTableReader,
+    RoutingReader,
     require_capability,
 )
 from gitops_ctl.devices.model.device import Device
@@ -41,10 +42,19 @@ from gitops_ctl.devices.worker.network.rollout_requests import (
     SampleRequirements,
     get_sample_requirements,
 )
+from gitops_ctl.devices.worker.network.routing import RoutingPoller
 from gitops_ctl.devices.worker.network.session_source import SessionSourcePoller
 from gitops_ctl.kube.errors import ServerRefused
 
-OPTIONAL_FIELDS = ("unknownReason", "otherHosts", "lastNeighbors", "otherDownPorts", "learnedVlans", "sessionSource")
+OPTIONAL_FIELDS = (
+    "unknownReason",
+    "otherHosts",
+    "lastNeighbors",
+    "otherDownPorts",
+    "learnedVlans",
+    "sessionSource",
+    "routing",
+)
 """Fields that a sample may omit. The patch clears them, so that no old value remains."""
 _ADDRESSING_MAX_AGE_S = 900.0
 """The interfaces of a stack are a long reply, so their configuration is not read for each sample."""
@@ -64,6 +74,7 @@ class NetworkSampler:
         self._addressing_read_s = -math.inf
         self._mac_table = MacTablePoller(deps.clock)
         self._session_source = SessionSourcePoller(deps.clock)
+        self._routing = RoutingPoller(deps.clock, deps.site_needs)
 
     async def run_once(self) -> float | None:
         """Collect and write a network health sample if one is due, and return the seconds until the next one.
@@ -172,6 +183,8 @@ class NetworkSampler:
             sample = {**sample, "learnedVlans": learned}
         if self._session_source.address:
             sample = {**sample, "sessionSource": self._session_source.address}
+        if routing := self._routing.take(self._deps.freshness_s):
+            sample = {**sample, "routing": routing}
         return {**sample, "addressing": self._addressing} if self._addressing else sample
 
     def _get_previous(self, device: Device) -> JsonObject:
@@ -200,6 +213,8 @@ class NetworkSampler:
                 await self._session_source.read_if_due(session)
                 if isinstance(state, MacTableReader):
                     await self._mac_table.read_if_due(state, session)
+                if isinstance(state, RoutingReader):
+                    await self._routing.read(state, session, written_s=self._context.written_until_s)
                 return reading, serial
 
         sessions = self._deps.netconf
@@ -237,6 +252,12 @@ class NetworkSampler:
 
     async def _write_what_fits(self, device: Device, sample: JsonObject) -> None:
         """Write a sample. An old CRD refuses all of it for one field that it lacks; `doctor` names that CRD."""
+        if "routing" in sample:  # the CRD of 0.6.0 lacks only that
+            with log_and_suppress(ServerRefused, action="store the routes of a sample", device=device.name):
+                await self._write(device, sample)
+                return
+            sample = {key: value for key, value in sample.items() if key != "routing"}
+
         # The CRD of 0.5.0 lacks the capability and the lists of ports. Those before it also lack the far ports.
         for dropped in (("capability",), ("capability", "remoteInterface")):
             try:

@@ -10,6 +10,8 @@ from gitops_ctl.lab.simulators.iosxe.xml_builder import XmlBuilder
 
 _NO_ADDRESS = str(IPv4Address(0))
 
+_STATIC_ROUTE: dict[str, Any] = {"protocol": "static", "nextHop": "192.0.2.1", "distance": 1}
+
 
 def _build_bgp(records: list[dict[str, Any]]) -> etree._Element:
     xml = XmlBuilder("bgp-oper", "bgp-state-data")
@@ -140,14 +142,20 @@ def _build_lacp(records: list[dict[str, Any]]) -> etree._Element:
     return xml.root
 
 
-def _build_routes(prefixes: dict[str, list[str]]) -> etree._Element:
+def _build_routes(tables: dict[str, list[str | dict[str, Any]]]) -> etree._Element:
+    """Build the routing tables. A plain prefix stands for a static route, and the next hop `Null0` for a discard."""
     xml = XmlBuilder("ietf-routing", "routing-state", prefix="urn:ietf:params:xml:ns:yang:")
-    for vrf, listed in prefixes.items():
+    for vrf, listed in tables.items():
         instance = xml.add_path(xml.root, "routing-instance", name=vrf)
         routes = xml.add_child(xml.add_path(instance, "ribs/rib", name="ipv4-default", address_family="ipv4"), "routes")
-        for prefix in listed:
-            route = xml.add_path(routes, "route", destination_prefix=prefix, source_protocol="static")
-            xml.add_path(route, "next-hop", next_hop_address="192.0.2.1")
+        for item in listed:
+            record = _STATIC_ROUTE | ({"prefix": item} if isinstance(item, str) else item)
+            route = xml.add_path(
+                routes, "route", destination_prefix=record["prefix"], route_preference=record["distance"]
+            )
+            xml.add_leaves(route, source_protocol=record["protocol"])
+            leaf = "outgoing_interface" if record["nextHop"] == "Null0" else "next_hop_address"
+            xml.add_path(route, "next-hop", **{leaf: record["nextHop"]})
     return xml.root
 
 

@@ -14,9 +14,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import split_numbers
+from gitops_ctl.devices.access.config_text.routes import join_routings
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
 from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
+from gitops_ctl.devices.model.routes import ObservedRouting
 from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory, expand_port
 from gitops_ctl.workflows.twins.cabling.records import (
     TABLE,
@@ -25,6 +27,7 @@ from gitops_ctl.workflows.twins.cabling.records import (
     CablingProblem,
     ListedCable,
     ListedHosts,
+    ListedRouting,
     OutsideNeighbor,
     ProblemKind,
     TwinCabling,
@@ -69,6 +72,7 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
                 planner.keep_links(listed)
     _require_cables(sources, problems)
     learned = _match_hosts(twins, sources.hosts, problems)
+    routings = _match_routings(twins, sources.routings, problems)
 
     # A cause that many lines of a file share is named once.
     first = {(item.file, item.message): item for item in sorted(problems, reverse=True)}
@@ -77,8 +81,26 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
     for end, neighbors in sorted(planner.outside.items()):
         outside.setdefault(end.twin, []).extend(neighbors)
     return TwinCabling(
-        cables, outside, planner.find_unlinked(sources.planned, learned), learned, sorted(first.values())
+        cables, outside, planner.find_unlinked(sources.planned, learned), learned, sorted(first.values()), routings
     )
+
+
+def _match_routings(
+    twins: TwinDirectory, listed: Sequence[ListedRouting], problems: list[CablingProblem]
+) -> dict[str, ObservedRouting]:
+    """Return the routes and routing neighbors by twin. What belongs to none is added to `problems`."""
+    routings: dict[str, ObservedRouting] = {}
+    for file, device, routing in listed:
+        names = twins.find(device)
+        if len(names) == 1:
+            routings[min(names)] = join_routings(routings.get(min(names), ObservedRouting()), routing)
+        else:
+            message = "it is not clear whose routes these are; start the file's name with the host name"
+            problems.append(CablingProblem(file, 1, ProblemKind.NO_TWIN, message))
+        if routing.routes and not routing.whole_tables:
+            message = "these routes are a part of a table or are damaged, so they settle no doubt; save all of `show ip route`"
+            problems.append(CablingProblem(file, 1, ProblemKind.UNREADABLE, message))
+    return routings
 
 
 def _match_hosts(

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
+from gitops_ctl.devices.model.routes import ObservedRouting
 
 Cable: TypeAlias = tuple[str, str, str, str]
 """The name of a device and its port, and the same for the other end."""
@@ -92,6 +93,14 @@ class ListedHosts(NamedTuple):
     vlans: Mapping[str, Set[int]]
 
 
+class ListedRouting(NamedTuple):
+    """The routes and routing neighbors of `device`, whose name is as the file spells it."""
+
+    file: Path
+    device: str
+    routing: ObservedRouting
+
+
 @dataclass(slots=True)
 class CableSources:
     """All that a folder says about cables, and the files that say it.
@@ -108,6 +117,7 @@ class CableSources:
     listed: list[ListedCable] = field(default_factory=list)
     planned: list[ListedCable] = field(default_factory=list)
     hosts: list[ListedHosts] = field(default_factory=list)
+    routings: list[ListedRouting] = field(default_factory=list)
     skipped: dict[Path, str] = field(default_factory=dict)
     damaged: set[Path] = field(default_factory=set)
     problems: list[CablingProblem] = field(default_factory=list)
@@ -127,3 +137,4 @@ class TwinCabling:
     unlinked: Mapping[str, Sequence[str]]
     learned: Mapping[str, Mapping[str, Sequence[int]]]
     problems: Sequence[CablingProblem]
+    routings: Mapping[str, ObservedRouting] = field(default_factory=dict)

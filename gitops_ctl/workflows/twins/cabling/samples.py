@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
 from gitops_ctl.devices.consequences.vlans import build_vlan_set
 from gitops_ctl.devices.model.neighbors import Announcement, Capability, NeighborRole
+from gitops_ctl.devices.model.routes import ObservedRouting
 from gitops_ctl.workflows.twins.cabling.records import TwinCabling, TwinPorts
 
 
@@ -35,6 +36,7 @@ def build_samples(twins: Sequence[TwinPorts], cabling: TwinCabling) -> dict[str,
             down=frozenset(ports),
             is_read=bool(neighbors[name]),
             learned={port: build_vlan_set(vlans) for port, vlans in cabling.learned.get(name, {}).items()},
+            routing=cabling.routings.get(name, ObservedRouting()),
         )
         for name, ports in down.items()
     }

@@ -9,6 +9,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.config_text.backups import Backup, BackupFolder, read_saved_text
 from gitops_ctl.devices.access.config_text.mac_table import read_mac_tables
 from gitops_ctl.devices.access.config_text.neighbors import NeighborListing, read_neighbors
+from gitops_ctl.devices.access.config_text.routes import read_routing_outputs
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES
 from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
 from gitops_ctl.workflows.twins.cabling.records import (
@@ -16,6 +17,7 @@ from gitops_ctl.workflows.twins.cabling.records import (
     CablingProblem,
     ListedCable,
     ListedHosts,
+    ListedRouting,
     ProblemKind,
 )
 from gitops_ctl.workflows.twins.cabling.table import OTHER_WORKBOOKS, is_spreadsheet, read_cable_table
@@ -43,11 +45,12 @@ def read_cable_sources(folder: BackupFolder, twins: TwinDirectory) -> CableSourc
 
 
 def _read_outputs(file: Path, folder: BackupFolder, sources: CableSources) -> bool:
-    """Add the neighbors and the learned addresses in a text to `sources`. Return False if it has neither."""
+    """Add the neighbors, learned addresses and routes in a text to `sources`. Return False if it has none."""
     text = read_saved_text(file)
     listing = read_neighbors(text)
     tables = read_mac_tables(text)
-    if not listing.has_output and not tables:
+    routings = read_routing_outputs(text)
+    if not listing.has_output and not tables and not routings:
         return False
 
     sources.files.add(file)
@@ -55,6 +58,7 @@ def _read_outputs(file: Path, folder: BackupFolder, sources: CableSources) -> bo
     owner = own or _find_backup_beside(file, folder.backups)
     _add_listing(sources, file, listing, owner)
     sources.hosts += (ListedHosts(file, _name_device(prompt, owner), vlans) for prompt, vlans in tables.items())
+    sources.routings += (ListedRouting(file, _name_device(prompt, owner), own) for prompt, own in routings.items())
     return True
 
 

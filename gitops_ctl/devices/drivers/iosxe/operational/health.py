@@ -17,6 +17,7 @@ from gitops_ctl.devices.access.operational.discovery import (
 )
 from gitops_ctl.devices.access.operational.gateway_groups import GATEWAY_TYPES
 from gitops_ctl.devices.access.operational.health import (
+    DISCARDED,
     ERROR_DISABLED,
     NOT_REPORTED,
     SHUT,
@@ -46,12 +47,12 @@ from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     abbreviate_interface,
     parse_neighbors,
 )
+from gitops_ctl.devices.drivers.iosxe.operational.route_table import build_route_filter, parse_routes
 from gitops_ctl.devices.model.interfaces import is_physical_port
 
 if TYPE_CHECKING:
     from gitops_ctl.devices.access.netconf.client import NetconfSession
 
-ROUTING: Final = "urn:ietf:params:xml:ns:yang:ietf-routing"
 _GLOBAL: Final = "default"
 _FILTERS: Final = {
     "interfaces-oper": "<interfaces{ns}><interface><name/><admin-status/><oper-status/><ipv4/>"
@@ -151,23 +152,12 @@ def build_filters(routes: Sequence[RouteQuery], *, without: Collection[str] = ()
         for model, text in _FILTERS.items()
         if model not in without
     ]
-    return [*filters, _build_route_filter(routes)] if routes else filters
+    return [*filters, build_route_filter(routes)] if routes else filters
 
 
-def _build_route_filter(routes: Sequence[RouteQuery]) -> etree._Element:
-    def add(parent: etree._Element, name: str) -> etree._Element:
-        return etree.SubElement(parent, f"{{{ROUTING}}}{name}")
-
-    root = etree.fromstring(f'<routing-state xmlns="{ROUTING}"/>')
-    for vrf in sorted({route.vrf for route in routes}):
-        instance = add(root, "routing-instance")
-        add(instance, "name").text = vrf or _GLOBAL
-        rib = add(add(instance, "ribs"), "rib")
-        add(rib, "name")
-        listed = add(rib, "routes")
-        for prefix in sorted({route.prefix for route in routes if route.vrf == vrf}):
-            add(add(listed, "route"), "destination-prefix").text = prefix
-    return root
+def build_neighbor_filters() -> list[etree._Element]:
+    """Return the filters for only the neighbors in OSPFv2 and EIGRP."""
+    return build_filters((), without={*_FILTERS, "ospfv3"} - {"ospf-oper", "eigrp-oper"})
 
 
 def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
@@ -321,8 +311,5 @@ def _parse_lacp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
 
 
 def _parse_routes(trees: XmlTrees) -> Iterator[HealthEntry]:
-    container = next((tree for tree in trees if tree.tag == f"{{{ROUTING}}}routing-state"), None)
-    for instance in walk_entries(container, "routing-instance"):
-        for entry in walk_entries(instance, "ribs/rib/routes/route"):
-            prefix = normalize_address(get_leaf(entry, "destination-prefix"))
-            yield HealthEntry("Route", prefix, "present", True, vrf=_get_vrf(instance, "name"))
+    for route in parse_routes(trees):
+        yield HealthEntry("Route", route.prefix, DISCARDED if route.is_discard else "present", True, vrf=route.vrf)

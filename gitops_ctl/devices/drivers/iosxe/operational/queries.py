@@ -4,7 +4,7 @@ Every query uses a subtree filter, so that replies stay small. A subtree that th
 unusable form, gives a reading with a gap. A closed session raises, and the caller opens a new one.
 """
 
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Sequence
 from typing import Final, TypeVar
 
 from lxml import etree
@@ -24,7 +24,7 @@ from gitops_ctl.devices.access.operational.model import (
     SavedConfiguration,
     SoftwareFile,
 )
-from gitops_ctl.devices.drivers.iosxe.operational import health
+from gitops_ctl.devices.drivers.iosxe.operational import health, routing
 from gitops_ctl.devices.drivers.iosxe.operational.addressing import ADDRESSING_FILTER, parse_addressing
 from gitops_ctl.devices.drivers.iosxe.operational.boot import VARIABLES, NextBoot, parse_next_boot
 from gitops_ctl.devices.drivers.iosxe.operational.files import (
@@ -49,6 +49,7 @@ from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     parse_serial,
 )
 from gitops_ctl.devices.model.port_lists import LearnedVlans
+from gitops_ctl.devices.model.routes import ObservedRouting, RouteNeed, RoutingScope
 
 T = TypeVar("T")
 _FILTERS: Final = {
@@ -124,6 +125,16 @@ async def read_learned_vlans(session: NetconfSession) -> DeviceReading[LearnedVl
 async def read_health(session: NetconfSession) -> DeviceReading[list[HealthEntry]]:
     """Read the neighbors of all protocols, and the interfaces."""
     return await health.read_health(session)
+
+
+async def read_routing_scope(session: NetconfSession) -> RoutingScope:
+    """Read the VRFs of a routing switch, and the servers that it names."""
+    return await routing.read_routing_scope(session)
+
+
+async def read_routing(session: NetconfSession, needs: Sequence[RouteNeed]) -> ObservedRouting:
+    """Read the routing neighbors, and the routes to some needs."""
+    return await routing.read_routing(session, needs)
 
 
 async def read_install_state(session: NetconfSession) -> DeviceReading[InstallState]:

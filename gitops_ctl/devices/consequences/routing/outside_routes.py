@@ -1,0 +1,195 @@
+"""Takes from the switches' own tables what the routers that are not managed announce.
+
+Such a router is taken to go on as it does today, while the switch's end of their session stays as it is.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from gitops_ctl.devices.consequences.filters.model import PROTOCOLS
+from gitops_ctl.devices.consequences.filters.packets import build_packets
+from gitops_ctl.devices.consequences.routing.announcements import Origin
+from gitops_ctl.devices.consequences.routing.borders import Borders
+from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route
+from gitops_ctl.devices.consequences.routing.lists import apply_filter
+from gitops_ctl.devices.consequences.routing.neighbors import Neighbors, Speaker
+from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
+from gitops_ctl.devices.consequences.routing.summary import (
+    DEFAULT_ROUTE,
+    Prefix,
+    build_prefix,
+    parse_address,
+    parse_subnet,
+)
+from gitops_ctl.devices.model.routes import WAY_OUT, ObservedRoute, ObservedRouting, RouteNeed
+
+_BGP: Final = "BGP"
+BGP_DISTANCE: Final = 20
+"""The best that a route from an uncomputed source may have."""
+
+
+class OutsideRoute(NamedTuple):
+    """A route from a router that is not managed. `origin` passes it on to the other routers of its process."""
+
+    router: Router
+    route: Route
+    origin: Origin | None = None
+
+
+class OutsideRoutes:
+    """What the samples settle in one state. They were taken in the state `before` it, if it has one."""
+
+    def __init__(
+        self, segments: Segments, neighbors: Neighbors, borders: Borders, before: "OutsideRoutes | None" = None
+    ) -> None:
+        self._segments = segments
+        self._neighbors = neighbors
+        self._borders = borders
+        self._sampled = before or self
+
+    @cached_property
+    def speakers(self) -> Sequence[Speaker]:
+        """The interfaces on which a process may have a neighbor that is not managed."""
+        speakers = (item for own in self._neighbors.speakers.values() for item in own if not item.is_silent)
+        return [item for item in speakers if self._may_have_neighbor(item)]
+
+    def _may_have_neighbor(self, speaker: Speaker) -> bool:
+        routing = self._get_routing(speaker.attachment.device)
+        addresses = (item.address for item in routing.neighbors if item.protocol == speaker.protocol)
+        if any(self._is_outside(speaker.attachment, address) for address in addresses):
+            return True
+        if any(self._is_from(speaker, route) for route in routing.routes):
+            return True
+        if routing.lists_neighbors(speaker.protocol, speaker.attachment.router.vrf) and self._is_as_sampled(speaker):
+            return False
+        is_expected = speaker.member.is_tuned and not speaker.may_be_exempt
+        return self._borders.may_face_router(speaker.attachment, expects_neighbor=is_expected)
+
+    def select_unsettled(self, address: str) -> tuple[int, ...]:
+        """Return the positions of the `speakers` that may get other routes to a need than those in `routes`."""
+        return tuple(
+            position
+            for position, (item, is_settled) in enumerate(zip(self.speakers, self._settled, strict=True))
+            if not is_settled
+            or not self._get_routing(item.attachment.device).covers(RouteNeed(item.attachment.router.vrf, address))
+        )
+
+    @cached_property
+    def _settled(self) -> Sequence[bool]:
+        """For each of the `speakers`, whether its table shows what it gets. The data lacks what a filter admits."""
+        return [
+            self._has_table(item.attachment.router)
+            and not item.instance.process.restriction
+            and self._is_as_sampled(item)
+            for item in self.speakers
+        ]
+
+    def _has_table(self, router: Router) -> bool:
+        return self._get_routing(router.device).covers(RouteNeed(router.vrf, WAY_OUT))
+
+    @cached_property
+    def routes(self) -> Mapping[Prefix, Sequence[OutsideRoute]]:
+        """The routes that come from outside, and with a doubt those that a better one may hide."""
+        found = defaultdict(list)
+        for speaker, is_settled in zip(self.speakers, self._settled, strict=True):
+            if is_settled:
+                for prefix, route in self._list_announced(speaker):
+                    origin = Origin(speaker.instance, None, route.doubt)
+                    found[prefix].append(OutsideRoute(speaker.attachment.router, route, origin))
+        for router in self._segments.by_router:
+            for prefix, route in self._list_from_bgp(router):
+                found[prefix].append(OutsideRoute(router, route))
+        return dict(found)
+
+    def _list_announced(self, speaker: Speaker) -> Iterator[tuple[Prefix, Route]]:
+        process = speaker.instance.process
+        table = self._read_table(speaker.attachment.router)
+        # A process that always announces the default route takes none from its neighbors.
+        if self._sampled._originates_always(speaker):
+            table.setdefault(DEFAULT_ROUTE, [ObservedRoute(process.vrf, WAY_OUT, process.protocol)])
+
+        for prefix, observed in table.items():
+            distance = observed[0].distance
+            if any(self._is_from(speaker, item) for item in observed):
+                hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE)
+                yield prefix, Route(distance or process.external_distance, process.name, (hop,))
+            elif distance <= process.external_distance:
+                doubt = (
+                    f"{speaker} may get a route to {prefix} from a neighbor that is not managed, behind a better one"
+                )
+                hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE, doubt=doubt)
+                yield prefix, Route(max(distance, process.distance), process.name, (hop,), doubt)
+
+    def _originates_always(self, speaker: Speaker) -> bool:
+        processes = self._segments.network.switches[speaker.attachment.device].forwarding.processes
+        name = speaker.instance.process.name
+        return any(item.name == name and item.originates_default == "always" for item in processes)
+
+    def _list_from_bgp(self, router: Router) -> Iterator[tuple[Prefix, Route]]:
+        """Yield the routes from direct peers. BGP is not computed, so the doubt that it brings others stays."""
+        if self._segments.network.switches[router.device].forwarding.other_routes != _BGP:
+            return
+        for prefix, (route, *_) in self._read_table(router).items():
+            if route.protocol != _BGP:
+                continue
+            for attachment in self._segments.by_router[router]:
+                if self._is_outside(attachment, route.next_hop) and self._keeps_link(attachment, "tcp"):
+                    yield prefix, Route(route.distance or BGP_DISTANCE, _BGP, (Hop(attachment, end=PathEnd.OUTSIDE),))
+
+    def _read_table(self, router: Router) -> dict[Prefix, list[ObservedRoute]]:
+        """Return the sampled routes of a router, apart from those into managed subnets, which the model computes."""
+        managed = self._sampled._segments.by_subnet
+        table = defaultdict(list)
+        for route in self._get_routing(router.device).routes:
+            prefix = parse_subnet(route.prefix)
+            covering = (build_prefix(prefix.first, length) for length in range(prefix.length + 1))
+            if route.vrf == router.vrf and not any(item in managed for item in covering):
+                table[prefix].append(route)
+        return table
+
+    def _get_routing(self, device: str) -> ObservedRouting:
+        return self._segments.network.get_sample(device).routing
+
+    def _is_from(self, speaker: Speaker, route: ObservedRoute) -> bool:
+        is_same_table = (route.protocol, route.vrf) == (speaker.protocol, speaker.attachment.router.vrf)
+        return is_same_table and self._is_outside(speaker.attachment, route.next_hop)
+
+    def _is_outside(self, attachment: Attachment, text: str) -> bool:
+        address = parse_address(text)
+        return attachment.has_subnet_of(address) and not self._sampled._borders.is_managed(address)
+
+    def _is_as_sampled(self, speaker: Speaker) -> bool:
+        """Return True unless the change can start or end a session on an interface."""
+        old = self._sampled._segments.attachments.get(speaker.attachment.key)
+        earlier = self._sampled._neighbors.speakers.get(old, ()) if old else ()
+        is_same = _describe_session(speaker) in map(_describe_session, earlier)
+        return is_same and self._keeps_link(speaker.attachment, speaker.protocol.lower())
+
+    def _keeps_link(self, attachment: Attachment, protocol: str) -> bool:
+        old = self._sampled._segments.attachments.get(attachment.key)
+        if old is None:
+            return False
+        return self._describe_link(attachment, protocol) == self._sampled._describe_link(old, protocol)
+
+    def _describe_link(self, attachment: Attachment, protocol: str) -> tuple[object, ...]:
+        subnet = attachment.subnets[0]
+        packets = build_packets(protocol=PROTOCOLS[protocol], source=((subnet.first, subnet.last),))
+        return (
+            attachment.router,
+            attachment.addresses[0],
+            subnet,
+            attachment.interface.settings["MTU"].value,
+            apply_filter(attachment.inbound, packets).passing if attachment.inbound else packets,
+            self._segments.has_unmanaged_device(attachment.segment),
+        )
+
+
+def _describe_session(speaker: Speaker) -> tuple[object, ...]:
+    """Return the settings on which it depends whether a neighbor accepts this end."""
+    member = speaker.member
+    process = speaker.instance.process
+    agreed = {name: setting.value for name, setting in member.agreed.items()}
+    election = (member.elects_router, member.can_be_elected)
+    return process.name, process.restriction, member.area, agreed, member.key_ids, election, speaker.is_silent
