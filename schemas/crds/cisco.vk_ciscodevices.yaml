@@ -931,6 +931,93 @@ spec:
                         type: string
                         description: The address from which the device sees the worker's NETCONF session come, if it reports
                           one.
+                      routing:
+                        description: The neighbors and some routes of a switch with OSPF, EIGRP or BGP. They show what an
+                          unmanaged router announces.
+                        properties:
+                          validUntil:
+                            description: Time after which they settle no doubt about an outage.
+                            format: date-time
+                            maxLength: 35
+                            pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                            type: string
+                          protocols:
+                            description: The protocols of which all neighbors are listed.
+                            items:
+                              maxLength: 64
+                              type: string
+                            maxItems: 8
+                            type: array
+                          neighbors:
+                            description: Its neighbors in OSPF and EIGRP.
+                            items:
+                              description: A neighbor in a routing protocol, in any state.
+                              properties:
+                                protocol:
+                                  description: '`OSPF` or `EIGRP`.'
+                                  maxLength: 64
+                                  type: string
+                                address:
+                                  description: IPv4 address of the neighbor.
+                                  maxLength: 64
+                                  type: string
+                              required:
+                              - protocol
+                              type: object
+                            maxItems: 256
+                            type: array
+                          needs:
+                            description: The destinations of which all routes are listed.
+                            items:
+                              description: A destination whose routes were asked for.
+                              properties:
+                                vrf:
+                                  description: VRF of the table. Empty for the global one.
+                                  maxLength: 256
+                                  type: string
+                                address:
+                                  description: Address of a DHCP, DNS or AAA server, or `0.0.0.0/0` for the way out.
+                                  maxLength: 64
+                                  type: string
+                              required:
+                              - address
+                              type: object
+                            maxItems: 32
+                            type: array
+                          routes:
+                            description: The routes that lead to one of them.
+                            items:
+                              description: The best route to a prefix.
+                              properties:
+                                vrf:
+                                  description: VRF of the table. Empty for the global one.
+                                  maxLength: 256
+                                  type: string
+                                prefix:
+                                  description: Destination of the route.
+                                  maxLength: 64
+                                  type: string
+                                protocol:
+                                  description: Source of the route, such as `OSPF` or `static`.
+                                  maxLength: 64
+                                  type: string
+                                nextHop:
+                                  description: Address of its next hop, if it has one.
+                                  maxLength: 64
+                                  type: string
+                                distance:
+                                  description: Administrative distance, or 0 if the device reports none.
+                                  maximum: 255
+                                  minimum: 0
+                                  type: integer
+                              required:
+                              - prefix
+                              type: object
+                            maxItems: 1056
+                            type: array
+                        required:
+                        - validUntil
+                        type: object
                     required:
                     - workerPodUID
                     - collectionStartedAt
@@ -1301,6 +1388,93 @@ spec:
                         type: string
                         description: The address from which the device sees the worker's NETCONF session come, if it reports
                           one.
+                      routing:
+                        description: The neighbors and some routes of a switch with OSPF, EIGRP or BGP. They show what an
+                          unmanaged router announces.
+                        properties:
+                          validUntil:
+                            description: Time after which they settle no doubt about an outage.
+                            format: date-time
+                            maxLength: 35
+                            pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                            type: string
+                          protocols:
+                            description: The protocols of which all neighbors are listed.
+                            items:
+                              maxLength: 64
+                              type: string
+                            maxItems: 8
+                            type: array
+                          neighbors:
+                            description: Its neighbors in OSPF and EIGRP.
+                            items:
+                              description: A neighbor in a routing protocol, in any state.
+                              properties:
+                                protocol:
+                                  description: '`OSPF` or `EIGRP`.'
+                                  maxLength: 64
+                                  type: string
+                                address:
+                                  description: IPv4 address of the neighbor.
+                                  maxLength: 64
+                                  type: string
+                              required:
+                              - protocol
+                              type: object
+                            maxItems: 256
+                            type: array
+                          needs:
+                            description: The destinations of which all routes are listed.
+                            items:
+                              description: A destination whose routes were asked for.
+                              properties:
+                                vrf:
+                                  description: VRF of the table. Empty for the global one.
+                                  maxLength: 256
+                                  type: string
+                                address:
+                                  description: Address of a DHCP, DNS or AAA server, or `0.0.0.0/0` for the way out.
+                                  maxLength: 64
+                                  type: string
+                              required:
+                              - address
+                              type: object
+                            maxItems: 32
+                            type: array
+                          routes:
+                            description: The routes that lead to one of them.
+                            items:
+                              description: The best route to a prefix.
+                              properties:
+                                vrf:
+                                  description: VRF of the table. Empty for the global one.
+                                  maxLength: 256
+                                  type: string
+                                prefix:
+                                  description: Destination of the route.
+                                  maxLength: 64
+                                  type: string
+                                protocol:
+                                  description: Source of the route, such as `OSPF` or `static`.
+                                  maxLength: 64
+                                  type: string
+                                nextHop:
+                                  description: Address of its next hop, if it has one.
+                                  maxLength: 64
+                                  type: string
+                                distance:
+                                  description: Administrative distance, or 0 if the device reports none.
+                                  maximum: 255
+                                  minimum: 0
+                                  type: integer
+                              required:
+                              - prefix
+                              type: object
+                            maxItems: 1056
+                            type: array
+                        required:
+                        - validUntil
+                        type: object
                     required:
                     - workerPodUID
                     - collectionStartedAt

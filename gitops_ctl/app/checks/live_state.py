@@ -207,7 +207,7 @@ class LiveStateReader:
         def keep(device: JsonObject) -> tuple[str, DeviceSample] | None:
             if not self._is_visible(device, DEVICE):
                 return None
-            return get_str(device, "metadata", "name"), read_sample(device)
+            return get_str(device, "metadata", "name"), read_sample(device).drop_stale(self._client.clock.wall())
 
         with self._denied.record(DEVICE):
             page = await self._client.collect(DEVICE.path(namespace), keep=keep)

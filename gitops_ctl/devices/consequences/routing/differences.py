@@ -219,7 +219,7 @@ def _collect_uncomputed(state: RoutedNetwork, device: str) -> Set[object]:
     forwarding = state.network.switches[device].forwarding
     routes = forwarding.static_routes
     plain = {item.prefix for item in routes if not item.is_tracked and not item.uncomputed}
-    borders = (item.attachment.key for item in state.tables.border_speakers if item.attachment.device == device)
+    borders = (item.attachment.key for item in state.outside.speakers if item.attachment.device == device)
     return {forwarding.other_routes, *(item.prefix for item in routes if item.prefix not in plain), *borders} - {""}
 
 

@@ -14,6 +14,7 @@ from gitops_ctl.devices.consequences.routing.announcements import Announcements,
 from gitops_ctl.devices.consequences.routing.borders import Borders
 from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Instance, Neighbors, Speaker
+from gitops_ctl.devices.consequences.routing.outside_routes import BGP_DISTANCE, OutsideRoutes
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
 from gitops_ctl.devices.consequences.routing.summary import (
     CONNECTED,
@@ -29,8 +30,6 @@ from gitops_ctl.devices.consequences.routing.summary import (
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
 
 _UNUSABLE_DISTANCE: Final = 255
-BGP_DISTANCE: Final = 20
-"""The best that a route from an uncomputed source may have."""
 
 
 class _PrefixRoutes(NamedTuple):
@@ -51,7 +50,8 @@ class _PrefixRoutes(NamedTuple):
 class RouteTables:
     """Says which routes each router has to a prefix."""
 
-    def __init__(self, segments: Segments, neighbors: Neighbors, borders: Borders) -> None:
+    def __init__(self, segments: Segments, neighbors: Neighbors, borders: Borders, outside: OutsideRoutes) -> None:
+        self.outside = outside
         self._segments = segments
         self._neighbors = neighbors
         self._borders = borders
@@ -59,6 +59,7 @@ class RouteTables:
         self._routes: dict[Prefix, _PrefixRoutes] = {}
         self._learned: dict[tuple[Origin, ...], Mapping[Router, Sequence[Route]]] = {}
         self._hops: dict[tuple[Adjacency, str], Hop] = {}
+        self._uncomputed: dict[tuple[int, ...], Mapping[Router, Sequence[Route]]] = {}
         self._pending: set[Prefix] = set()
         self._redistributors = [
             item for item in neighbors.instances if item.process.redistributed or item.process.originates_default
@@ -81,7 +82,7 @@ class RouteTables:
                 doubt = f"{instance.router.device} has {instance.process.restriction}, which is not computed"
                 self.origins[prefix].append(Origin(instance, None, doubt))
 
-        self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, DEFAULT_ROUTE}
+        self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, *outside.routes, DEFAULT_ROUTE}
         self._lengths = sorted({prefix.length for prefix in self.prefixes}, reverse=True)
 
     def list_matching(self, address: int) -> list[Prefix]:
@@ -103,9 +104,12 @@ class RouteTables:
         for router, static in self.static_routes.get(prefix, ()):
             if route := self._install(router, static):
                 own[router].append(route)
+        outside = self.outside.routes.get(prefix, ())
+        for item in outside:
+            own[item.router].append(item.route)
 
         # What one process learns, another may redistribute.
-        origins = tuple(self.origins.get(prefix, ()))
+        origins = (*self.origins.get(prefix, ()), *(item.origin for item in outside if item.origin))
         routes = _PrefixRoutes(own, self._learn(origins))
         while further := self._find_external_origins(prefix, routes, origins):
             origins += further
@@ -285,24 +289,21 @@ class RouteTables:
             yield from (hop for route in routes for hop in route.hops)
             if any(not route.doubt for route in routes):
                 return
-        for route in self.uncomputed_routes.get(router, ()):
+        for route in self.find_uncomputed().get(router, ()):
             yield from route.hops
 
-    @cached_property
-    def border_speakers(self) -> Sequence[Speaker]:
-        """The interfaces on which a process may have a neighbor that is not managed."""
-        speakers = (item for own in self._neighbors.speakers.values() for item in own if not item.is_silent)
-        return [
-            item
-            for item in speakers
-            if self._borders.may_face_router(
-                item.attachment, expects_neighbor=item.member.is_tuned and not item.may_be_exempt
-            )
-        ]
+    def find_uncomputed(self, need: str = "") -> Mapping[Router, Sequence[Route]]:
+        """Return the routes that a router may have from what is not computed, such as an unmanaged neighbor.
 
-    @cached_property
-    def uncomputed_routes(self) -> Mapping[Router, Sequence[Route]]:
-        """The routes to any prefix that a router may have from what is not computed, such as an unmanaged neighbor."""
+        They lead to any prefix. For the address of a `need`, those are left out that the samples settle.
+        """
+        speakers = self.outside.speakers
+        positions = self.outside.select_unsettled(need) if need else tuple(range(len(speakers)))
+        if positions not in self._uncomputed:
+            self._uncomputed[positions] = self._guess_routes([speakers[position] for position in positions])
+        return self._uncomputed[positions]
+
+    def _guess_routes(self, speakers: Sequence[Speaker]) -> Mapping[Router, Sequence[Route]]:
         routes: dict[Router, list[Route]] = defaultdict(list)
         for router in self._segments.by_router:
             if name := self._segments.network.switches[router.device].forwarding.other_routes:
@@ -310,7 +311,7 @@ class RouteTables:
                 routes[router].append(Route(BGP_DISTANCE, name, (Hop(end=PathEnd.UNKNOWN, doubt=doubt),), doubt))
 
         origins = []
-        for speaker in self.border_speakers:
+        for speaker in speakers:
             process = speaker.instance.process
             doubt = f"{speaker} may get routes from a neighbor that is not managed"
             hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE, doubt=doubt)
