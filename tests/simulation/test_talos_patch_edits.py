@@ -375,3 +375,75 @@ def test_a_value_that_a_revert_cannot_restore_fails_the_verdict_until_a_patch_se
         assert read_machine(harness)["env"] == {"https_proxy": "other"}
 
     end_of(scenario_of(play))
+
+
+def build_patch(text):
+    return [{"name": "tuning", "roles": ["worker"], "patch": f"machine: {text}"}]
+
+
+async def require_not_restored(harness, name):
+    await harness.until(lambda: True, quiet_s=60.0)
+    verdict = judge_cluster(harness)
+    assert (verdict.ready, verdict.reason) == ("False", "SettingNotRestored")
+    assert f"{name} on node-1" in verdict.message
+
+
+@pytest.mark.parametrize("remedy", [pytest.param("patch", marks=pytest.mark.quick), "deletion", "by hand"])
+def test_a_value_that_a_reverted_patch_deleted_fails_the_verdict_until_it_is_settled(remedy):
+    async def play(harness):
+        history = PatchHistory(harness)
+        edit_by_hand(harness, "sysctls: {vm.swappiness: '60'}")
+        deletion = build_patch("{sysctls: {$patch: delete}}")
+        history.commit(deletion)
+        await ended(harness, "Succeeded")
+        await history.until_green()
+
+        (line,) = history.commit([])
+        assert line.startswith("machine.sysctls.vm.swappiness stays as the patch left it on node-1")
+        await ended(harness, "Succeeded", "Succeeded")
+        await require_not_restored(harness, "machine.sysctls.vm.swappiness")
+
+        if remedy == "by hand":
+            edit_by_hand(harness, "sysctls: {vm.swappiness: '60'}")
+        else:
+            history.commit(deletion if remedy == "deletion" else build_patch("{sysctls: {vm.swappiness: '60'}}"))
+            await ended(harness, "Succeeded", "Succeeded", "Succeeded")
+        await history.until_green()
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize("reverts_during_upgrade", [pytest.param(False, marks=pytest.mark.quick), True])
+def test_a_value_that_0_6_0_overwrote_fails_the_verdict_only_after_the_revert(reverts_during_upgrade):
+    async def play(harness):
+        history = PatchHistory(harness)
+        edit_by_hand(harness, "sysctls: {vm.swappiness: '60'}")
+        history.commit(build_patch("{sysctls: {vm.swappiness: '10', vm.overcommit_memory: '1'}}"))
+        await ended(harness, "Succeeded")
+        await history.until_green()
+
+        await harness.stop()
+        stored = harness.get("talosclusters")[CLUSTER]["status"]
+        old = {
+            name: [{key: value for key, value in item.items() if key != field} for item in stored[name]]
+            for name, field in (("maintenance", "hasOverwritten"), ("added", "overwritten"))
+        }
+        path = f"{API}/talosclusters/{CLUSTER}/status"
+        harness.ask("PATCH", path, {"status": old}, media="application/merge-patch+json")
+        if not reverts_during_upgrade:
+            await harness.start()
+            await harness.until(lambda: True, quiet_s=60.0)
+            assert (judge_cluster(harness).ready, len(harness.get("talosoperations"))) == ("True", 1)
+
+        history.commit([])
+        if reverts_during_upgrade:
+            await harness.start()
+        await ended(harness, "Succeeded", "Succeeded")
+        await require_not_restored(harness, "machine.sysctls.vm.swappiness")
+        assert read_machine(harness)["sysctls"] == {"vm.swappiness": "10"}
+
+        history.commit(build_patch("{sysctls: {vm.swappiness: '60'}}"))
+        await ended(harness, "Succeeded", "Succeeded", "Succeeded")
+        await history.until_green()
+
+    end_of(scenario_of(play))

@@ -75,6 +75,8 @@ class MaintenanceRecord(Model):
     """The TalosMachines that have the patches. Any other gets them in an operation of its own, unless it is on hold."""
     inherited_removal: Annotated[str, Field(max_length=64)] | None = None
     """The commit that had removed a patch before the upgrade from 0.5.0 or earlier. It starts no rollout. Empty if there is none."""
+    has_overwritten: bool | None = None
+    """True once `added[].overwritten` covers the patches. Releases up to 0.6.0 did not record it."""
 
 
 class AddedSetting(Model):
@@ -87,16 +89,16 @@ class AddedSetting(Model):
 
 
 class OverwrittenSetting(Model):
-    """A value with which a patch has replaced that of a machine."""
+    """A value of a machine that a patch has replaced or deleted."""
 
     id: Annotated[str, Field(min_length=1, max_length=64)]
-    """Hash of its place and the patch's value."""
+    """Hash of its place and the patch's value, or `deleted-` and a hash of its name."""
     name: Annotated[str, Field(max_length=200)]
     """Its place in the configuration."""
     place: Annotated[str, Field(min_length=1, max_length=64)]
-    """Hash of that place."""
+    """Hash of the place that the patch sets or deletes."""
     earlier: Annotated[str, Field(max_length=MAX_EARLIER_LENGTH)] | None = None
-    """The machine's own value, as YAML. Omitted if it may be secret."""
+    """The machine's own value, as YAML. Omitted if it may be secret, was deleted, or is not known."""
 
 
 class AddedSettings(Model):

@@ -54,7 +54,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
     if change.live_state:
         state = msgspec.json.decode(change.live_state, type=LiveState)
         view = _build_view(state, wanted, change.now)
-        unknown += _describe_gaps(state, view)
+        unknown += _describe_gaps(view)
 
     previewer = NetworkPreviewer(
         files=NetworkFiles(change.store, change.cache),
@@ -131,7 +131,6 @@ def _build_view(state: LiveState, wanted: Mapping[NamespacedName, str], now: dat
     devices = _decode(state.devices)
     fleet = PacedFleet(*state.pace, dict(map(read_device_place, devices.values()))) if state.pace else None
     view = ClusterView(
-        error="the pull request changes too many devices" if state.is_too_large else "",
         configs=_decode(state.configs),
         syncs=_decode(state.syncs),
         fleet=fleet,
@@ -156,9 +155,7 @@ def _decode(encoded: Iterable[msgspec.Raw]) -> dict[NamespacedName, JsonObject]:
     return {NamespacedName.from_object(obj): obj for obj in map(msgspec.json.decode, encoded)}
 
 
-def _describe_gaps(state: LiveState, view: ClusterView) -> Iterator[str]:
-    if state.is_partial:
-        yield "Not known: the exact waves (the manager's log says why)."
+def _describe_gaps(view: ClusterView) -> Iterator[str]:
     if names := [key.name for key in view.configs if key not in view.devices]:
         yield (
             f"Not known: the CiscoDevice of {format_list(names)}. If it comes from another repository, the check "

@@ -7,7 +7,7 @@ from typing import Any
 import msgspec
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.jobs.change import DeclaredChange
 from gitops_ctl.jobs.state import get_key
@@ -20,6 +20,7 @@ _SCHEDULING_DOCUMENTS = (resources.TOPOLOGY_SOURCE, resources.CLUSTER_QUEUE, res
 class _JobState:
     """The part of `LiveState` that is decoded here."""
 
+    policy_name: NamespacedName | None = None
     fleet_policy: list[dict[str, Any]] = field(default_factory=list)
     fleet: list[dict[str, Any]] | None = None
     scheduling: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
@@ -49,10 +50,10 @@ class JobInputs:
 
     def observe(self, change: DeclaredChange, live_state: str) -> Iterator[tuple[ObjectId, object]]:
         state = msgspec.json.decode(live_state, type=_JobState)
-        if state.fleet_policy:
+        if state.policy_name:
             from gitops_ctl.devices.upgrades.explain.commit_plan import FLEET, ObservedFleet  # noqa: PLC0415
 
-            yield FLEET, ObservedFleet(state.fleet_policy[0], state.fleet)
+            yield FLEET, ObservedFleet(state.policy_name, state.fleet_policy, state.fleet)
         if state.scheduling:
             yield self._forecast_scheduling(change, state)
 

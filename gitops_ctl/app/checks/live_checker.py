@@ -11,7 +11,7 @@ import msgspec
 import structlog
 
 from gitops_ctl.app.checks.access import DeniedReads
-from gitops_ctl.app.checks.live_state import JobPlaces, LiveStateReader
+from gitops_ctl.app.checks.live_state import JobPlaces, LiveStateReader, list_scheduling_files
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
@@ -19,19 +19,22 @@ from gitops_ctl.core.lru import LruCache
 from gitops_ctl.git.source.checks.model import FailedRead, PullCheckRequest, PullReport
 from gitops_ctl.git.source.checks.publisher import PullChecker
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.workflows.changes.missing_rights import is_any_applied
 
 _KNOWN_HEADS: Final = 100
 _FORK: Final = "a fork gets no live state; push the branch to this repository"
+_NO_RIGHT: Final = "Nodes and queues are read only once the Sync has the rights for this change"
 _NOT_ANSWERED: Final = "a read from the API server failed, and the manager's log has the cause"
 
 log = structlog.get_logger(__name__)
 
 
 class _Wanted(NamedTuple):
-    """The `wanted` and the `wanted_objects` of a report."""
+    """The `wanted` and the `wanted_objects` of a report, and the files of the racks and queues among those."""
 
     devices: tuple[tuple[str, str, str], ...] = ()
     objects: tuple[tuple[str, str, str], ...] = ()
+    files: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +51,7 @@ class LiveStateChecker:
         key = (*request.source, str(request.number), request.head)
         expected = self._wanted.get(key) or _Wanted()
         report = await self._run(request, expected)
-        wanted = _Wanted(report.wanted, report.wanted_objects)
+        wanted = _Wanted(report.wanted, report.wanted_objects, list_scheduling_files(report))
         self._wanted.put(key, wanted)
         if wanted == expected:
             return report
@@ -65,11 +68,14 @@ class LiveStateChecker:
         try:
             state = await LiveStateReader(self.client, source, denied).read(wanted.devices, wanted.objects, self.places)
             failed = await denied.describe()
+            lacks_nodes = wanted.files and self.places.snapshots and not state.scheduling
+            if lacks_nodes and await is_any_applied(self.client, source, wanted.files):
+                failed = failed or FailedRead(_NO_RIGHT)
         except GitopsError as error:
             log.warning("cluster not read for a pull request", source=str(source), error=error.message)
             # The server's words may name addresses and objects that are not the tenant's.
-            is_limit = error.code is ErrorCode.CHECK_ENDED
-            failed = FailedRead(error.message if is_limit else _NOT_ANSWERED)
+            is_own = error.code is ErrorCode.CHECK_ENDED
+            failed = FailedRead(error.message if is_own else _NOT_ANSWERED)
         else:
             if failed is None:
                 return await self.checker.check(replace(request, live_state=msgspec.json.encode(state).decode()))

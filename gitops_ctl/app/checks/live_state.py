@@ -7,7 +7,7 @@ for racks and queues, which needs all Nodes and queues. It is only for a source 
 import re
 from collections.abc import Collection, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import product
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
@@ -19,7 +19,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, Refused, Unavailable
+from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import fetch_paced_fleet
@@ -36,6 +36,7 @@ from gitops_ctl.workflows.changes.statuses import fetch_statuses
 
 if TYPE_CHECKING:  # the check decodes `LiveState`, and the HTTP client is slow to import
     from gitops_ctl.app.checks.access import DeniedReads
+    from gitops_ctl.git.source.checks.model import PullReport
     from gitops_ctl.kube.client import KubeClient
 
 MAX_STATE_BYTES: Final = 64 * 2**20
@@ -53,7 +54,9 @@ _Wanted: TypeAlias = Sequence[tuple[str, str, str]]
 log = structlog.get_logger(__name__)
 
 
-class _TooLarge(Refused):
+class _Unreadable(Refused):
+    """A part of the state cannot be had. The message is for the pull request."""
+
     code = ErrorCode.CHECK_ENDED
 
 
@@ -70,12 +73,10 @@ class LiveState:
 
     Attributes:
         pace: the `sync`, `setting`, `size` and `policy_limit` of a `PacedFleet`, if there are waves to forecast.
-        is_partial: the waves were forecast without the fleet policy.
-        is_too_large: the configurations and devices are left out. They add notes, and decide no result.
         samples: by namespace and name, the neighbors of each CiscoDevice.
         statuses: by namespace and name, how far the controller got with each configuration.
         objects: those that the plan of another job reads.
-        fleet_policy: that ConfigMap, for the plan of a new rollout.
+        policy_name, fleet_policy: the manager's fleet policy, for the plan of a new rollout, and it if it exists.
         fleet: the devices of that rollout's namespace; None if some of them are another source's.
         scheduling: by plural, the objects that the forecast for racks and queues reads.
     """
@@ -84,9 +85,8 @@ class LiveState:
     devices: list[msgspec.Raw] = field(default_factory=list)
     syncs: list[msgspec.Raw] = field(default_factory=list)
     pace: tuple[NamespacedName, int | str, int, int] | None = None
-    is_partial: bool = False
-    is_too_large: bool = False
     objects: list[msgspec.Raw] = field(default_factory=list)
+    policy_name: NamespacedName | None = None
     fleet_policy: list[msgspec.Raw] = field(default_factory=list)
     fleet: list[msgspec.Raw] | None = None
     scheduling: dict[str, list[msgspec.Raw]] = field(default_factory=dict)
@@ -118,10 +118,7 @@ class LiveStateReader:
         for namespace in _select_namespaces({namespace for namespace, _, _ in devices}):
             await self._read_cabling(namespace)
 
-        try:
-            await self._read_devices([item for item in devices if all(map(_is_name, item))])
-        except _TooLarge:
-            self._state = replace(self._state, configs=[], devices=[], syncs=[], is_too_large=True)
+        await self._read_devices([item for item in devices if all(map(_is_name, item))], places.fleet_policy)
         return self._state
 
     async def _read_fleet(self, namespaces: Sequence[str], policy: NamespacedName) -> None:
@@ -136,6 +133,7 @@ class LiveStateReader:
         if len(visible) == len(devices):
             self._state.fleet = visible
 
+        self._state.policy_name = policy
         with self._denied.record(resources.CONFIG_MAP, policy.namespace):
             if found := await self._client.find(resources.CONFIG_MAP.path(*policy)):
                 self._state.fleet_policy = [self._encode(found)]
@@ -175,7 +173,7 @@ class LiveStateReader:
             with self._denied.record(resource, scope):
                 objects += (await self._client.collect(resource.path(scope), keep=self._encode)).items
 
-    async def _read_devices(self, wanted: _Wanted) -> None:
+    async def _read_devices(self, wanted: _Wanted, policy: NamespacedName | None) -> None:
         by_namespace: dict[str, dict[str, str]] = {}
         for namespace, name, device in wanted:
             by_namespace.setdefault(namespace, {})[name] = device
@@ -194,14 +192,23 @@ class LiveStateReader:
                 state.syncs.append(self._encode({**sync, "status": {}}))
 
         if has_waves:
-            await self._read_pace()
+            await self._read_pace(policy)
 
-    async def _read_pace(self) -> None:
-        fleet = await fetch_paced_fleet(self._client, self._config_metadata, warn=self._warn)
+    async def _read_pace(self, policy: NamespacedName | None) -> None:
+        problems: list[str] = []
+        fleet = await fetch_paced_fleet(self._client, self._config_metadata, warn=problems.append, policy=policy)
         if fleet is not None:
             self._state.pace = (fleet.sync, fleet.setting, fleet.size, fleet.policy_limit)
-        elif self._state.is_partial and await self._denied.describe() is None:
-            raise Unavailable("the devices could not be read for the waves")
+        if not problems:
+            return
+
+        # The message may quote the fleet policy, which is not the tenant's.
+        log.warning("waves not forecast for a pull request", source=str(self._source), error=problems[0])
+        if policy is not None:  # so that a missing right gets its command
+            with self._denied.record(resources.CONFIG_MAP, policy.namespace):
+                await self._client.find(resources.CONFIG_MAP.path(*policy))
+        if await self._denied.describe() is None:
+            raise _Unreadable("the waves cannot be forecast, and the manager's log has the cause")
 
     async def _read_cabling(self, namespace: str) -> None:
         def keep(device: JsonObject) -> tuple[str, DeviceSample] | None:
@@ -252,13 +259,14 @@ class LiveStateReader:
         data = msgspec.json.encode({**obj, "metadata": _get_metadata(obj), "status": status})
         self._size += len(data)
         if self._size > MAX_STATE_BYTES:
-            raise _TooLarge(f"the live objects exceed {MAX_STATE_BYTES // 2**20} MiB; split the pull request")
+            raise _Unreadable(f"the live objects exceed {MAX_STATE_BYTES // 2**20} MiB; split the pull request")
         return msgspec.Raw(data)
 
-    def _warn(self, message: str) -> None:
-        # The message may quote the fleet policy, which is not the tenant's.
-        log.warning("waves not forecast for a pull request", source=str(self._source), error=message)
-        self._state.is_partial = True
+
+def list_scheduling_files(report: "PullReport") -> tuple[str, ...]:
+    """Return the files of the sources, queues and snapshots for which a report asks for the Nodes."""
+    wanted = {(kind, name) for kind, _, name in report.wanted_objects if kind in _SCHEDULING_DOCUMENTS}
+    return tuple(file for (_, kind, _, name), file in report.applied if (kind, name) in wanted)
 
 
 def _group_objects(wanted: _Wanted) -> dict[tuple[Resource, str], set[str]]:
@@ -274,7 +282,7 @@ def _group_objects(wanted: _Wanted) -> dict[tuple[Resource, str], set[str]]:
 
 def _select_namespaces(names: Collection[str]) -> list[str]:
     if len(names) > _MAX_NAMESPACES:
-        raise _TooLarge(f"the objects are in over {_MAX_NAMESPACES} namespaces; split the pull request")
+        raise _Unreadable(f"the objects are in over {_MAX_NAMESPACES} namespaces; split the pull request")
     return sorted(filter(_is_name, names))
 
 

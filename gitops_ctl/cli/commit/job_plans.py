@@ -158,7 +158,8 @@ def _read_fleet_policy(change: DeclaredChange, target: ClusterTarget) -> Declare
 
     with suppress(GitopsError):
         if policy := run_with_client(target, read):
-            return replace(change, observed={**change.observed, FLEET: ObservedFleet(policy)})
+            fleet = ObservedFleet(NamespacedName.from_object(policy), [policy])
+            return replace(change, observed={**change.observed, FLEET: fleet})
     return change
 
 

@@ -18,6 +18,7 @@ from gitops_ctl.clusters.operations.decode import parse_cluster, parse_machine, 
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NO_GIT_MODE, GitMode, describe_unlocated
 from gitops_ctl.clusters.operations.kube_proxy.plan.reliance import needs_replacement
 from gitops_ctl.clusters.operations.maintenance.config_patches import add_config_patches
+from gitops_ctl.clusters.operations.maintenance.inherited import plan_inherited_values
 from gitops_ctl.clusters.operations.maintenance.spec import MaintenanceRequest
 from gitops_ctl.clusters.operations.messages import ValuesStatus
 from gitops_ctl.clusters.operations.model import (
@@ -55,6 +56,7 @@ from gitops_ctl.git.forge.proposal_request import build_withdrawn, extract_desir
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION
+from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.kube.runtime.status import apply_status, swap_status, write_status
 
@@ -238,6 +240,8 @@ class TalosClusterReconciler:
         Returns False if there was nothing to write.
         """
         self._deps.require_leader()
+        if await self._write_inherited_values(snapshot):
+            return True
         if decision.create is not None:
             await self._create(snapshot, decision.create, decision.maintenance, decision.machines)
             return True
@@ -247,6 +251,17 @@ class TalosClusterReconciler:
             return True
         written = [await self._write_state(snapshot, operation, state) for operation, state in decision.states]
         return any(written)
+
+    async def _write_inherited_values(self, snapshot: _Snapshot) -> bool:
+        """Add to the worker's record what an earlier release has left out. Returns False if nothing is missing."""
+        inputs = snapshot.inputs
+        added = plan_inherited_values(inputs.cluster, inputs.machines, inputs.operations)
+        if added is None:
+            return False
+        patch = with_preconditions(snapshot.obj, {"status": {"added": added}})
+        path = TALOS_CLUSTER.path(*inputs.cluster.key)
+        await self._deps.client.patch_merge(path, patch, manager=f"{FIELD_MANAGER_CNI}-added", subresource="status")
+        return True
 
     async def _create(
         self,

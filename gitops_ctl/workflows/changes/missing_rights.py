@@ -46,8 +46,7 @@ async def list_missing_rights(
     Raises:
         GitopsError: the Syncs cannot be listed, or the server does not answer `ask`.
     """
-    listed = (view_as(Sync, obj) for obj in (await client.list_all(SYNC.path(source.namespace))).items)
-    syncs = [sync for sync in listed if sync.spec.source_ref.name == source.name]
+    syncs = await _list_syncs(client, source)
     served = (await RestMapper(client).get_discovery()).preferred
     lines: list[str] = []
 
@@ -69,6 +68,17 @@ async def list_missing_rights(
                 f"Not known: whether the Sync {sync.metadata.name} may apply {kinds}, which is not served yet."
             )
     return lines
+
+
+async def is_any_applied(client: KubeClient, source: NamespacedName, files: Collection[str]) -> bool:
+    """Return True if a Sync of a GitSource applies one of the files to this cluster, given the rights."""
+    syncs = await _list_syncs(client, source)
+    return any(_applies_file(sync, file, syncs) for sync in syncs for file in files)
+
+
+async def _list_syncs(client: KubeClient, source: NamespacedName) -> list[Sync]:
+    listed = (view_as(Sync, obj) for obj in (await client.list_all(SYNC.path(source.namespace))).items)
+    return [sync for sync in listed if sync.spec.source_ref.name == source.name]
 
 
 class _SyncAccount:

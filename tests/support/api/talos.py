@@ -111,6 +111,7 @@ def _full_cluster() -> dict[str, Any]:
                 "digest": DIGEST,
                 "operationUID": "7f",
                 "inheritedRemoval": COMMIT,
+                "hasOverwritten": True,
                 "succeeded": True,
                 "otherCommits": [COMMIT],
                 "machines": ["w-1"],

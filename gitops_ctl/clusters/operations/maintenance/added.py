@@ -4,6 +4,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass
 from typing import TypeAlias
 
+from gitops_ctl.clusters.operations.maintenance.settings import DELETED_PREFIX
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 
@@ -13,17 +14,22 @@ AddedSettings: TypeAlias = Mapping[str, str]
 
 @dataclass(frozen=True, slots=True)
 class OverwrittenValue:
-    """A setting of a patch that has taken the place of a machine's own value.
+    """A setting of a patch that has taken the place of a machine's own value, or has deleted it.
 
     Attributes:
-        id, name, place: those of the patch's `Setting`.
-        earlier: the machine's value as YAML, or None if it may be secret.
+        id, name, place: those of the patch's `Setting`. For a deletion, the first two are the `deleted_id` and the name
+            of what it took.
+        earlier: the machine's value as YAML, or None if it is not recorded.
     """
 
     id: str
     name: str
     place: str
     earlier: str | None
+
+    @property
+    def is_deleted(self) -> bool:
+        return self.id.startswith(DELETED_PREFIX)
 
 
 Overwritten: TypeAlias = Mapping[str, Collection[OverwrittenValue]]

@@ -31,7 +31,7 @@ def describe_left_behind(cluster: Cluster) -> str:
 
 
 def check_restored(cluster: Cluster, machines: Iterable[Machine]) -> ClusterProblem | None:
-    """Return a problem if a machine keeps a value of a removed patch, because its own one was not recorded."""
+    """Return a problem if a machine lacks a value that a removed patch overwrote or deleted, and that is not recorded."""
     rollout = cluster.maintenance.get(ConfigRollout.kind)
     patches = rollout.patches if isinstance(rollout, ConfigRollout) else ()
 
@@ -48,7 +48,7 @@ def check_restored(cluster: Cluster, machines: Iterable[Machine]) -> ClusterProb
 
     places = format_list([f"{name} on {format_list(names)}" for name, names in sorted(machines_of.items())])
     message = (
-        f"these settings keep the value of a patch that has left Git: {places}; their earlier values may be secret "
-        "and were not recorded, so set each in a patch, or change it with talosctl"
+        f"these settings stay as a patch left them that is no longer in Git: {places}; their earlier values are not "
+        "recorded, so set or delete each in a patch, or change it with talosctl"
     )
     return ClusterProblem("SettingNotRestored", message)

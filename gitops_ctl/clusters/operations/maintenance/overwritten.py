@@ -8,7 +8,7 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import Final
 
-from gitops_ctl.api.talos.limits import MAX_EARLIER_LENGTH
+from gitops_ctl.api.talos.limits import MAX_ADDED_SETTINGS, MAX_EARLIER_LENGTH
 from gitops_ctl.clusters.operations.maintenance.added import OverwrittenValue
 from gitops_ctl.clusters.operations.maintenance.config_tree import (
     ConfigMapping,
@@ -20,7 +20,7 @@ from gitops_ctl.clusters.operations.maintenance.config_tree import (
     parse_trees,
 )
 from gitops_ctl.clusters.operations.maintenance.decoding import is_known_path
-from gitops_ctl.clusters.operations.maintenance.settings import Setting, list_settings, replace_values
+from gitops_ctl.clusters.operations.maintenance.settings import Setting, list_deleted, list_settings, replace_values
 
 _PRIVATE_SECTIONS: Final = re.compile(
     r"machine\.(files|env|pods|baseRuntimeSpecOverrides|registries\.config|kubelet\.credentialProviderConfig)\b"
@@ -80,6 +80,17 @@ def list_overwritten(
     return records
 
 
+def list_lost(
+    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]
+) -> list[OverwrittenValue]:
+    """Return a record of each value of `base` that the `patches` delete. A revert can only name it."""
+    records = {
+        old.deleted_id: OverwrittenValue(old.deleted_id, old.label, deletion.place, None)
+        for deletion, old in list_deleted(base, merged, patches)
+    }
+    return list(records.values())[:MAX_ADDED_SETTINGS]
+
+
 def restore_values(documents: Sequence[ConfigMapping], known: Collection[OverwrittenValue]) -> list[ConfigMapping]:
     """Return a configuration with the earlier value at each place that still has the value of our patch."""
     values = {entry.id: _decode(entry.earlier) for entry in known if entry.earlier is not None}
@@ -90,11 +101,13 @@ def list_released(known: Iterable[OverwrittenValue], settings: Sequence[Setting]
     """Return the records of the places that patches with these `settings` neither set nor delete."""
     places = {setting.place for setting in settings if not setting.is_container}
     deleted = [setting.label for setting in settings if is_deletion(setting.value)]
-    return [
-        entry
-        for entry in known
-        if entry.place not in places and not any(_lies_in(entry.name, name) for name in deleted)
-    ]
+    names = {setting.label for setting in settings}
+
+    def is_covered(entry: OverwrittenValue) -> bool:
+        is_set = entry.place in places or (entry.is_deleted and entry.name in names)
+        return is_set or any(_lies_in(entry.name, name) for name in deleted)
+
+    return [entry for entry in known if not is_covered(entry)]
 
 
 def _lies_in(name: str, outer: str) -> bool:

@@ -36,8 +36,8 @@ class Outcome(enum.Enum):
     REMOVED = "is removed from {machines}."
     RESTORED = "gets its earlier value back on {machines}, unless someone has changed it since."
     NOT_RESTORED = (
-        "keeps the patch's value on {machines}: the earlier one may be secret, and was not recorded. The cluster is not "
-        "Ready until a patch sets it."
+        "stays as the patch left it on {machines}: its earlier value was not recorded. The cluster is not Ready until a "
+        "patch sets or deletes it."
     )
     POSTPONED = "stays on {machines} until the next rollout, since this commit starts none."
     HELD = "stays on {machines} until the hold ends."
@@ -234,8 +234,9 @@ def list_dropped(
     replaced = {setting.steps for setting in after if not setting.is_container and setting.id not in unchanged}
 
     recorded = {*added, *(value.id for value in overwritten)}
+    deletions = {value.place for value in overwritten if value.is_deleted}
     for setting in before:
-        if setting.is_container or setting.id in kept or setting.is_among(recorded):
+        if setting.is_container or setting.id in kept or setting.is_among(recorded) or setting.place in deletions:
             continue
         if not any(setting.steps[:length] in replaced for length in range(len(setting.steps) + 1)):
             yield from _explain_unrecorded(setting, after, is_complete=is_complete or not is_changed)
@@ -246,8 +247,9 @@ def list_dropped(
         if name and id not in kept and name not in names and (is_changed or id in earlier):
             yield SettingNotice(name, outcome)
 
+    places = {setting.place for setting in before}
     for value in list_released(overwritten, after):
-        if is_changed or value.id in earlier:
+        if is_changed or value.place in places:
             restored = Outcome.RESTORED if is_changed else outcome
             yield SettingNotice(value.name, Outcome.NOT_RESTORED if value.earlier is None else restored)
 

@@ -12,6 +12,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from itertools import product
 from typing import Final
 
 from gitops_ctl.clusters.operations.maintenance.config_tree import (
@@ -40,6 +41,7 @@ from gitops_ctl.core.conditions import truncate
 
 MAX_NAME_LENGTH: Final = 200
 HIDDEN: Final = "…"
+DELETED_PREFIX: Final = "deleted-"
 _DELETE: Final[ConfigMapping] = {DIRECTIVE: "delete"}
 
 _PUBLIC_LISTS: Final = re.compile(
@@ -96,6 +98,13 @@ class Setting:
         return not is_whole and not is_deletion(self.value)
 
     @property
+    def may_overwrite(self) -> bool:
+        """True if the setting of a patch can take the place of a machine's. Most items are only appended."""
+        if self.is_container or not self.path.endswith("[]"):
+            return not self.is_container
+        return any(pattern.fullmatch(self.path.removesuffix("[]")) for pattern, _ in _PLACE_FIELDS)
+
+    @property
     def id(self) -> str:
         """A hash of the place and, unless it is a container, of the value. Talos's own spelling has the same one."""
         if self.is_container:
@@ -106,6 +115,11 @@ class Setting:
     def place(self) -> str:
         """A hash of the place alone."""
         return _hash(self.steps)
+
+    @property
+    def deleted_id(self) -> str:
+        """The ID of the record that a patch has deleted it. It hashes only the name, since the value may be secret."""
+        return DELETED_PREFIX + _hash([self.label])
 
     @property
     def ids(self) -> tuple[str, str]:
@@ -162,6 +176,17 @@ def list_added(base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping]) -
     after = {setting.id: setting for setting in list_settings(merged)}
     overwritten = {setting.steps for id, setting in before.items() if id not in after}
     return [setting for id, setting in after.items() if id not in before and setting.steps not in overwritten]
+
+
+def list_deleted(
+    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]
+) -> Iterator[tuple[Setting, Setting]]:
+    """Yield each deletion of the patches with each value of `base` that it took, and whose place `merged` lacks."""
+    deletions = [setting for setting in list_settings(patches) if is_deletion(setting.value)]
+    kept = {setting.steps for setting in list_settings(merged)}
+    for deletion, target in product(deletions, list_settings(base)):
+        if deletion.steps == target.steps or deletion.selects_for_deletion(target):
+            yield from ((deletion, part) for part in _walk(target) if not part.is_container and part.steps not in kept)
 
 
 def replace_items(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]) -> list[ConfigMapping]:

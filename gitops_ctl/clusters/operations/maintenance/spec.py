@@ -106,7 +106,7 @@ class MaintenanceRecord(Record, frozen=True):
 
     `machines` are those that have a rollout's patches. It is None for an upgrade, and in a record up to 0.4.0.
     `inherited_removal` is the commit that had removed a patch when releases up to 0.5.0 started no rollout for that, or
-    empty. It is None as they stored it, and for an upgrade.
+    empty. It is None as they stored it, and for an upgrade. `has_overwritten` is False in a rollout's record up to 0.6.0.
     """
 
     kind: str
@@ -117,6 +117,7 @@ class MaintenanceRecord(Record, frozen=True):
     other_commits: tuple[str, ...] = ()
     machines: Annotated[tuple[str, ...] | None, _read_machines] = None
     inherited_removal: Annotated[str | None, _read_commit] = None
+    has_overwritten: bool = False
 
 
 def parse_requests(obj: JsonObject) -> Mapping[str, MaintenanceRequest]:

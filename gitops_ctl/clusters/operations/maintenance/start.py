@@ -88,7 +88,7 @@ def record_start(
         request.kind, operation.consent, request.digest, operation.uid, other_commits=tuple(sorted(commits))
     )
     if isinstance(request, ConfigRollout):
-        started = structs.replace(started, inherited_removal="")
+        started = structs.replace(started, inherited_removal="", has_overwritten=True)
     if operation.machines and (last := find_record(record, request.kind)) is not None:
         started = structs.replace(last, uid=operation.uid, succeeded=False)
     return replace(record, maintenance=(*others, started))

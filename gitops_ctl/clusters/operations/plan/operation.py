@@ -12,6 +12,7 @@ from gitops_ctl.clusters.operations import messages
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NO_GIT_MODE, GitMode
 from gitops_ctl.clusters.operations.kube_proxy.plan.drift import detect_drift
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import compute_baseline
+from gitops_ctl.clusters.operations.maintenance.inherited import record_inherited_values
 from gitops_ctl.clusters.operations.maintenance.left_out import list_left_out, update_patched_machines
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout, MaintenanceRequest
 from gitops_ctl.clusters.operations.maintenance.start import (
@@ -208,7 +209,8 @@ def _update_record(inputs: ClusterPlanInputs) -> ClusterRecord | None:
     if is_known and authorization.helm != cluster.record.authorized_helm:
         return replace(cluster.record, authorized_helm=authorization.helm)
 
-    if (marked := record_inherited_removal(cluster.record, authorization)) is not cluster.record:
+    marked = record_inherited_values(record_inherited_removal(cluster.record, authorization))
+    if marked is not cluster.record:
         return marked
 
     if lock.is_stale(cluster, inputs.operations, break_lock=authorization.controls.break_lock):

@@ -15,7 +15,7 @@ from gitops_ctl.clusters.operations.maintenance.added import (
     parse_added,
     parse_overwritten,
 )
-from gitops_ctl.clusters.operations.worker.edits import PatchedConfig, list_setting_ids
+from gitops_ctl.clusters.operations.worker.edits import PatchedConfig, list_outdated_ids
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSnapshot, MachineWatch
 from gitops_ctl.clusters.operations.worker.operation_store import read_cluster
 from gitops_ctl.core.ids import NamespacedName
@@ -96,9 +96,9 @@ def _list_ids(cluster: JsonObject) -> dict[str, set[str]]:
     return ids
 
 
-def _list_absent(ids: set[str], snapshot: MachineSnapshot | None) -> set[str]:
-    """Return the IDs of the settings that a machine is known to lack, now and after its next boot."""
+def _list_absent(ids: set[str], snapshot: MachineSnapshot | None) -> frozenset[str]:
+    """Return the IDs of the records that are known not to hold for a machine, now and after its next boot."""
     configuration = snapshot.configuration if snapshot is not None else None
     if not ids or configuration is None or not configuration.is_settled:
-        return set()
-    return ids - list_setting_ids(configuration.active)
+        return frozenset()
+    return list_outdated_ids(configuration.active, frozenset(ids))

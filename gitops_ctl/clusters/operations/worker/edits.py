@@ -9,7 +9,7 @@ from gitops_ctl.clusters.operations.maintenance.added import AddedSettings, Over
 from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, PatchRefused, format_tree, parse_trees
 from gitops_ctl.clusters.operations.maintenance.decoding import keep_spelling
 from gitops_ctl.clusters.operations.maintenance.files import list_duplicate_files, require_no_new_duplicate
-from gitops_ctl.clusters.operations.maintenance.overwritten import list_overwritten, restore_values
+from gitops_ctl.clusters.operations.maintenance.overwritten import list_lost, list_overwritten, restore_values
 from gitops_ctl.clusters.operations.maintenance.patches import (
     get_identity,
     is_same_config,
@@ -18,6 +18,7 @@ from gitops_ctl.clusters.operations.maintenance.patches import (
     parse_patch,
 )
 from gitops_ctl.clusters.operations.maintenance.settings import (
+    DELETED_PREFIX,
     list_added,
     list_settings,
     remove_settings,
@@ -118,7 +119,8 @@ def _patch_config(
         _require_allowed(active, desired, mode)
         base = _undo_patches(_parse_config(active), earlier, known)
         merged = _parse_config(desired)
-        return PatchedConfig(desired, _name_added(base, merged), list_overwritten(base, merged, known))
+        overwritten = (*list_overwritten(base, merged, known), *list_lost(base, merged, documents))
+        return PatchedConfig(desired, _name_added(base, merged), overwritten)
     except PatchRefused as error:
         names = format_list([patch.name for patch in patches]) or "none, after earlier ones"
         raise PatchRefused(f"its patches ({names}) are refused: {error.message}") from None
@@ -138,9 +140,12 @@ def _name_added(base: Sequence[ConfigMapping], desired: Sequence[ConfigMapping])
 
 
 @lru_cache(maxsize=512)
-def list_setting_ids(config: bytes) -> frozenset[str]:
-    """Return the IDs of all settings of a machine configuration."""
-    return frozenset(id for setting in list_settings(_parse_config(config)) for id in setting.ids)
+def list_outdated_ids(config: bytes, recorded: frozenset[str]) -> frozenset[str]:
+    """Return the `recorded` IDs of settings that a configuration lacks, and of deleted ones that a person has put back."""
+    settings = list_settings(_parse_config(config))
+    present = {id for setting in settings for id in setting.ids}
+    own = {setting.deleted_id for setting in settings if not setting.is_among(recorded)}
+    return frozenset(id for id in recorded if (id in own if id.startswith(DELETED_PREFIX) else id not in present))
 
 
 @lru_cache(maxsize=512)

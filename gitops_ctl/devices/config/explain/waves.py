@@ -136,12 +136,14 @@ async def fetch_paced_fleet(
     *,
     warn: Callable[[str], None],
     on_device: Callable[[JsonObject], None] = lambda _device: None,
+    policy: NamespacedName | None = None,
 ) -> PacedFleet | None:
     """Read from the cluster what a forecast of waves needs for these configurations.
 
     Return None unless exactly one Sync owns them. What cannot be read is passed to `warn`, and is no error; the result
     is then None too, or lacks the limit of the fleet policy.
-    `on_device` gets each CiscoDevice that is listed, so that the caller need not read it again.
+    `on_device` gets each CiscoDevice that is listed, so that the caller need not read it again. `policy` names the
+    fleet policy, if the caller knows the manager's setting.
     """
 
     def keep(device: JsonObject) -> tuple[NamespacedName, DeviceState]:
@@ -163,7 +165,7 @@ async def fetch_paced_fleet(
                     size += owners.items.count(sync)
         setting = read_devices_at_once(await client.find(SYNC.path(*sync)) or EMPTY)
         try:
-            policy_limit = await fetch_policy_limit(client, devices.values())
+            policy_limit = await fetch_policy_limit(client, devices.values(), policy)
         except (Forbidden, Refused) as error:
             warn(f"The forecast leaves out the fleet policy, which may allow fewer devices: {error.message}")
             policy_limit = 0
@@ -173,19 +175,22 @@ async def fetch_paced_fleet(
     return PacedFleet(sync, setting, size, policy_limit, devices)
 
 
-async def fetch_policy_limit(client: "KubeClient", devices: Collection[DeviceState]) -> int:
+async def fetch_policy_limit(
+    client: "KubeClient", devices: Collection[DeviceState], name: NamespacedName | None = None
+) -> int:
     """Return how many devices the fleet policy allows at once; 0 if no administrator has written one.
 
     Raises:
         Forbidden, Refused: the user may not read the fleet policy, or it is invalid.
     """
-    policy = await fetch_policy(client)
+    policy = await fetch_policy(client, name)
     return compute_policy_limit(policy, devices) if policy else 0
 
 
-async def fetch_policy(client: "KubeClient") -> FleetPolicy | None:
+async def fetch_policy(client: "KubeClient", name: NamespacedName | None) -> FleetPolicy | None:
     """Return the fleet policy, or None if no administrator has written one. Raises as `fetch_policy_limit` does."""
-    policy = await client.find(CONFIG_MAP.path(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME))
+    name = name or NamespacedName(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME)
+    policy = await client.find(CONFIG_MAP.path(*name))
     if policy is None or is_default_policy(policy):
         return None
     return parse_policy(get_str(policy, "data", POLICY_KEY))

@@ -8,7 +8,7 @@ from typing import Final, cast
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.names import DEVICE_KIND, GROUP, POLICY_KEY
@@ -41,9 +41,15 @@ _APPROVE_HINT: Final = "copy the approval from `gitops-ctl explain rollout`"
 
 @dataclass(frozen=True, slots=True)
 class ObservedFleet:
-    """The live fleet policy, and the live devices in the namespaces of new rollouts if all of them are known."""
+    """What the manager would plan a new rollout with.
 
-    policy: JsonObject
+    Attributes:
+        policy_name, policies: the fleet policy that it reads, and that ConfigMap if it exists.
+        devices: the live ones in the namespaces of new rollouts, if all of them are known.
+    """
+
+    policy_name: NamespacedName
+    policies: Sequence[JsonObject]
     devices: Sequence[JsonObject] | None = None
 
 
@@ -129,10 +135,15 @@ def _preview(rollout: JsonObject, change: DeclaredChange, *, is_removed: bool) -
     fleet = cast("ObservedFleet | None", change.observed.get(FLEET))
     named = _preview_named(rollout, change.live.now) if is_from_command(rollout) else ObjectPlan("")
 
-    # On one server, the fleet policy is usually not in Git.
     policies = [document for document in documents if get_str(document, "data", POLICY_KEY)]
-    if not policies and fleet:
-        policies = [fleet.policy]
+    if fleet:
+        # Any other policy in Git is not the manager's. On one server, Git usually has none.
+        name = fleet.policy_name
+        policies = [item for item in policies if get_key(set_default_namespace(item, name.namespace)) == name]
+        policies = policies or list(fleet.policies)
+        if not policies:
+            message = f"it could not be planned: the fleet policy {name} does not exist"
+            return replace(named, failure=Refused(message, code=ErrorCode.WOULD_FAIL, hint="create that ConfigMap"))
     if not policies and named.devices:
         return named
 

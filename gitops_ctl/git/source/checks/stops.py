@@ -13,7 +13,7 @@ _Path = tuple[str, ...]
 _STOPS: Final[Mapping[GroupKind, tuple[_Path, JsonValue]]] = {
     resources.SYNC.gvk.group_kind: (("spec", "suspend"), True),
     resources.NETWORK_CONTROLLER.gvk.group_kind: (("spec", "paused"), True),
-    resources.TALOS_CLUSTER.gvk.group_kind: (("spec", "operation", "cancel"), True),
+    resources.TALOS_CLUSTER.gvk.group_kind: (("spec", "cni", "operation", "cancel"), True),
     **{kind.gvk.group_kind: (("spec", "driftPolicy"), "pause") for kind in resources.DEVICE_CONFIGS.values()},
 }
 """The field and the value that stop an object of each kind."""

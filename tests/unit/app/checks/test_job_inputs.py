@@ -91,10 +91,12 @@ async def test_racks_are_not_green_without_the_nodes(racks):
     assert (build_check_status(report)[0], len(report.failed_read.commands)) == ("pending", 4)
 
 
-async def test_a_source_whose_sync_may_not_apply_racks_learns_nothing_of_the_cluster(racks):
+@pytest.mark.parametrize(("path", "state"), [("clusters", "pending"), ("network", "success")])
+async def test_a_source_whose_sync_may_not_apply_racks_learns_nothing_of_the_cluster(racks, path, state):
     racks.sync_may_apply = False
-    await check_snapshot(racks, dict.fromkeys("ab", ZONE))
-    assert racks.read == {"syncs"}
+    racks.objects[racks.objects.index(SYNC)] = {**SYNC, "spec": {**SYNC["spec"], "path": path}}
+    report = await check_snapshot(racks, dict.fromkeys("ab", ZONE))
+    assert (racks.read, build_check_status(report)[0]) == ({"syncs"}, state)
 
 
 @pytest.fixture
@@ -117,6 +119,12 @@ async def test_a_rollout_is_planned_with_the_fleet_policy_of_the_cluster(switche
 
     assert build_check_status(report)[0] == "success"
     assert {"Canaries: edge-1", "Wave 1: edge-2, edge-3, edge-4"} <= set(report.plans[0].lines)
+
+
+async def test_a_rollout_fails_the_check_if_the_fleet_policy_of_the_manager_has_another_name(switches):
+    switches.objects[0]["metadata"]["name"] = "renamed"
+    switches.harness.accept({"clusters/policy.json": json.dumps(switches.objects[0])})
+    assert list_errors(await check_rollout(switches)) == WOULD_FAIL
 
 
 @pytest.mark.parametrize(("owner", "errors"), [("demo/network", WOULD_FAIL), ("other/network", [])])

@@ -92,8 +92,11 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         return _wait_for_earlier_values(inputs, observed) or pass_step()
 
     # A feature may have been turned on since the preflight, or Cilium may have been removed.
+    host_ports = _check_open_host_ports(inputs, observed)
+    # The wait can last a day. Once the Pods were listed, a listing that fails for a moment must not withdraw the request.
+    may_recover = observed.host_ports is not None and observed.host_ports.problem and inputs.state.timer(AWAIT_CNI)
     if inputs.target is Mode.ENABLED:
-        blocked = check_features(inputs.cluster, observed) or _check_known_host_ports(inputs, observed)
+        blocked = check_features(inputs.cluster, observed) or (None if may_recover else host_ports)
         if blocked is not None:
             return pause_step(blocked.reason, blocked.message)
     if observed.cilium is not None:
@@ -102,7 +105,7 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
             return wait_step(lost.message, Timeout("cilium", WORKER_S, lost.reason, lost.message), reason=lost.reason)
 
     message = _describe_due_change(inputs, observed)
-    timeouts = []
+    timeouts = [Timeout("host-ports", WORKER_S, host_ports.reason, host_ports.message)] if host_ports else []
     if inputs.target is Mode.REPLACED:
         impact = "no node was changed"
         if conflicts := find_live_conflicts(inputs.cluster, observed):
@@ -120,11 +123,10 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired), *timeouts)
 
 
-def _check_known_host_ports(inputs: StepInputs, observed: ClusterObservation) -> ClusterProblem | None:
-    """Return a problem if hostPorts are still to be closed. The wait can last a day, so a failed listing is none."""
-    is_known = observed.host_ports is not None and bool(observed.host_ports.pods)
-    is_open = is_configured_for(observed.cilium, Mode.REPLACED)
-    return check_host_ports(inputs.cluster, observed) if is_known and is_open else None
+def _check_open_host_ports(inputs: StepInputs, observed: ClusterObservation) -> ClusterProblem | None:
+    """Return a problem if the change that the step asks for may close hostPorts."""
+    is_closing = inputs.target is Mode.ENABLED and is_configured_for(observed.cilium, Mode.REPLACED)
+    return check_host_ports(inputs.cluster, observed) if is_closing else None
 
 
 def _wait_for_earlier_values(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:

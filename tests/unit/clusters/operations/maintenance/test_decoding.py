@@ -6,9 +6,10 @@
 import pytest
 import yaml
 
-from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused
+from gitops_ctl.clusters.operations.maintenance.config_tree import PatchRefused, parse_trees
 from gitops_ctl.clusters.operations.maintenance.patches import parse_patch
-from gitops_ctl.clusters.operations.worker.edits import find_duplicate_files, list_setting_ids, merge_config
+from gitops_ctl.clusters.operations.maintenance.settings import list_settings
+from gitops_ctl.clusters.operations.worker.edits import find_duplicate_files, merge_config
 from gitops_ctl.clusters.talos.config_diff import list_changed_paths
 from tests.support.clusters.talos.patches import CONTAINERD, INTERFACE, LINK, RESPELLED
 
@@ -43,7 +44,8 @@ def test_a_patch_in_the_spelling_of_talos_changes_nothing_also_beside_a_real_cha
 @pytest.mark.parametrize(("patch", "stored"), RESPELLED)
 def test_what_we_added_is_still_ours_after_talosctl_has_respelled_it(patch, stored):
     bare = b"version: v1alpha1\n"
-    added = list_setting_ids(roll_out(bare, patch)) - list_setting_ids(bare)
+    before, after = ({item.id for item in list_settings(parse_trees(text))} for text in (bare, roll_out(bare, patch)))
+    added = after - before
     assert roll_out(store(stored), patch, without=added) == store(stored)
     assert read(roll_out(store(stored), without=added)) == read(bare)
 

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.operations.maintenance.added import encode_added, parse
 from gitops_ctl.clusters.operations.maintenance.preview import Outcome, list_dropped
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout
 from gitops_ctl.clusters.operations.model import Mode
-from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit, list_setting_ids
+from gitops_ctl.clusters.operations.worker.edits import MaintenanceEdit, list_outdated_ids
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSpec
 from tests.support.clusters.talos.configs import machine_config
 
@@ -46,7 +46,8 @@ class PatchedMachine:
             self.added = patched.added
             self.overwritten |= {value.id: value for value in patched.overwritten}
         self.config = edit.build(self.config, SPEC)
-        self.overwritten = {id: value for id, value in self.overwritten.items() if id in list_setting_ids(self.config)}
+        for id in list_outdated_ids(self.config, frozenset({*self.added, *self.overwritten})):
+            self.overwritten.pop(id, None)
         self._patches = patches
         return lines
 
@@ -196,3 +197,29 @@ def test_an_earlier_value_that_may_be_secret_is_not_recorded_and_its_place_is_na
     (line,) = machine.roll_out()
     assert "was not recorded" in line
     assert (own in line, b"second" in machine.config) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("own", "deletion"),
+    [
+        ("machine: {env: {A: hunter2}}", "machine: {env: {A: {$patch: delete}}}"),
+        (
+            "machine: {files: [{path: /var/a, op: create, content: hunter2}]}",
+            "machine: {files: [{path: /var/a, $patch: delete}]}",
+        ),
+        (
+            "{apiVersion: v1alpha1, kind: KubeInlineManifestConfig, name: a, manifest: hunter2}",
+            "{apiVersion: v1alpha1, kind: KubeInlineManifestConfig, name: a, $patch: delete}",
+        ),
+    ],
+)
+def test_a_deleted_value_is_recorded_by_its_name_and_is_missed_only_after_the_revert(own, deletion):
+    machine = PatchedMachine()
+    machine.roll_out(own, is_recorded=False)
+    machine.roll_out(deletion)
+    (entry,) = machine.overwritten.values()
+    assert (entry.is_deleted, "hunter2" in str(entry)) == (True, False)
+
+    assert machine.roll_out(deletion) == []
+    assert [line.split()[0] for line in machine.roll_out()] == [entry.name]
+    assert machine.roll_out(own) == []

@@ -28,11 +28,13 @@ from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, REMOVED_NOT
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import build_check_status, format_comment
 from gitops_ctl.git.source.checks.model import decode_request, encode_request
+from gitops_ctl.kube.resources import CONFIG_MAP
 from tests.support.api.network_controllers import a_controller_config
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, build_config
 from tests.support.git.source.checks import CheckHarness, build_forge_settings
 from tests.support.trust.scenario import DEFAULT_RULES
+from tests.unit.cli.rollout.test_plan import policy
 
 DIGEST = "sha256:" + "a" * 64
 DRIFT = {"operation": "update", "path": "/vlan/vlan-list[id=10]/name", "desired": "users", "observed": "guests"}
@@ -196,9 +198,30 @@ async def test_a_fork_gets_no_live_state(campus):
 
 
 @pytest.mark.ci
-async def test_state_that_was_not_read_is_named(campus, monkeypatch):
+async def test_state_above_the_limit_keeps_the_check_pending(campus, monkeypatch):
     monkeypatch.setattr(live_state, "MAX_STATE_BYTES", 10)
-    assert "Not known" in await campus.comment_on(a_config("a", port="uplink"))
+    head = campus.bench.head(as_files(a_config("a", vlan="staff")), signer=campus.bench.team["ann"])
+    report = await LiveStateChecker(campus, campus).check(campus.bench.order(head))
+    assert (build_check_status(report)[0], bool(report.failed_read)) == ("pending", True)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("is_valid", [True, False])
+async def test_the_waves_need_the_fleet_policy_that_the_manager_reads(campus, is_valid):
+    name = NamespacedName("ops", "limits")
+    find_sync = campus.find
+    renamed = policy() if is_valid else {**policy(), "data": {"policy.json": "{"}}
+
+    async def find(path):
+        if "/configmaps/" not in path:
+            return await find_sync(path)
+        assert path == CONFIG_MAP.path(*name)
+        return renamed
+
+    campus.find = find
+    head = campus.bench.head(as_files(*(a_config(n, vlan="staff") for n in "ab")), signer=campus.bench.team["ann"])
+    report = await LiveStateChecker(campus, campus, JobPlaces(name)).check(campus.bench.order(head))
+    assert build_check_status(report)[0] == ("success" if is_valid else "pending")
 
 
 def read_project(resolved):

@@ -46,8 +46,9 @@ def test_features_in_the_values_keep_the_replacement_on() -> None:
 
 
 @pytest.mark.parametrize("seen", [{"pods": ["web/ingress (443)"], "count": 1}, {"problem": "Pods cannot be listed"}])
-def test_no_job_starts_that_may_close_a_host_port(seen: Any) -> None:
-    harness = opt_in(make_harness("enabled"))
+@pytest.mark.parametrize("has_job", [True, False])
+def test_no_job_and_no_pull_request_may_close_a_host_port(seen: Any, has_job: bool) -> None:
+    harness = opt_in(make_harness("enabled")) if has_job else make_harness("enabled")
     harness.live.host_ports = seen
     harness.run()
     assert (harness.paused[0], harness.step) == ("FeatureNeedsReplacement", "enabled/5-await-cni")
