@@ -701,6 +701,10 @@ spec:
                       type: string
                       description: The commit that had removed a patch before the upgrade from 0.5.0 or earlier. It starts
                         no rollout. Empty if there is none.
+                    hasOverwritten:
+                      type: boolean
+                      description: True once `added[].overwritten` covers the patches. Releases up to 0.6.0 did not record
+                        it.
                   required:
                   - kind
                   - commit
@@ -811,10 +815,10 @@ spec:
                       type: array
                     overwritten:
                       items:
-                        description: A value with which a patch has replaced that of a machine.
+                        description: A value of a machine that a patch has replaced or deleted.
                         properties:
                           id:
-                            description: Hash of its place and the patch's value.
+                            description: Hash of its place and the patch's value, or `deleted-` and a hash of its name.
                             maxLength: 64
                             minLength: 1
                             type: string
@@ -823,14 +827,15 @@ spec:
                             maxLength: 200
                             type: string
                           place:
-                            description: Hash of that place.
+                            description: Hash of the place that the patch sets or deletes.
                             maxLength: 64
                             minLength: 1
                             type: string
                           earlier:
                             maxLength: 1024
                             type: string
-                            description: The machine's own value, as YAML. Omitted if it may be secret.
+                            description: The machine's own value, as YAML. Omitted if it may be secret, was deleted, or is
+                              not known.
                         required:
                         - id
                         - name
