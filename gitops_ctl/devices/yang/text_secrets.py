@@ -42,6 +42,12 @@ _PROSE_WORDS: Final = r"(?:passw(?:or)?d|passphrase|secret|psk|shared-key|key-st
 _IN_PROSE: Final = re.compile(rf"{_PROSE_WORDS}[ :=]*(?:[0-9] +)?(?=\S*[0-9])(?=\S*[a-z])\S{{6,}}", re.IGNORECASE)
 """A banner may well speak of passwords. So the next word must look like one: it has letters and digits."""
 _SIGNS: Final = re.compile(rf"{_PROSE_WORDS}|://|exec_aliases|autocommand".encode())
+_SECRET_LINE: Final = re.compile(
+    r"\s*(?:alias|action|event manager environment|username|enable|snmp-server (?:community|user)|key-string|key [067] \S"
+    r"|password(?! encryption)|(?:tacacs|radius)-server|server-private|crypto isakmp key|pre-shared-key)",
+    re.IGNORECASE,
+)
+"""The lines of a CLI block in which such a word announces a secret. In others it need not: `set community 65000:1`."""
 _VARIABLE_NAMES: Final = {
     "eem.environment_variables.value": "name",
     "eem.applets.actions.set.variable_value": "variable_name",
@@ -56,6 +62,14 @@ def has_text_secret(text: str, place: str) -> bool:
         return False
     is_answer = place.endswith("command") and _ANSWER.fullmatch(text) and not is_masked(text)
     return bool(is_answer or _IN_COMMAND.search(text))
+
+
+def list_cli_secrets(block: str) -> Iterator[tuple[int, str]]:
+    """Yield the number and the text of each line of a CLI block that sets a secret."""
+    for number, line in enumerate(block.splitlines(), start=1):
+        is_found = has_text_secret(line, "") or (_SECRET_LINE.match(line) and _IN_COMMAND.search(line))
+        if is_found and not line.lstrip().startswith("no "):
+            yield number, line.strip()
 
 
 def list_text_secrets(configuration: JsonObject) -> Iterator[ConfigLeaf]:

@@ -14,7 +14,7 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.catalog import list_secret_leaves
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.table import TableSet
-from gitops_ctl.devices.yang.text_secrets import list_text_secrets
+from gitops_ctl.devices.yang.text_secrets import list_cli_secrets, list_text_secrets
 from gitops_ctl.documents.diagnostic import Severity
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -99,6 +99,13 @@ def check_cli(profile: DeviceProfile, pointer: str) -> Iterator[ObjectDiagnostic
         message = f"{profile.product} takes no CLI templates, and nothing is written to a device that has one"
         hint = "move their commands into the data before you enforce"
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, pointer, hint, "warning")
+
+
+def check_cli_secrets(name: str, block: str, pointer: str) -> Iterator[ObjectDiagnostic]:
+    """Yield a warning at `pointer` for each line of a CLI block that has a secret. It does not quote the line."""
+    for number, _ in list_cli_secrets(block):
+        message = f"line {number} of the CLI block {name} holds a secret, and its value is in Git, so rotate it"
+        yield ObjectDiagnostic(ErrorCode.PLAIN_SECRET, message, pointer, "set it in the data instead", "warning")
 
 
 def check_literal_secrets(

@@ -12,6 +12,7 @@ from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.validation.configuration import (
     check_cli,
+    check_cli_secrets,
     check_extra_nodes,
     check_literal_secrets,
     check_mapping,
@@ -136,7 +137,9 @@ def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> It
     yield from check_release(profile, _RELEASE)
     yield from check_extra_nodes(profile, _EXTRA_NODES)
     if device.cli:
-        yield from check_cli(profile, _CLI)
+        yield from check_cli(profile, f"{_CLI}/0")
+    for index, block in enumerate(device.cli):
+        yield from check_cli_secrets(block.name, block.content, f"{_CLI}/{index}")
     yield from check_literal_secrets(configuration, profile, secret_pointers=secrets, hint=_SECRET_HINT)
     # A definition with an error would make each of its uses look dangling.
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
@@ -144,8 +147,8 @@ def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> It
 
 
 def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:
-    if pointer == _CLI:
-        return device.cli[0].origin
+    if pointer.startswith(f"{_CLI}/"):
+        return device.cli[int(pointer.rpartition("/")[2])].origin
     if pointer in (_RELEASE, _EXTRA_NODES):
         return device.yang_profile[pointer.rpartition("/")[2]].origin
     return device.find_origin(pointer)

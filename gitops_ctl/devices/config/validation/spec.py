@@ -16,6 +16,7 @@ from gitops_ctl.devices.config.driver import build_profile, describe_unusable_dr
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.validation.configuration import (
     check_cli,
+    check_cli_secrets,
     check_literal_secrets,
     check_mapping,
     check_release,
@@ -70,6 +71,8 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     diagnostics += check_release(profile, "/spec/yangProfile/release")
     if config.spec.cli:
         diagnostics += check_cli(profile, "/spec/cli")
+    for index, block in enumerate(config.spec.cli):
+        diagnostics += check_cli_secrets(block.name, block.content, f"/spec/cli/{index}")
     diagnostics += _prefix_pointers(
         check_literal_secrets(configuration, profile, secret_pointers=secrets, hint=_SECRET_HINT)
     )

@@ -22,7 +22,7 @@ from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import validate_and_render
-from gitops_ctl.devices.yang.text_secrets import list_text_secrets
+from gitops_ctl.devices.yang.text_secrets import list_cli_secrets, list_text_secrets
 from tests.support.devices.config.random_specs import RELEASES, list_rows
 
 SEED = int(os.environ.get("SIMULATION_SEED", "1"))
@@ -185,3 +185,25 @@ def test_the_rest_of_an_applet_and_ordinary_text_are_imported():
 
     assert (imported["eem"], imported["banner"]) == (build_applet(*harmless), banner)
     assert list(list_text_secrets(imported)) == []
+
+
+@pytest.mark.parametrize(
+    ("line", "is_secret"),
+    [
+        ("username backup privilege 15 secret tulip", True),
+        ("enable secret 9 $9$tulip", True),
+        ("snmp-server community tulip RO", True),
+        (" key 7 0822455D0A16", True),
+        (' action 1.0 cli command "username backup password tulip"', True),
+        (" cli copy running-config ftp://backup:tulip@192.0.2.1/", True),
+        ("event manager environment _password tulip", True),
+        ("no snmp-server community tulip-1", False),
+        ("service password-encryption", False),
+        ("password encryption aes", False),
+        (" set community 65000:1 additive", False),
+        (" key 7", False),
+        ("alias exec users show running-config | sec username", False),
+    ],
+)
+def test_a_secret_is_found_in_a_line_of_a_cli_block(line, is_secret):
+    assert [number for number, _ in list_cli_secrets(f"ip routing\n{line}\n")] == [2] * is_secret

@@ -16,6 +16,11 @@ iosxe:
 """
 PASSWORD = DATA.format("system: {{hostname: one, enable_password: {}}}")
 PORT = DATA.format("snmp_server:\n          location: {}")
+CLI = """\
+iosxe:
+  templates: [{name: user, type: cli, content: username backup secret tulip}]
+  devices: [{name: sw3, templates: [user]}]
+"""
 BY_HAND = yaml.safe_dump(
     build_config({"system": {"hostname": "one", "enable_password": "tulip"}}, name="sw9", device="sw9")
 )
@@ -39,10 +44,11 @@ def site(checkout, monkeypatch, tmp_path):
         pytest.param("nac/data/new.yaml", PASSWORD.format("tulip"), ErrorCode.PLAIN_SECRET, marks=pytest.mark.quick),
         ("site/secret.yaml", SECRET.format("tulip"), ErrorCode.PLAIN_SECRET),
         ("site/secret.yaml", BY_HAND, ErrorCode.PLAIN_SECRET),
+        ("nac/data/new.yaml", CLI, ErrorCode.PLAIN_SECRET),
         ("nac/data/new.yaml", PORT.format("Rack #12"), ErrorCode.VALUE_CUT),
         ("nac/data/new.yaml", PORT.format("&R lab"), ErrorCode.VALUE_CUT),
     ],
-    ids=["a password", "a Secret", "a configuration by hand", "a comment", "an anchor"],
+    ids=["a password", "a Secret", "a configuration by hand", "a CLI block", "a comment", "an anchor"],
 )
 @pytest.mark.ci
 def test_a_new_one_is_refused_and_an_old_one_blocks_no_edit_of_its_file(site, path, text, code):
