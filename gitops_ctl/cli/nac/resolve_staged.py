@@ -9,7 +9,7 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.nac.export import ExportPlan
 from gitops_ctl.trust.checkout import open_checkout
-from gitops_ctl.workflows.changes.draft import plan_resolved_files
+from gitops_ctl.workflows.changes.draft import STAND_IN_IDENTITY, plan_resolved_files
 from gitops_ctl.workflows.projects.staged import StagedFiles
 from gitops_ctl.workflows.projects.trees import find_resolved_files
 
@@ -34,6 +34,16 @@ def plan_all(staged: StagedFiles) -> list[ExportPlan]:
 
 
 def write_plans(staged: StagedFiles, plans: Sequence[ExportPlan], *, stages: bool) -> None:
-    """Write the planned files, and name those that stay as they are in the working tree."""
+    """Write the planned files, and name those that stay as they are in the working tree.
+
+    Raises Refused if the commit starts to enforce a device that would keep deleted values, which needs an answer.
+    """
     if kept := staged.write(plans, stages=stages):
         echo(f"note: {format_list(kept)} has edits that are not staged, so its working copy is left as it is", err=True)
+
+    if commit := staged.build_enforcing_commit(STAND_IN_IDENTITY):
+        from gitops_ctl.cli.commit.removals import choose_removal  # noqa: PLC0415 - few commits enforce a device
+        from gitops_ctl.workflows.changes.spec_history import judge_newly_enforced  # noqa: PLC0415
+
+        checkout = staged.checkout
+        choose_removal(judge_newly_enforced(checkout.store, checkout.commit("HEAD"), commit), None, may_ask=False)

@@ -4,10 +4,13 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import EMPTY
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_configs
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_changed_specs, load_configs
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_specs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
+from gitops_ctl.devices.config.explain.removals import judge_removals
 
 
 def load_histories(
@@ -28,6 +31,18 @@ def load_histories(
     while unfinished and (step := next(commits, None)):
         unfinished = _add_versions(store, unfinished, *step)
     return histories
+
+
+def judge_newly_enforced(store: ObjectStore, parent: str, commit: str) -> list[DeviceDiff]:
+    """Return the diff of each device that a commit starts to enforce, with what it loses and keeps as Git tells it."""
+    changed = load_changed_specs(store, parent, commit)
+    enforced = [spec for spec in changed.after if spec.settings["driftPolicy"] == "revert"]
+    histories = load_histories(store, changed, enforced)
+    return [
+        judge_removals(compare_specs(history[0].spec, spec), spec, history, EMPTY)
+        for spec in enforced
+        if _continues((history := histories[spec.id])[:1])
+    ]
 
 
 def _continues(history: Sequence[EarlierSpec]) -> bool:

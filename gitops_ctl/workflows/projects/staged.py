@@ -18,6 +18,7 @@ from gitops_ctl.documents.nac.export import HOOK_COMMAND, ExportPlan
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import write_files
 from gitops_ctl.workflows.projects.hand_edits import record_written
+from gitops_ctl.workflows.projects.merging import find_continue_command
 from gitops_ctl.workflows.projects.trees import open_tree
 
 
@@ -66,6 +67,22 @@ class StagedFiles:
             if self._index.name.startswith("next-index-") and locked.exists():
                 self._stage(written, locked)
         return sorted(kept)
+
+    def build_enforcing_commit(self, identity: Sequence[str]) -> str:
+        """Return the index as an unsigned commit on HEAD if it changes a `driftPolicy`, and otherwise "".
+
+        A stopped merge or rebase does not count: it only repeats what other commits have decided.
+        """
+        repository = self.checkout.repository
+        if repository.head_is_unborn or find_continue_command(Path(repository.path)):
+            return ""
+
+        def run(*arguments: str) -> str:
+            return os.fsdecode(run_git_on_index(*arguments, directory=self.checkout.path, index=self._index)).strip()
+
+        if not run("diff-index", "--cached", "--name-only", "--diff-filter=AM", "-GdriftPolicy", "HEAD"):
+            return ""
+        return run(*identity, "commit-tree", "--no-gpg-sign", "-p", "HEAD", "-m", "draft", run("write-tree"))
 
     def _list_unstaged(self, planned: dict[str, bytes | None], directory: str) -> set[str]:
         """Return the files below a directory that are, in the working tree, neither as staged nor as planned."""

@@ -133,3 +133,15 @@ def test_the_data_of_a_controller_is_resolved_from_the_index_too(checkout, argum
     assert checkout.run("nac", "resolve", "--staged", *arguments).code == 0
     staged = git("diff", "--cached", "clusters").stdout
     assert ("hq-phones" in staged, "hq-tonight" in staged) == (True, False)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("is_deleted", [True, False])
+def test_plain_git_gives_no_answer_about_deleted_values(resolved, is_deleted):
+    install_hook(TAUGHT)
+    resolved.edit(GROUP, "ids: [20]", "ids: [30]" if is_deleted else "ids: [20, 30]")
+    git("commit", "-am", "Change the VLANs")
+
+    resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
+    done = git("commit", "-am", "Enforce", check=False)
+    assert (done.returncode, "vlan.vlans[id=20]" in done.stderr) == (int(is_deleted), is_deleted)
