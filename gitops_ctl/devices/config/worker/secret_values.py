@@ -36,6 +36,8 @@ def compare_values(
     outcome = status.outcome
     earlier_version = outcome.secrets_version if outcome and outcome.generation == generation else ""
     is_any_new = not known and earlier_version not in ("", secrets_version)
+    is_settled = outcome is not None and outcome.result in ("Applied", "Unchanged")
+    has_all = not known and is_settled and earlier_version == secrets_version
 
     compared = {}
     for ref in refs:
@@ -44,7 +46,8 @@ def compare_values(
         if value := values.get(ref.pointer):
             # Type 7 gives one password many texts.
             stored = mask.fingerprint(decode_type_7(value) or value)[:_FINGERPRINT_LENGTH]
-            item = item.model_copy(update={"stored": None if stored == item.applied else stored})
+            applied = stored if has_all else item.applied
+            item = item.model_copy(update={"applied": applied, "stored": None if stored == applied else stored})
         compared[source] = item
     return tuple(compared.values()) or None
 

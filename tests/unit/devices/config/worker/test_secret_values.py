@@ -41,6 +41,13 @@ def test_after_an_upgrade_each_value_may_be_the_changed_one():
     assert list_new_keys(compare(None, "second")) == ["RADIUS", "TACACS"]
 
 
+def test_a_device_that_is_not_written_after_an_upgrade_still_gets_the_next_value_through_a_canary():
+    values = {"/RADIUS": "first", "/TACACS": "tulip"}
+    status = IOSXEConfigStatus(outcome=APPLIED)
+    known = compare_values(status, REFS, values, SecretMask(b"key"), generation=1, secrets_version="earlier")
+    assert list_new_keys(compare(known, "second")) == ["RADIUS"]
+
+
 def test_another_text_of_type_7_is_the_same_value():
     assert list_new_keys(compare(settle("first"), encode_password("first", "7", generate_salt()))) == []
 
