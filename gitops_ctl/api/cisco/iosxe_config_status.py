@@ -380,6 +380,8 @@ class ChangesByHand(Model):
     """The newest change by hand in the history that is known to be saved."""
     declared_removals: Annotated[tuple[ShortText, ...], Field(max_length=MAX_DECLARED_REMOVALS)] = ()
     """Digests of the settings that were removed by hand while Git declared them."""
+    own_digest: ShortText | None = None
+    """Without a history: keyed digest of a running configuration whose unsaved changes are all the worker's own."""
 
 
 class ApplyRecord(Model):

@@ -375,7 +375,7 @@ class ConfigPipeline:
         with store.suppress(ConfigBlocked, action="save to startup"):
             saves = SaveGuard(store, device, self._recorder)
             await saves.refresh_history()
-            if not await saves.find_obstacles():
+            if not await saves.find_obstacles(is_write=True):
                 await device.read_state(lambda session: session.save_config())
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 

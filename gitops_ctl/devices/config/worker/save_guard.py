@@ -2,12 +2,14 @@
 
 A person who tries something without saving relies on a reload to take it back, and a save stores all of running. So the
 worker does not save while the device has unsaved changes, and its history has a change by hand since the last save that
-Git does not declare. Without a history, any unsaved change that is not the worker's own counts.
+Git does not declare. Without a history, any unsaved change that is not the worker's own counts. A write that is rolled
+back or not saved sets the device's flag too, so `status.byHand.ownDigest` remembers the configuration that it has left.
 
 A device tells nobody that it was saved. So its flag is read for as long as the history has newer changes by hand than
 `status.byHand.savedEntry`, which moves on once the flag says that all is saved.
 """
 
+import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -28,16 +30,20 @@ from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
-from gitops_ctl.devices.config.worker.model import PlanOutdated, Trigger, build_blocker, limit_notes
+from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
 from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.config.worker.transaction.model import TransactionOutcome, TransactionResult
 from gitops_ctl.devices.drivers.base import ConfigSession, StartupSession
+from gitops_ctl.devices.drivers.model import Payload
 
 _UNKNOWN_CHANGE: Final = "a change that no history names"
 
 _Flag: TypeAlias = DeviceReading[SavedConfiguration]
+_ReadFlag: TypeAlias = Callable[[], Awaitable[_Flag]]
+_ReadAll: TypeAlias = Callable[[], Awaitable[Payload | None]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,12 +77,24 @@ class SaveGuard:
         notes = limit_notes([f"nothing is saved to startup: {text}", *(plan.notes or ())])
         return plan.model_copy(update={"notes": notes, "saves_startup": None})
 
-    async def may_save(self, session: ConfigSession) -> bool:
+    async def may_save(self, session: ConfigSession, read_all: _ReadAll) -> bool:
         """Decide under the device's lock, before the edit. Raises PlanOutdated if the write has to wait instead."""
-        changes = await self._update(partial(_read_flag, session), is_write=True)
+        changes = await self._update(partial(_read_flag, session), read_all, is_write=True, is_locked=True)
         if changes and self._changes_login():
             raise PlanOutdated
         return not changes
+
+    async def note_outcome(self, outcome: TransactionOutcome) -> None:
+        """Without a history, remember what a write has left unsaved on the device."""
+        known = self.store.status.by_hand
+        if known is None or not known.own_digest:
+            return
+
+        if outcome.saved:
+            self._keep(known.model_copy(update={"own_digest": None}))
+        elif outcome.result is TransactionResult.APPLIED and not known.unsaved:
+            with self.store.suppress(ConfigBlocked, action="read the unsaved configuration"):
+                self._keep(known.model_copy(update={"own_digest": await self._digest(self._read_all)}))
 
     async def refresh_history(self) -> None:
         """Add the device to the history, for a save that no read under the lock precedes."""
@@ -90,26 +108,49 @@ class SaveGuard:
             flag = await self.device.read_held(_read_flag)
             return await self.device.read_state(_read_flag) if flag is None else flag
 
-        return await self._update(read_flag, is_write=is_write)
+        return await self._update(read_flag, self._read_all, is_write=is_write)
 
-    async def _update(self, read_flag: Callable[[], Awaitable[_Flag]], *, is_write: bool) -> Sequence[str]:
+    async def _update(
+        self, read_flag: _ReadFlag, read_all: _ReadAll, *, is_write: bool, is_locked: bool = False
+    ) -> Sequence[str]:
         store = self.store
         known = store.status.by_hand or ChangesByHand()
         if not (store.spec.write_startup and store.get_profile().dialect.has_startup):
             found = ChangesByHand()
         elif (history := await self._read_history()) is not None:
             found = await self._judge_by_history(known, history, read_flag)
-        elif known.unsaved or (is_write and not store.status.unsaved):  # or else the flag shows the worker's own write
-            flag = await read_flag()
-            # A device without the flag could never be seen to be saved.
-            is_unsaved = not flag.value.saved and (flag.is_complete or bool(known.unsaved))
-            found = known.model_copy(update={"unsaved": (known.unsaved or (_UNKNOWN_CHANGE,)) if is_unsaved else ()})
+        elif known.unsaved or is_write:
+            found = await self._judge_by_flag(known, await read_flag(), read_all)
+            if is_locked and not found.unsaved:
+                found = found.model_copy(update={"own_digest": await self._digest(read_all)})
         else:
             found = known
 
-        if found != known:
-            store.defer(store.status.model_copy(update={"by_hand": None if found == ChangesByHand() else found}))
+        self._keep(found)
         return found.unsaved
+
+    def _keep(self, found: ChangesByHand) -> None:
+        store = self.store
+        by_hand = None if found == ChangesByHand() else found
+        if by_hand != store.status.by_hand:
+            store.defer(store.status.model_copy(update={"by_hand": by_hand}))
+
+    async def _read_all(self) -> Payload | None:
+        return (await self.device.read(self.device.driver.select_all())).payload
+
+    async def _digest(self, read_all: _ReadAll) -> str:
+        key = await self.device.deps.fetch_mask_key()
+        return await asyncio.to_thread(self.device.driver.compute_digest, await read_all(), key)
+
+    async def _judge_by_flag(self, known: ChangesByHand, flag: _Flag, read_all: _ReadAll) -> ChangesByHand:
+        # A device without the flag could never be seen to be saved.
+        if flag.value.saved or not (flag.is_complete or known.unsaved):
+            is_by_hand = False
+        elif known.own_digest:
+            is_by_hand = known.own_digest != await self._digest(read_all)
+        else:  # up to 0.6.0, a failed save left no digest
+            is_by_hand = bool(known.unsaved) or not self.store.status.unsaved
+        return known.model_copy(update={"unsaved": (known.unsaved or (_UNKNOWN_CHANGE,)) if is_by_hand else ()})
 
     async def _read_history(self) -> HandHistory | None:
         """Return None if there is no history, or if the last read of the device could not be added to it."""
@@ -122,7 +163,7 @@ class SaveGuard:
         return await self.recorder.list_changed_by_hand(name)
 
     async def _judge_by_history(
-        self, known: ChangesByHand, history: HandHistory, read_flag: Callable[[], Awaitable[_Flag]]
+        self, known: ChangesByHand, history: HandHistory, read_flag: _ReadFlag
     ) -> ChangesByHand:
         edits = history.list_since(known.saved_entry or "")
         if not edits:

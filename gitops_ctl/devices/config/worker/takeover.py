@@ -34,6 +34,8 @@ _RECORD_FIELDS: Final = (
     "devicePlatform",
     "cli",
     "unsaved",
+    "byHand",
+    "secretValues",
     "lastAppliedCommit",
     "lastAppliedHash",
 )
@@ -59,7 +61,8 @@ class Takeovers:
 
     def keep_copy(self, name: str, uid: str, status: IOSXEConfigStatus, *, chassis: str) -> None:
         """Copy the record of a configuration to the volume, if it has changed."""
-        version = hash((uid, chassis, status.ownership, status.last_applied_hash, status.unsaved, str(status.cli)))
+        details = str((status.cli, status.by_hand, status.secret_values))
+        version = hash((uid, chassis, status.ownership, status.last_applied_hash, status.unsaved, details))
         if self._copied.get(name) == version or not (status.ownership or status.cli or name in self._copied):
             return
 

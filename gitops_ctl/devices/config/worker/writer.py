@@ -437,6 +437,7 @@ class DeviceWriter:
             await self._steps.store_outcome(self._steps.build_status(outcome.attempt, readiness), outcome)
             return max(1.0, ((outcome.check_at or now) - now).total_seconds())
 
+        await self._saves.note_outcome(outcome)
         await self._lease.release()
         status = self._build_final_status(write, now)
 

@@ -226,8 +226,7 @@ class _Transaction:
         before = await self._read_under_lock()
         change = await self._plan_change(prepare, before.filtered)
         self._begin_attempt(change, before)
-        if state.context.may_save is not None:
-            state.update(skips_save=not await state.context.may_save(self._session))
+        await self._decide_save(before)
 
         if change.edit is None:  # only CLI blocks or a save
             state.update(after_digest=before.filtered.digest)
@@ -343,6 +342,15 @@ class _Transaction:
                 needs_sync=change.needs_sync,
             )
         )
+
+    async def _decide_save(self, before: _LockedRead) -> None:
+        state = self._state
+
+        async def read_all() -> Payload | None:
+            return await state.read_all(self._session) if before.whole is None else before.whole
+
+        if state.context.may_save is not None:
+            state.update(skips_save=not await state.context.may_save(self._session, read_all))
 
     async def _prepare_for_edit(self, change: PreparedChange, before: _LockedRead) -> EditSender:
         """Return the sender of the edit, once the mode is allowed, the candidate is clean and the group is ready."""

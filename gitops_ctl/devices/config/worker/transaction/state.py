@@ -80,8 +80,8 @@ class TransactionContext:
     """An earlier read with `filter`. It is not repeated if the whole read under the lock shows that it is current."""
     history: ReadObserver | None = None
     """With `planned_from`: gets that whole read before anything is written."""
-    may_save: Callable[[ConfigSession], Awaitable[bool]] | None = None
-    """Is asked under the lock, before the edit. A GitopsError counts as one of the session."""
+    may_save: Callable[[ConfigSession, Callable[[], Awaitable[Payload | None]]], Awaitable[bool]] | None = None
+    """Is asked under the lock, before the edit, and may read all of running. A GitopsError counts as the session's."""
 
 
 class CallbackError(Exception):

@@ -2,6 +2,7 @@
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
@@ -11,6 +12,7 @@ from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.lab.simulators.iosxe.console import enter_commands
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
+from tests.support.devices.config.configs import a_config
 from tests.support.devices.config.sequenced_lists import build_list
 from tests.support.devices.config.undo import undo, write
 from tests.support.devices.config.worker import COMMIT, DEVICE, build_vlans, find_condition, run_with_worker
@@ -255,7 +257,63 @@ def test_a_recovery_finds_a_trial_that_began_while_the_worker_was_down(tmp_path,
 
 
 @pytest.mark.ci
-def test_the_retry_of_a_failed_save_does_not_save_a_later_trial(tmp_path):
+def test_a_removal_by_hand_in_the_history_entry_of_a_write_is_not_saved(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        type_by_hand(rig, *TRIAL, "write memory")
+        await compare(rig)
+
+        rig.on_point = lambda point: type_by_hand(rig, "no vlan 99") if point == "after save-config" else None
+        await commit(rig, build_vlans(10, 20))
+        await compare(rig)
+        await commit(rig, build_vlans(10, 20, 30))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10, 20, 99})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.parametrize("has_trial", [False, True])
+def test_without_a_history_a_write_that_was_rolled_back_is_no_change_by_hand(tmp_path, has_trial):
+    async def scenario(rig):
+        await start(rig)
+        rig.on_point = lambda point: rig.kill() if point == "after commit" else None
+        await rig.declare(build_vlans(10, 20))
+        await rig.clock.sleep(900)
+        assert set(rig.read_vlans()) == {10}
+
+        # A switch may keep its flag although running is as it was saved.
+        with rig.switch.change_software() as device:
+            device["unsavedApps"] = True
+        if has_trial:
+            type_by_hand(rig, *TRIAL)
+        rig.on_point = lambda _point: None
+        await rig.restart()
+        await rig.declare(build_vlans(10, 30))
+        assert (await compare(rig), list_saved(rig)) == ((HELD, {10}) if has_trial else ("InSync", {10, 30}))
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.ci
+@both_ways
+def test_a_rename_does_not_save_the_trial(tmp_path, sessions):
+    async def scenario(rig):
+        await write_during_trial(rig)
+        old = await rig.admin.get(f"{rig.configs}/{DEVICE}")
+        await rig.admin.delete(f"{rig.configs}/{DEVICE}")
+        new = a_config("new", metadata={"annotations": {ANNOTATION_TAKES_OVER: f"{DEVICE}/{old['metadata']['uid']}"}})
+        await rig.admin.create(rig.configs, {**new, "spec": old["spec"]})
+        await rig.grant(name="new")
+        await rig.clock.sleep(330)
+        assert list_saved(rig) == {10}
+        await rig.wait_for_reason(HELD, name="new")
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@pytest.mark.ci
+@both_ways
+def test_the_retry_of_a_failed_save_does_not_save_a_later_trial(tmp_path, sessions):
     async def scenario(rig):
         await start(rig)
         rig.switch.inject(Fault("refuse", "save-config", tag="operation-failed", times=2))
@@ -264,7 +322,10 @@ def test_the_retry_of_a_failed_save_does_not_save_a_later_trial(tmp_path):
         type_by_hand(rig, *TRIAL)
         assert (await compare(rig), list_saved(rig)) == (HELD, {10})
 
-    run_with_worker(tmp_path, scenario, history_sessions=1)
+        type_by_hand(rig, "no vlan 99")
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
 
 
 @pytest.mark.ci
