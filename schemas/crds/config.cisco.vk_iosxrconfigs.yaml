@@ -547,6 +547,11 @@ spec:
                       type: string
                     maxItems: 500
                     type: array
+                  ownDigest:
+                    maxLength: 256
+                    type: string
+                    description: 'Without a history: keyed digest of a running configuration whose unsaved changes are all
+                      the worker''s own.'
                 type: object
                 x-kubernetes-map-type: atomic
               retained:
