@@ -5,7 +5,7 @@ What Git has already stays a warning, so that it blocks no other change.
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import chain
+from itertools import chain, takewhile
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.validation.configuration import find_secret_leaves
 from gitops_ctl.devices.yang.data.leaves import ConfigLeaf
+from gitops_ctl.devices.yang.text_secrets import has_text_secret
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.documents.tree_documents import load_documents
@@ -26,14 +27,24 @@ from gitops_ctl.kube.resources import SECRET
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
 _HARMFUL: Final = (ErrorCode.PLAIN_SECRET, ErrorCode.VALUE_CUT)
-_VALUE_END: Final = re.compile(r"[,}\]]")
+_KEY: Final = re.compile(r"""([\w-]+)["']? *: +$""")
+_BLOCK: Final = re.compile(r"[|>][-+0-9]*(?: +#.*)?")
+_QUOTED: Final = re.compile(r"""(["'])(?P<value>.*?)\1(?=\s*(?:[,}\]#]|$))""")
+_PLAIN: Final = re.compile(r"(?P<value>.+?)(?: +#|$)")
+_PLAIN_IN_BRACES: Final = re.compile(r"(?P<value>.+?) *(?:[,}\]]| #|$)")
+_VALUE_START: Final = r"(?:^|[-:,\[])\s*"
+_VALUE_END: Final = r"""["']?(?: *[,}\]]| +#|\s*$)"""
+_ENV_HINT: Final = "write `!env NAME` in the data instead of the value"
 _SOPS_HINT: Final = "encrypt it with SOPS, or take it out of the repository and create it with kubectl"
 
 
 def require_safe_values(store: ObjectStore, changed: ChangedSpecs, updates: Sequence[DirectoryUpdate]) -> None:
     """Refuse the first such value that the parent commit lacks. The error does not quote it."""
     problems = chain(
-        _list_in_data(store, changed, updates), _list_in_configs(changed, updates), _list_plain_secrets(store, changed)
+        _list_in_data(store, changed, updates),
+        _list_in_variables(store, changed, updates),
+        _list_in_configs(changed, updates),
+        _list_plain_secrets(store, changed),
     )
     if found := next(problems, None):
         place = f"{found.file}:{found.line}" if found.line else found.file
@@ -49,13 +60,59 @@ def _list_in_data(
         for problem in update.problems:
             if problem.code not in _HARMFUL or problem.file not in edited or not problem.line:
                 continue
-            lines = _read_text(store, edited[problem.file].new).splitlines()
-            line = lines[problem.line - 1] if problem.line <= len(lines) else ""  # a link has no text
-            typed = _VALUE_END.split(line[max(problem.column - 1, 0) :])[0].strip()
-            if typed.lower() in ("true", "false"):
-                continue  # a network controller's secrets are told by their keys, and some of those are flags
-            if not any(typed in _read_text(store, entry) for entry in _list_earlier_files(store, changed, update)):
+            lines = _read_text(store, edited[problem.file].new).splitlines()[problem.line - 1 :]
+            if not lines:
+                continue  # a link has no text
+            patterns = _build_patterns(lines, max(problem.column - 1, 0), is_cut=problem.code == ErrorCode.VALUE_CUT)
+            if not all(_is_in_git(pattern, store, changed, update) for pattern in patterns):
                 yield problem
+
+
+def _list_in_variables(
+    store: ObjectStore, changed: ChangedSpecs, updates: Sequence[DirectoryUpdate]
+) -> Iterator[Diagnostic]:
+    """Yield a problem for each new secret that a variable fills in. The line that uses it has not changed."""
+    for update in updates:
+        if all(problem.code != ErrorCode.PLAIN_SECRET for problem in update.problems):
+            continue
+        generated = update.plan.created.keys() | update.plan.changed.keys()
+        known = {str(leaf.value) for spec in changed.before for leaf in _list_literals(spec)}
+        for spec in changed.after:
+            for leaf in _list_literals(spec) if spec.file in generated else ():
+                value = str(leaf.value)
+                pattern = f"{_VALUE_START}[\"']?{re.escape(value)}{_VALUE_END}"
+                if value not in known and not _is_in_git(pattern, store, changed, update):
+                    message = f"{leaf.path} of {spec.device} is a secret"
+                    yield Diagnostic(ErrorCode.PLAIN_SECRET, message, spec.file, hint=_ENV_HINT)
+                known.add(value)
+
+
+def _build_patterns(lines: Sequence[str], start: int, *, is_cut: bool) -> list[str]:
+    """Return the patterns that find the value at `start` of the first line again, whole and under the same key."""
+    before, typed = lines[0][:start], lines[0][start:].strip()
+    if is_cut:
+        return [re.escape(typed)]
+
+    if _BLOCK.fullmatch(typed):
+        indent = len(before) - len(before.lstrip(" -"))
+        block = [line.strip() for line in takewhile(lambda line: not line[: indent + 1].strip(), lines[1:])]
+        # The rule for the commands of an applet is the widest.
+        secrets = [line for line in block if has_text_secret(line, "eem.")] or filter(None, block)
+        return [rf"^ *{re.escape(line)}\s*$" for line in secrets]
+
+    is_in_braces = "{" in before or "[" in before
+    scalar = _QUOTED.match(typed) or (_PLAIN_IN_BRACES if is_in_braces else _PLAIN).match(typed)
+    value = scalar["value"] if scalar else typed
+    if value.lower() in ("true", "false"):
+        return []  # a network controller's secrets are told by their keys, and some of those are flags
+    key = _KEY.search(before)
+    lead = rf"(?<![\w-]){re.escape(key[1])}[\"']? *:\s+" if key else _VALUE_START
+    return [f"{lead}[\"']?{re.escape(value)}{_VALUE_END}"]
+
+
+def _is_in_git(pattern: str, store: ObjectStore, changed: ChangedSpecs, update: DirectoryUpdate) -> bool:
+    texts = (_read_text(store, entry) for entry in _list_earlier_files(store, changed, update))
+    return any(re.search(pattern, text, re.MULTILINE) for text in texts)
 
 
 def _list_earlier_files(
