@@ -153,6 +153,7 @@ class Observed:
             in the order of the table of kinds, and none follows one that has failed.
         is_unsent: the controller shows that it cannot have the declared write-only values yet.
         claims: what it has now, named as in `Entry.claims`.
+        lacking: for a push that sends all that is saved, whoever saved it: the devices that lack some of that.
     """
 
     id: str
@@ -164,6 +165,7 @@ class Observed:
     is_on_devices: bool = False
     is_unsent: bool = False
     claims: frozenset[str] = frozenset()
+    lacking: tuple[str, ...] | None = None
 
 
 class IntentProblem(NamedTuple):

@@ -120,6 +120,8 @@ class Journal(msgspec.Struct):
         first_pushes: the ended attempts that took a change to its first device, while other devices still lack it.
         undelivered: the failed attempts whose change the controller has stored all the same. A device may lack it.
         retained: the entries that left the document with `retained_revision` and were not deleted.
+        lacking: by push, a hash for each device of `Observed.lacking` at the last observation.
+        foreign: the pushes that wait for a person, because they would send the changes of others.
     """
 
     owned: dict[str, OwnedEntry] = {}
@@ -132,6 +134,8 @@ class Journal(msgspec.Struct):
     undelivered: dict[str, OperationAttempt] = {}
     retained: tuple[str, ...] = ()
     retained_revision: str = ""
+    lacking: dict[str, tuple[str, ...]] = {}
+    foreign: frozenset[str] = frozenset()
 
 
 def build_entry_id(key: Key) -> str:

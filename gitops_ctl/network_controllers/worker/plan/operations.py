@@ -17,6 +17,7 @@ from gitops_ctl.network_controllers.worker.plan import owned_values
 from gitops_ctl.network_controllers.worker.plan.deletes import find_delete_obstacles
 from gitops_ctl.network_controllers.worker.plan.diff import find_write_only, list_changed_leaves
 from gitops_ctl.network_controllers.worker.plan.first_push import hold_for_first_pushes
+from gitops_ctl.network_controllers.worker.plan.foreign_edits import hold_foreign_edits
 from gitops_ctl.network_controllers.worker.plan.journal import (
     Journal,
     OperationAttempt,
@@ -104,6 +105,8 @@ def compute_plan(
     find_delete_obstacles(deletes, writes, leftovers, desired, observed, policy)
     order_moves({**writes, **deletes}, desired, observed)
     settled = apply_upgrade_hold(settled, writes.values(), policy, desired.revision)
+    if policy.applies:
+        settled = hold_foreign_edits(journal, settled, writes, observed)
     journal = hold_for_first_pushes(journal, settled, writes, desired)
     differences = [item for item in (*writes.values(), *deletes.values()) if item.section in policy.owned]
     for difference, obstacle in find_serial_obstacles(differences, journal, policy):
@@ -184,14 +187,14 @@ def forget_failures(journal: Journal) -> Journal:
 
 
 def handle_reconcile_request(journal: Journal, request: str, policy: PlanPolicy) -> Journal:
-    """Return the journal after a person's request to reconcile, which ends upgrade holds and retries failed writes.
+    """Return the journal after a person's request to reconcile, which ends holds and retries failed writes.
 
     Each request counts only once, because status still shows it as unanswered after a crash.
     """
     if journal.request == (used := hash_text(request, 6)):
         return journal
     journal = _repeat_undelivered(forget_failures(end_upgrade_hold(journal)), policy)
-    return structs.replace(journal, request=used)
+    return structs.replace(journal, request=used, foreign=frozenset())
 
 
 def _repeat_undelivered(journal: Journal, policy: PlanPolicy) -> Journal:

@@ -135,9 +135,11 @@ class GroupObserver(ProfileObserver):
                 state = self._get_state(Key(names.router, key.name))
                 self.observed[key] = Observed("", {"up_to_date": state.is_up_to_date, "in_sync": state.is_in_sync})
             elif key.kind == names.deployment:
-                routers = (need for need in entry.needs if need.kind == names.router)
+                routers = [need for need in entry.needs if need.kind == names.router]
                 deployed = {router.name: not self._get_state(router).needs_deploy for router in routers}
-                self.observed[key] = Observed("", {"deployed": deployed})
+                self.observed[key] = Observed(
+                    "", {"deployed": deployed}, lacking=self._list_lacking(entry.needs[0], routers)
+                )
                 outdated_groups.update(() if all(deployed.values()) else entry.needs[:1])
         for key, entry in self._scope.entries.items():
             if key.kind == names.deployment_status:
@@ -146,6 +148,11 @@ class GroupObserver(ProfileObserver):
                 self.observed[key] = Observed(
                     "", self._read_results(names, entry.values) if is_relevant else entry.values
                 )
+
+    def _list_lacking(self, group: Key, routers: list[Key]) -> tuple[str, ...]:
+        """Return the routers that are in the group already, and lack its latest revision."""
+        members = (key for key in routers if key in self.observed and group in self.observed[key].needs)
+        return tuple(key.name for key in members if not self._get_state(key).is_up_to_date)
 
     def _read_results(self, names: GroupType, declared: Mapping[str, Any]) -> dict[str, Any]:
         states = {name: self._get_state(Key(names.router, name)) for wave in declared.values() for name in wave}
