@@ -69,6 +69,9 @@ ANNOTATION_FIRST_UID: Final = f"{GROUP}/first-uid"
 ANNOTATION_RESTORED_AT: Final = f"{GROUP}/restored-at"
 """On a restored NetworkControllerConfig, until its Sync first applies it, and on kube-system: the backup's time."""
 
+ANNOTATION_RESTORE_TIME: Final = f"{GROUP}/restore-time"
+"""On kube-system: when the last backup was restored."""
+
 HISTORY_IMPORT_SECRET: Final = "gitops-ctl-history-import"  # noqa: S105  a name
 """Carries the history from `restore` to the network worker, one part at a time."""
 

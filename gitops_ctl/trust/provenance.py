@@ -112,6 +112,7 @@ class AcceptedRevision:
         signer: the person responsible for the commit, for Events.
         policy_path: the path of the trust policy in the commit.
         restored_tip: the first tip that was seen after a restore from a backup; empty without one.
+        restore_time: if the source is newer than that restore, its time. A later commit does not predate it.
         takes_proposals: the GitSource has a forge, or a proposer that pushes branches.
     """
 
@@ -129,6 +130,7 @@ class AcceptedRevision:
     signer: str = ""
     policy_path: str = POLICY_PATH
     restored_tip: str = ""
+    restore_time: datetime | None = None
     takes_proposals: bool = True
 
 

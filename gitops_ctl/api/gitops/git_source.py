@@ -209,6 +209,8 @@ class RestoreRecord(Model):
     """Time at which the backup was made."""
     tip: CommitId | None = None
     """The tip at the first poll afterwards. The former installation may have acted on every commit up to it."""
+    restore_time: Timestamp | None = None
+    """For a source that the backup lacks: the time of the restore. Later commits do not wait."""
 
 
 class Reviewer(Model):

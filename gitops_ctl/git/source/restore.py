@@ -10,10 +10,10 @@ from gitops_ctl.api.base import parse_or_none
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops import git_source
 from gitops_ctl.api.gitops.kinds import GitSourceStatus
-from gitops_ctl.api.names import ANNOTATION_RESTORED_AT, POLICY_PATH
+from gitops_ctl.api.names import ANNOTATION_RESTORE_TIME, ANNOTATION_RESTORED_AT, POLICY_PATH
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.canonical import canonical_json
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.git.source.expiring_keys import parse_keys_condition
 from gitops_ctl.git.source.forge_reviews import ReviewReading
@@ -39,10 +39,9 @@ async def fetch_last_restore(client: KubeClient) -> git_source.RestoreRecord | N
 
     The former installation may have had that source, and have written its devices, after the backup was made.
     """
-    backup_time = get_str(
-        await client.find(CLUSTER_ID_PATH) or EMPTY, "metadata", "annotations", ANNOTATION_RESTORED_AT
-    )
-    return parse_or_none(git_source.RestoreRecord, {"backupTime": backup_time})
+    marks = get_object(await client.find(CLUSTER_ID_PATH) or EMPTY, "metadata", "annotations")
+    record = {"backupTime": marks.get(ANNOTATION_RESTORED_AT), "restoreTime": marks.get(ANNOTATION_RESTORE_TIME)}
+    return parse_or_none(git_source.RestoreRecord, record)
 
 
 def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:

@@ -14,6 +14,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
 from gitops_ctl.core.repository.tree import TreeLimits
 from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.git.source.acceptance import apply_verdict, build_range_request
 from gitops_ctl.git.source.clones import get_ref, get_tenant, list_needed_objects
 from gitops_ctl.git.source.dependencies import GitSourceDependencies, read_pull_evidence
@@ -134,6 +135,7 @@ def publish_revision(
             signer=result.snapshot.signer,
             policy_path=view.spec.trust.policy_path if view.spec.trust else POLICY_PATH,
             restored_tip=restored_tip,
+            restore_time=from_rfc3339(restored.restore_time) if restored and restored.restore_time else None,
             takes_proposals=view.spec.forge is not None or view.spec.proposer is not None,
         )
     )

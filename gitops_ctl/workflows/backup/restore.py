@@ -13,6 +13,7 @@ from typing import Final
 from gitops_ctl.api.names import (
     ADMISSION,
     ANNOTATION_FIRST_UID,
+    ANNOTATION_RESTORE_TIME,
     ANNOTATION_RESTORED_AT,
     GROUP,
     LABEL_OWNER,
@@ -21,6 +22,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import ServerRefused
 from gitops_ctl.kube.first_uid import CLUSTER_ID_PATH
@@ -158,6 +160,7 @@ async def apply_restore(client: KubeClient, backup: Backup, plan: RestorePlan, *
         ANNOTATION_FIRST_UID: backup.cluster_id,
         ANNOTATION_RESTORED: digest,
         ANNOTATION_RESTORED_AT: backup.created,
+        ANNOTATION_RESTORE_TIME: to_rfc3339(client.clock.wall()),
     }
     await client.patch_merge(CLUSTER_ID_PATH, {"metadata": {"annotations": marks}}, manager=FIELD_MANAGER)
     await start_manager(client, namespace)

@@ -245,7 +245,7 @@ def _source_status() -> dict[str, Any]:
             "recoveries": [{**recovery, "person": "network-author", "reason": "Unsigned", "skipped": 1}],
         },
         "firstSeen": [{"tip": COMMIT, "firstSeenAt": MOMENT}],
-        "restored": {"backupTime": MOMENT, "tip": COMMIT},
+        "restored": {"backupTime": MOMENT, "tip": COMMIT, "restoreTime": MOMENT},
         "staleFiles": {"since": MOMENT, "configs": ["access-1"]},
         "rejected": {
             "commit": COMMIT,

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.gitops.kinds import GitSource
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, ANNOTATION_RESTORED_AT, API_VERSION
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, ANNOTATION_RESTORE_TIME, ANNOTATION_RESTORED_AT, API_VERSION
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.core.canonical import digest_bytes
@@ -33,6 +33,7 @@ from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.first_uid import CLUSTER_ID_PATH
 from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client
@@ -439,3 +440,21 @@ async def test_a_source_that_a_restored_backup_lacks_counts_as_restored(lab: Lab
     lab.commit()
     assert (await lab.look("later"))["restored"]["tip"] == tip
     assert "restored" not in await lab.look()
+
+
+@pytest.mark.parametrize(
+    ("restore_time", "predates"), [("1999-01-01T00:00:00Z", False), ("2099-01-01T00:00:00Z", True)]
+)
+async def test_a_new_source_holds_only_commits_from_before_the_restore(lab: Lab, restore_time, predates) -> None:
+    marks = {ANNOTATION_RESTORED_AT: "1998-01-01T00:00:00Z", ANNOTATION_RESTORE_TIME: restore_time}
+    await lab.client.apply(
+        CLUSTER_ID_PATH,
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system", "annotations": marks}},
+        manager="tests",
+    )
+    tip = lab.commit()
+    await lab.create("later")
+    await lab.look("later")
+    await lab.look("later")  # the status of the first poll is written before its revision is published
+
+    assert await predates_restore(lab.revisions.get(NamespacedName("lab", "later")), tip) is predates
