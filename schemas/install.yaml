@@ -727,6 +727,12 @@ spec:
                     type: string
                     description: The tip at the first poll afterwards. The former installation may have acted on every commit
                       up to it.
+                  restoreTime:
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                    description: 'For a source that the backup lacks: the time of the restore. Later commits do not wait.'
                 required:
                 - backupTime
                 type: object
