@@ -63,6 +63,8 @@ def plan_rollouts(change: DeclaredChange) -> Iterator[ObjectPlan]:
             plan = _describe_frozen(frozen) if frozen else _preview(rollout, change, is_removed=not new)
         except GitopsError as error:
             plan = ObjectPlan("", risks=(f"The plan cannot be previewed from the documents: {error.message}.",))
+            if FLEET in change.observed:  # the manager has the same inputs
+                plan = replace(plan, failure=_refuse_plan(error.message))
         if live or not new:  # a plan that the cluster has cannot be corrected
             plan = replace(plan, failure=None)
 
@@ -142,8 +144,7 @@ def _preview(rollout: JsonObject, change: DeclaredChange, *, is_removed: bool) -
         policies = [item for item in policies if get_key(set_default_namespace(item, name.namespace)) == name]
         policies = policies or list(fleet.policies)
         if not policies:
-            message = f"it could not be planned: the fleet policy {name} does not exist"
-            return replace(named, failure=Refused(message, code=ErrorCode.WOULD_FAIL, hint="create that ConfigMap"))
+            return replace(named, failure=_refuse_plan(f"the fleet policy {name} does not exist"))
     if not policies and named.devices:
         return named
 
@@ -158,8 +159,11 @@ def _preview(rollout: JsonObject, change: DeclaredChange, *, is_removed: bool) -
     devices = tuple(ObjectId(GROUP, DEVICE_KIND, namespace, device.name) for device in selected)
     # A device that is not known here may be all that the plan lacks.
     problem = result.forecast.first_problem if live_devices is not None else None
-    failure = Refused(f"it could not be planned: {problem}", code=ErrorCode.WOULD_FAIL) if problem else None
-    return ObjectPlan("", (*lines, *waves), devices=devices, failure=failure)
+    return ObjectPlan("", (*lines, *waves), devices=devices, failure=_refuse_plan(str(problem)) if problem else None)
+
+
+def _refuse_plan(problem: str) -> Refused:
+    return Refused(f"it could not be planned: {problem}", code=ErrorCode.WOULD_FAIL)
 
 
 def _merge_devices(

@@ -127,6 +127,11 @@ async def test_a_rollout_fails_the_check_if_the_fleet_policy_of_the_manager_has_
     assert list_errors(await check_rollout(switches)) == WOULD_FAIL
 
 
+async def test_a_rollout_fails_the_check_if_the_fleet_policy_is_invalid(switches):
+    switches.objects[0]["data"] = dict.fromkeys(switches.objects[0]["data"], "{")
+    assert list_errors(await check_rollout(switches)) == WOULD_FAIL
+
+
 @pytest.mark.parametrize(("owner", "errors"), [("demo/network", WOULD_FAIL), ("other/network", [])])
 async def test_a_mistyped_canary_fails_the_check_unless_another_source_may_have_it(switches, owner, errors):
     switches.objects.append(set_owner(document(fleet(4)[3]), owner))

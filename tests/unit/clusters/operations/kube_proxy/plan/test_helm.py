@@ -54,6 +54,18 @@ def test_no_job_and_no_pull_request_may_close_a_host_port(seen: Any, has_job: bo
     assert (harness.paused[0], harness.step) == ("FeatureNeedsReplacement", "enabled/5-await-cni")
 
 
+def test_a_listing_of_pods_that_fails_during_the_wait_pauses_only_if_it_lasts() -> None:
+    harness = make_harness("enabled")
+    harness.run()
+    harness.live.host_ports = {"problem": "Pods cannot be listed"}
+    harness.run(seconds=60)
+    assert harness.phase == "AwaitingCNIChange"
+
+    for _ in range(15):
+        harness.run(seconds=60)
+    assert harness.paused[0] == "FeatureNeedsReplacement"
+
+
 def test_a_revision_that_is_withdrawn_takes_the_authorization_with_it() -> None:
     harness = opt_in(make_harness())
     harness.rest()
