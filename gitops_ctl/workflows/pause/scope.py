@@ -9,8 +9,9 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import Forbidden, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName, sort_names
+from gitops_ctl.core.json_value import EMPTY, get_bool, get_str
 from gitops_ctl.kube import resources
 
 if TYPE_CHECKING:
@@ -27,7 +28,7 @@ class PauseScope:
     Attributes:
         targets: each with the Sync that owns it.
         syncs: those that own a target, or an object that writes to one.
-        unowned: the configs of network controllers that were made by hand. No Sync can hold their writes.
+        unowned: the configs of network controllers that were made by hand, and may write. No Sync can hold them.
         controllers: the targets that are network controllers.
         hidden: the kinds that the user may not list.
     """
@@ -100,10 +101,24 @@ async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
     kinds = (*_TARGETS, *_WRITERS)
     listed = await asyncio.gather(*(list_owners(client, kind, namespace, hidden) for kind in kinds))
     owners = dict(zip(kinds, listed, strict=True))
+    by_hand = [key for key, sync in owners[resources.NETWORK_CONTROLLER_CONFIG].items() if sync is None]
     return PauseScope(
         targets={key: sync for kind in _TARGETS for key, sync in owners[kind].items()},
         syncs=frozenset(sync for by_key in owners.values() for sync in by_key.values() if sync is not None),
-        unowned=frozenset(key for key, sync in owners[resources.NETWORK_CONTROLLER_CONFIG].items() if sync is None),
+        unowned=frozenset([key for key in by_hand if await _may_write(client, key)]),
         controllers=frozenset(owners[resources.NETWORK_CONTROLLER]),
         hidden=sorted(hidden),
     )
+
+
+async def _may_write(client: "KubeClient", key: NamespacedName) -> bool:
+    """Return False if a network controller's config only compares, or its controller has `spec.paused`."""
+    try:
+        config = await client.find(resources.NETWORK_CONTROLLER_CONFIG.path(*key)) or EMPTY
+        if get_str(config, "spec", "mode") != "apply":
+            return False
+        name = get_str(config, "spec", "controllerRef", "name")
+        controller = await client.find(resources.NETWORK_CONTROLLER.path(key.namespace, name)) or EMPTY
+    except GitopsError:  # an emergency stop does what it can
+        return True
+    return not get_bool(controller, "spec", "paused")
