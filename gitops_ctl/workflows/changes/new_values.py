@@ -19,7 +19,7 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.validation.configuration import find_secret_leaves
 from gitops_ctl.devices.yang.data.leaves import ConfigLeaf
-from gitops_ctl.devices.yang.text_secrets import has_text_secret
+from gitops_ctl.devices.yang.text_secrets import list_cli_secrets
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.documents.tree_documents import load_documents
@@ -77,27 +77,27 @@ def _list_in_variables(
             continue
         generated = update.plan.created.keys() | update.plan.changed.keys()
         known = {str(leaf.value) for spec in changed.before for leaf in _list_literals(spec)}
-        for spec in changed.after:
-            for leaf in _list_literals(spec) if spec.file in generated else ():
-                value = str(leaf.value)
-                pattern = f"{_VALUE_START}[\"']?{re.escape(value)}{_VALUE_END}"
-                if value not in known and not _is_in_git(pattern, store, changed, update):
-                    message = f"{leaf.path} of {spec.device} is a secret"
-                    yield Diagnostic(ErrorCode.PLAIN_SECRET, message, spec.file, hint=_ENV_HINT)
-                known.add(value)
+        written = ((spec, leaf) for spec in changed.after if spec.file in generated for leaf in _list_literals(spec))
+        for spec, leaf in written:
+            value = str(leaf.value)
+            pattern = f"{_VALUE_START}[\"']?{re.escape(value)}{_VALUE_END}"
+            if value not in known and not _is_in_git(pattern, store, changed, update):
+                message = f"{leaf.path} of {spec.device} is a secret"
+                yield Diagnostic(ErrorCode.PLAIN_SECRET, message, spec.file, hint=_ENV_HINT)
+            known.add(value)
 
 
 def _build_patterns(lines: Sequence[str], start: int, *, is_cut: bool) -> list[str]:
     """Return the patterns that find the value at `start` of the first line again, whole and under the same key."""
-    before, typed = lines[0][:start], lines[0][start:].strip()
+    before = lines[0][:start]
+    typed = lines[0][start:].strip()
     if is_cut:
         return [re.escape(typed)]
 
     if _BLOCK.fullmatch(typed):
         indent = len(before) - len(before.lstrip(" -"))
         block = [line.strip() for line in takewhile(lambda line: not line[: indent + 1].strip(), lines[1:])]
-        # The rule for the commands of an applet is the widest.
-        secrets = [line for line in block if has_text_secret(line, "eem.")] or filter(None, block)
+        secrets = [line for _, line in list_cli_secrets("\n".join(block))] or [line for line in block if line]
         return [rf"^ *{re.escape(line)}\s*$" for line in secrets]
 
     is_in_braces = "{" in before or "[" in before

@@ -13,6 +13,10 @@ ON_A_LINE = DEVICE + "      configuration:\n        system:\n          enable_pa
 VARIABLE = (
     DEVICE + '      variables: {word: VALUE}\n      configuration:\n        system: {enable_password: "${word}"}\n'
 )
+CLI = (
+    DEVICE + "      templates: [users]\n  templates:\n    - name: users\n      type: cli\n      content: |\n"
+    "        username first secret tulip\n        VALUE\n"
+)
 BLOCK = ">-\n            "
 
 
@@ -31,6 +35,8 @@ def isolate(monkeypatch, tmp_path):
         pytest.param(IN_BRACES, '"a,tulip"', '"a,rose"', True, id="a comma in quotes"),
         pytest.param(ON_A_LINE, "a,tulip", "a,rose", True, id="a comma"),
         pytest.param(ON_A_LINE, BLOCK + "tulip", BLOCK + "rose", True, id="a block"),
+        pytest.param(CLI, "exit", "username second secret rose", True, id="a second one in a CLI block"),
+        pytest.param(CLI, "exit", "ip routing", False, id="another command of a CLI block"),
         pytest.param(VARIABLE, "tulip", "rose", True, id="a variable"),
         pytest.param(ON_A_LINE, "tulip", "tulip  # to be rotated\n          ip_routing: true", False, id="a comment"),
         pytest.param(ON_A_LINE, "tulip", '"tulip"\n          ip_routing: true', False, id="quotes"),
