@@ -15,6 +15,7 @@ MAX_GROUP_MEMBERS: Final = 8
 MAX_FINDINGS: Final = 20
 MAX_FINDING_LENGTH: Final = 256
 MAX_GAP_NAMES: Final = 20
+MAX_ROUTE_LOSERS: Final = 200
 
 CheckMode = Literal["undo", "undo-fleet", "report", "skip"]
 EntryType = Literal[
@@ -54,6 +55,17 @@ class Expectation(Model):
     """VRF of a BGP neighbor, a route or a ping. Defaults to the global table."""
     min_prefixes: Annotated[int, Field(ge=1, le=100_000_000)] | None = None
     """Least number of prefixes that are accepted from a BGP neighbor, in one address family."""
+
+
+class ExpectedRoute(Model):
+    """A destination to which the device and its managed neighbors must keep a route, if they had one."""
+
+    address: _Name
+    """Address of a DHCP, DNS or AAA server, or `0.0.0.0/0` for the way out."""
+    vrf: Annotated[str, Field(max_length=256)] = ""
+    """VRF of the route. Empty for the global table."""
+    may_lose: Annotated[tuple[DnsName, ...], Field(max_length=MAX_ROUTE_LOSERS)] = ()
+    """The devices whose loss of it the preview has foreseen."""
 
 
 class ChangeGroup(Model):

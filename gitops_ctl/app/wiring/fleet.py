@@ -117,13 +117,15 @@ def _build_rollouts(
 
 def _build_configs(shared: SharedDependencies, topology: ManagedTopologyController) -> ConfigController:
     """Build the controller of device configurations, and tell `topology` which Secrets its workers need."""
+    guard = OutageGuard(shared.revisions, shared.reader.open_store, shared.reader.documents)
     deps = ConfigDependencies(
         client=shared.client,
         revisions=shared.revisions,
         read=shared.reader,
         list_unproposable=shared.reader.list_unproposable,
         list_earlier_commits=shared.reader.list_earlier_commits,
-        read_outage_holds=OutageGuard(shared.revisions, shared.reader.open_store, shared.reader.documents).read_holds,
+        read_outage_holds=guard.read_holds,
+        get_expected_routes=guard.get_expected_routes,
         inventory=TopologyInventory(topology.caches, topology.options),
         emit=shared.build_emitter("Grant"),
         require_crd=lambda kind: require_crd(shared.client, CONFIG_MODELS[kind]),

@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
+from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.model import DeviceState, OutageHold
@@ -52,6 +53,7 @@ class ConfigDependencies:
         read: loads the documents of an accepted revision.
         list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
         list_earlier_commits: is called in a thread too.
+        get_expected_routes: `OutageGuard.get_expected_routes`.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
     """
@@ -65,4 +67,5 @@ class ConfigDependencies:
     inventory: DeviceInventory
     emit: Emit
     require_crd: Callable[[str], Awaitable[None]]
+    get_expected_routes: Callable[[], Mapping[NamespacedName, tuple[ExpectedRoute, ...]]] = dict
     namespace: str = ""

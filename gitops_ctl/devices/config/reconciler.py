@@ -231,7 +231,8 @@ class GrantReconciler:
             now=self._deps.client.clock.wall(),
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
         )
-        return replace(fleet, outages=await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph()))
+        outages = await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph())
+        return replace(fleet, outages=outages, expected_routes=self._deps.get_expected_routes())
 
     async def _read_devices(self) -> dict[NamespacedName, DeviceState]:
         """Return the state of each device, with `allows_unconfirmed_writes` cleared unless Git sets it too."""

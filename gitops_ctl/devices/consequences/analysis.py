@@ -49,7 +49,7 @@ def find_consequences(
     `after` needs only the switches that change. One that is new is taken to have its data already. `waves` is the
     order in which they are written, if that is known. `declared` is as for `find_outages`.
     """
-    change = _build_change(before, after, cabling, declared)
+    change = build_change(before, after, cabling, declared)
     if change is None:
         return []
 
@@ -94,16 +94,17 @@ def find_outages(
 
     If `after` has only some of the writes that Git asks for, `declared` has them all.
     """
-    change = _build_change(before, after, cabling, declared)
+    change = build_change(before, after, cabling, declared)
     return _complete(change, _list_outages(change)) if change else []
 
 
-def _build_change(
+def build_change(
     before: Mapping[str, Switch],
     after: Mapping[str, Switch],
     cabling: NetworkCabling,
     declared: Mapping[str, Switch] | None = None,
 ) -> NetworkChange | None:
+    """Return the two states of the network; None if no edit can make anything worse."""
     edited = {name: switch for name, switch in after.items() if name in before and switch != before[name]}
     if not any(may_worsen(before[name], switch) for name, switch in edited.items()):
         return None

@@ -93,10 +93,14 @@ class NetworkComparison:
 
     def list_losses(self) -> list[str]:
         """Describe each entry that is lost, and each BGP session that has lost all its prefixes in one direction."""
-        losses = [f"{old.label}: {old.state}, now {self._get_state(old)}" for old in self.lost]
+        losses = [self._describe_loss(old) for old in self.lost]
         for old, new in self._changed:
             losses += self._compare_prefixes(old, new) if new is not None and new.is_up else ()
         return list(dict.fromkeys(losses))
+
+    def _describe_loss(self, old: HealthEntry) -> str:
+        text = f"{old.label}: {old.state}, now {self._get_state(old)}"
+        return f"{text} (if that is meant, add `ignore: [{old.name}]` to `checks`)" if old.is_need else text
 
     def _get_state(self, old: HealthEntry) -> str:
         return self._now[old.key].state if old.key in self._now else "gone"
@@ -204,7 +208,11 @@ def find_unmet(expected: Expectation, entries: Iterable[HealthEntry]) -> str:
 
     That is `missing`, the state of an entry that is down, or `up with N` if it has received too few prefixes.
     """
-    found = [entry for entry in entries if entry.type == expected.type and is_named(entry, expected.name)]
+    found = [
+        entry
+        for entry in entries
+        if entry.type == expected.type and not entry.is_need and is_named(entry, expected.name)
+    ]
     if expected.type in ("BGP", "Route", "Ping"):
         found = [entry for entry in found if entry.vrf == (expected.vrf or "")]
     if not (up := [entry for entry in found if entry.is_up]):

@@ -22,6 +22,8 @@ STANDBY: Final = "standby"
 """The state of a member that its bundle holds in reserve."""
 DISCARDED: Final = "discarded"
 """The state of a route that leads nowhere, as one to Null0."""
+NEED: Final = "need"
+"""The family of an entry that stands for the best route to a server or to the way out."""
 NOT_REPORTED: Final = "not reported"
 """The state of an entry that stands for a whole protocol, which is configured but missing from the device's state."""
 
@@ -74,6 +76,10 @@ class HealthEntry(NamedTuple):
     def key(self) -> tuple[str, ...]:
         """Identifies the entry across reads. It omits the name of an LLDP or CDP neighbor, which may be renamed."""
         return self.type, "" if self.type in ("LLDP", "CDP") else self.name, self.interface, self.vrf, self.family
+
+    @property
+    def is_need(self) -> bool:
+        return self.type == "Route" and self.family == NEED
 
     @property
     def label(self) -> str:

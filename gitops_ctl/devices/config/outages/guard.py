@@ -10,6 +10,7 @@ from typing import NamedTuple, TypeAlias
 import structlog
 from msgspec import structs
 
+from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.core.repository.store import ObjectStore
@@ -17,6 +18,7 @@ from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import OUTAGE, ConfigState, DeclaredConfig, OutageHold, WriteWindow
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, get_consent
+from gitops_ctl.devices.config.outages.expected_routes import list_expected_routes
 from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
@@ -73,6 +75,7 @@ class _Memory:
     inputs: _Inputs | None = None
     holds: Mapping[str, OutageHold] = field(default_factory=dict)
     mutual: Sequence[MutualWrites] = ()
+    routes: Mapping[str, tuple[ExpectedRoute, ...]] = field(default_factory=dict)
     cache: FileCache = field(default_factory=FileCache)
 
 
@@ -87,6 +90,11 @@ class OutageGuard:
         self._open_store = open_store
         self._documents = documents
         self._memories: dict[tuple[NamespacedName, str], _Memory] = {}
+        self._routes: dict[NamespacedName, tuple[ExpectedRoute, ...]] = {}
+
+    def get_expected_routes(self) -> Mapping[NamespacedName, tuple[ExpectedRoute, ...]]:
+        """Return what the network check expects of each write that the last `read_holds` has judged."""
+        return self._routes
 
     async def read_holds(self, fleet: FleetState, graph: str) -> dict[NamespacedName, OutageHold]:
         """Return the configurations that wait. `graph` has the links that the fleet policy declares.
@@ -102,6 +110,7 @@ class OutageGuard:
         self._memories = {key: self._memories.get(key) or _Memory() for key in networks}
 
         holds: dict[NamespacedName, OutageHold] = {}
+        self._routes = {}
         for (source, namespace), members in networks.items():
             # Nothing is held unless a guarded device lacks its spec. That spares an idle fleet all further work.
             behind = [member for member in members if _may_lack_spec(*member)]
@@ -124,18 +133,20 @@ class OutageGuard:
             await self._answer(memory, inputs, revision)
             held = {**dict(hold_until_planned(memory.mutual, behind)), **memory.holds}
             holds |= {NamespacedName(namespace, name): hold for name, hold in held.items()}
+            self._routes |= {NamespacedName(namespace, name): own for name, own in memory.routes.items()}
         return holds
 
     async def _answer(self, memory: _Memory, inputs: _Inputs, revision: AcceptedRevision) -> None:
         """Put the answer into `memory`. Writes that were all found free stay so while they are carried out."""
         earlier = memory.inputs
         if inputs != earlier and (earlier is None or memory.holds or not inputs.is_rest_of(earlier)):
-            memory.holds, memory.mutual = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
+            answer = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
+            memory.holds, memory.mutual, memory.routes = answer
             memory.inputs = inputs
 
     def _judge(
         self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision
-    ) -> tuple[dict[str, OutageHold], Sequence[MutualWrites]]:
+    ) -> tuple[dict[str, OutageHold], Sequence[MutualWrites], dict[str, tuple[ExpectedRoute, ...]]]:
         behind = {item.version: item for item in inputs.behind}
         with self._open_store(revision) as store:
             files = NetworkFiles(store, self._documents, cache)
@@ -148,14 +159,16 @@ class OutageGuard:
                 choose_base=lambda base: base if store.contains(base) else revision.provenance.root or base,
                 ignores_window=lambda version: behind[version].has_window_consent,
                 read_cabling=inputs.build_cabling,
+                with_risks=True,
             )
             judgement = judge_network(files, question)
             holds = dict(_list_holds(judgement, question, behind))
+            routes = list_expected_routes(judgement)
 
         for version in judgement.unjudged:
             log.warning("write not judged for outages: its earlier spec is not in Git", file=version.path)
         cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
-        return holds, judgement.order.mutual
+        return holds, judgement.order.mutual, routes
 
 
 def _may_lack_spec(config: ConfigState, declared: DeclaredConfig) -> bool:

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
+from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, GrantReason
@@ -47,6 +48,7 @@ class FleetState:
         has_default_policy: no administrator has written the fleet policy, so `devicesAtOnce` replaces its limits.
         disruptive_commits: those whose plans so far could all disturb traffic.
         outages: by object, if its write waits for a consent to an outage.
+        expected_routes: by object, if its write was judged for outages.
     """
 
     configs: Collection[ConfigState]
@@ -61,6 +63,7 @@ class FleetState:
     has_default_policy: bool = False
     disruptive_commits: Collection[str] = ()
     outages: Mapping[NamespacedName, OutageHold] = field(default_factory=dict)
+    expected_routes: Mapping[NamespacedName, tuple[ExpectedRoute, ...]] = field(default_factory=dict)
 
     def build_cabling(self, *, remembers: bool = False) -> Cabling:
         """Return the links between the devices. If it `remembers`, a device that is down keeps those that it had."""

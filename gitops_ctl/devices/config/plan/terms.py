@@ -7,6 +7,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Grant,
     Halt,
 )
+from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, SLOT_REASONS, UNDO_REASONS, GrantReason
@@ -64,6 +65,7 @@ class GrantBuilder:
             secrets=declaration.secrets,
             allow_unconfirmed_writes=self._fleet.get_device(config).allows_unconfirmed_writes,
             default_check_mode=declaration.has_default_check_mode or None,
+            expected_routes=self._choose_routes(config, decision),
             sibling_keys=self._claims.list_sibling_keys(config) or None,
             outage_commits=(hold.commits[:MAX_EARLIER_COMMITS] or None) if hold else None,
             waits_behind=(hold.is_behind or None) if hold else None,
@@ -84,6 +86,15 @@ class GrantBuilder:
         if stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason):
             return stored.since
         return self._now
+
+    def _choose_routes(self, config: ConfigState, decision: GrantDecision) -> tuple[ExpectedRoute, ...] | None:
+        """Return the routes that a write must keep. They stay while it is permitted, which saves writes of the status."""
+        if decision.state != "Granted":
+            return None
+        stored = config.current_grant
+        if stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason):
+            return stored.expected_routes
+        return self._fleet.expected_routes.get(config.key)
 
     def _find_window_end(self, config: ConfigState, decision: GrantDecision) -> str | None:
         if not decision.has_slot:

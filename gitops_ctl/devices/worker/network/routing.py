@@ -29,11 +29,12 @@ class RoutingPoller:
         self._routing: ObservedRouting | None = None
 
     async def read(self, reader: RoutingReader, session: NetconfSession, *, written_s: float) -> None:
-        """Read the routes. What to ask for is read again if it is old, or the switch was written since."""
+        """Read the routes. What to ask for is read again if it is old, or a routing switch was written since."""
         now_s = self._clock.boot_s()
         self._routing = None
         with log_and_suppress(GitopsError, action="read the routes", device=session.name):
-            if self._scope_read_s <= max(written_s, now_s - _SCOPE_MAX_AGE_S):
+            is_written = bool(self._scope.vrfs) and self._scope_read_s <= written_s
+            if is_written or self._scope_read_s <= now_s - _SCOPE_MAX_AGE_S:
                 self._scope_read_s = now_s
                 self._scope = await reader.read_routing_scope(session)
                 self._site.note(self, self._scope)

@@ -132,6 +132,7 @@ def a_full_config() -> dict[str, Any]:
             "baseCommit": "b" * 40,
             "waitsBehind": True,
             "outageCommits": ["a" * 40],
+            "expectedRoutes": [{"address": "0.0.0.0/0", "vrf": "guests", "mayLose": ["access-1"]}],
             "dueConsents": [DUE_CONSENT],
             "waitReason": "WindowClosed",
             "notAfter": MOMENT,

@@ -79,8 +79,9 @@ def name_device(key):
 class RoutedLab(ExitStack):
     """The cables and addresses of one campus. `load` gives it the routes and lists of any version of that campus."""
 
-    def __init__(self, campus):
+    def __init__(self, campus, firewall_daemons=()):
         super().__init__()
+        self._firewall_daemons = firewall_daemons
         self.campus = campus
         self._undo = {}
 
@@ -89,7 +90,7 @@ class RoutedLab(ExitStack):
             campus = self.campus
             self.switches = {name: stack.enter_context(Node(("zebra", "staticd", "ospfd"))) for name in campus.switches}
             self.vlans = {vlan: stack.enter_context(Node()) for vlan in campus.gateways}
-            self.firewall = stack.enter_context(Node())
+            self.firewall = stack.enter_context(Node(self._firewall_daemons))
             # The kernel deletes its next hop objects with their link, and FRR 8.4 does not always make them again.
             for node in self.switches.values():
                 node.configure("zebra", ["no zebra nexthop kernel enable"])

@@ -31,7 +31,7 @@ async def sample(rig, lines):
     digest = (await rig.wait_for_reason("GrantPending"))["plan"]["digest"]
     await rig.grant(consents=[{"type": "ManagementChange", "digest": digest}])
     await rig.wait_for(lambda status: status["phase"] == "InSync", within_s=600)
-    await rig.clock.sleep(200)
+    await rig.clock.sleep(1100)  # a switch that had no routing protocol is asked for one only now and then
     return read_sample(await rig.admin.get(f"{DEVICES}/{DEVICE}"))
 
 

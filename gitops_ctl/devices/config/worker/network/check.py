@@ -23,6 +23,7 @@ from gitops_ctl.devices.access.operational.compare import (
 )
 from gitops_ctl.devices.access.operational.health import NOT_REPORTED, ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
+from gitops_ctl.devices.access.operational.need_routes import ExpectedNeeds
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.network.gaps import GapList
 from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
@@ -46,6 +47,7 @@ class NetworkCheck:
         previous: the result of the last check, from the status.
         neighbors: reads the device's managed neighbors too, unless it is None.
         hide_secrets: is applied to the findings, because the address of a neighbor can come from a Secret.
+        routes: those that the device must keep, apart from those in `checks.expect`.
         gaps: gets what the check leaves out.
         result: of the last `judge`.
     """
@@ -59,6 +61,8 @@ class NetworkCheck:
     neighbors: ManagedNeighbors | None = None
     hide_secrets: Callable[[str], str] = str
     gaps: GapList = field(default_factory=GapList)
+    device: str = ""
+    routes: ExpectedNeeds = field(default_factory=ExpectedNeeds)
     settle_s: int = 0
     grace_s: int = 0
     result: NetworkCheckResult | None = None
@@ -74,9 +78,9 @@ class NetworkCheck:
     async def read_before(self, session: ConfigSession) -> str:
         """Read the device's state before the write, and keep it. Return what could not be read, or ""."""
         settings = self.settings
-        reading = await read_with_expected(session, settings.expect, self.clock)
-        self._before = reading.value
-        entries = reading.value.entries
+        reading = await read_with_expected(session, settings.expect, self.clock, self.routes.needs)
+        self._before = self.routes.select_expected(self.device, reading.value)
+        entries = self._before.entries
 
         self._unmet = {describe_expectation(item) for item in settings.expect if find_unmet(item, entries)}
         self._tolerated = self._unmet.intersection(self._get_proven())
@@ -103,7 +107,7 @@ class NetworkCheck:
 
     async def judge(self, session: object) -> tuple[TransactionReason, str] | None:
         """Read the network again and set `result`. Return why the change cannot stay, or None if it can."""
-        reading = await read_with_expected(session, self.settings.expect, self.clock)
+        reading = await read_with_expected(session, self.settings.expect, self.clock, self.routes.needs)
         reading = replace(reading, gaps=reading.gaps or self._list_uncounted(reading.value))
         if not reading.is_complete:
             self._record("Unreadable", list(reading.gaps))

@@ -12,6 +12,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from gitops_ctl.devices.access.operational.need_routes import ExpectedNeeds
+
 
 @dataclass(eq=False, slots=True)
 class LiveWrite:
@@ -22,6 +24,7 @@ class LiveWrite:
         asked: the devices that its check asks.
         dependents: those of them that are cabled to its device, or behind it.
         addresses: those that its device had before it, if its check has read them.
+        routes: those that its check expects.
         due_s: when its check asks the other devices again; infinite before that is known, and afterwards.
         concurrent: the disruptive writes that have been under way at the same time.
     """
@@ -32,6 +35,7 @@ class LiveWrite:
     asked: Set[str] = frozenset()
     dependents: Set[str] = frozenset()
     addresses: Set[str] = frozenset()
+    routes: ExpectedNeeds = field(default_factory=ExpectedNeeds)
     due_s: float = math.inf
     has_started: bool = False
     concurrent: list["LiveWrite"] = field(default_factory=list)

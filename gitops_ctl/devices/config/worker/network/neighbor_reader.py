@@ -2,7 +2,7 @@
 
 import asyncio
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Final
 
@@ -16,6 +16,7 @@ from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, Nei
 from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
 from gitops_ctl.devices.config.worker.network.reader import read_network
 from gitops_ctl.devices.drivers.base import KeepaliveSession
+from gitops_ctl.devices.model.routes import RouteNeed
 
 EXCUSE_TIMEOUT_S: Final = 10.0
 """A loss may be the way to that neighbor, and a broken change must not stay live for its answer."""
@@ -52,8 +53,9 @@ class NeighborReader:
         async def ask_shared(name: str, query: NeighborQuery) -> NeighborAnswer | None:
             wait = None if query is NeighborQuery.EXCUSE else partial(self._wait_for_others, name)
             async with turns:
-                read = partial(self._ask_one, name, query)
-                return await self._deps.neighbor_reads.run((name, query), read, wait_for_others=wait)
+                needs = self._write.routes.needs if query.reads_state else ()
+                read = partial(self._ask_one, name, query, needs)
+                return await self._deps.neighbor_reads.run((name, query, needs), read, wait_for_others=wait)
 
         answers = await asyncio.gather(*(ask_shared(name, query) for name, query in queries.items()))
         return {name: answer for name, answer in zip(queries, answers, strict=True) if answer is not None}
@@ -70,26 +72,26 @@ class NeighborReader:
             await clock.sleep(_SHARE_POLL_S)
         await asyncio.sleep(0)  # the last of them asks from tasks that it has only just created
 
-    async def _ask_one(self, name: str, query: NeighborQuery) -> NeighborAnswer | None:
+    async def _ask_one(self, name: str, query: NeighborQuery, needs: Sequence[RouteNeed]) -> NeighborAnswer | None:
         key = NamespacedName(self._deps.worker.namespace, name)
         with log_and_suppress(ConfigBlocked, action="read a neighbor", device=name):
             async with access_neighbor(self._deps, key) as device:
-                return await _fetch_answer(device, query)
+                return await _fetch_answer(device, query, needs)
         return None
 
 
-async def _fetch_answer(device: DeviceAccess, query: NeighborQuery) -> NeighborAnswer:
+async def _fetch_answer(device: DeviceAccess, query: NeighborQuery, needs: Sequence[RouteNeed]) -> NeighborAnswer:
     # The access to a device that is being written may be changing, so its last login says nothing.
     if not query.is_urgent and device.context.written_until_s < math.inf:
-        answer = await device.read_held(_read_state if query.reads_state else _read_keepalive)
+        answer = await device.read_held(partial(_read_state, needs=needs) if query.reads_state else _read_keepalive)
         if answer is not None and not answer.problem:
             return answer._replace(is_held=True)
 
-    return await _fetch_by_login(device, query)
+    return await _fetch_by_login(device, query, needs)
 
 
-async def _read_state(session: object) -> NeighborAnswer:
-    reading = await read_network(session)
+async def _read_state(session: object, needs: Sequence[RouteNeed]) -> NeighborAnswer:
+    reading = await read_network(session, needs=needs)
     if not reading.is_complete:
         return NeighborAnswer(has_login=True, problem=reading.gap_summary)
     return NeighborAnswer(has_login=True, state=reading.value)
@@ -103,13 +105,13 @@ async def _read_keepalive(session: object) -> NeighborAnswer:
     return NeighborAnswer(has_login=True)
 
 
-async def _fetch_by_login(device: DeviceAccess, query: NeighborQuery) -> NeighborAnswer:
+async def _fetch_by_login(device: DeviceAccess, query: NeighborQuery, needs: Sequence[RouteNeed]) -> NeighborAnswer:
     has_login = False
 
     async def read(session: object) -> NeighborAnswer:
         nonlocal has_login
         has_login = True
-        return await _read_state(session) if query.reads_state else NeighborAnswer(has_login=True)
+        return await _read_state(session, needs) if query.reads_state else NeighborAnswer(has_login=True)
 
     limit_s = EXCUSE_TIMEOUT_S if query is NeighborQuery.EXCUSE else None
     try:

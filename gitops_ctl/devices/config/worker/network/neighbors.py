@@ -99,7 +99,11 @@ class ManagedNeighbors:
         self._answered = {name for name, answer in answers.items() if answer.has_login}
         self._require_doubts_cleared()
         self._untried = {name for name, answer in answers.items() if answer.is_held}
-        self._before = {name: answer.state for name, answer in answers.items() if answer.state is not None}
+        self._before = {
+            name: self._write.routes.select_expected(name, answer.state)
+            for name, answer in answers.items()
+            if answer.state is not None
+        }
         self._wait_until_s = self._deps.worker.clock.boot_s() + _SPARE_S
 
         self._gaps.add("NoAnswer", answers.keys() - self._answered)
@@ -123,7 +127,7 @@ class ManagedNeighbors:
         return not is_ignored(entry, self._ignore) and not self._recognize(entry)
 
     def _is_watched(self, entry: HealthEntry) -> bool:
-        return entry.is_up and entry.type in ROUTING_TYPES and not is_ignored(entry, self._ignore)
+        return entry.is_up and (entry.type in ROUTING_TYPES or entry.is_need) and not is_ignored(entry, self._ignore)
 
     async def find_ended(self, lost: Sequence[HealthEntry], after: NetworkState) -> set[HealthEntry]:
         """Return those of the device's losses that somebody has caused on purpose on a neighbor, such as by `shutdown`.
@@ -296,7 +300,7 @@ class ManagedNeighbors:
         may have come from them.
         """
         addresses = _list_addresses(self._own)
-        ended_types = {entry.type for entry in own.excused}
+        ended_types = {entry.type for entry in own.excused if not entry.is_need}
         failed = self._list_failed_ports(before, after)
 
         def shares_group(entry: HealthEntry) -> bool:
@@ -377,8 +381,10 @@ class ManagedNeighbors:
 
 
 def _choose_query(before: NetworkState | None) -> NeighborQuery:
-    """Return what to ask a device after the change. Only a neighbor's routing sessions and gateway groups are compared."""
-    if before is not None and any(entry.type in ROUTING_TYPES for entry in before.entries):
+    """Return what to ask a device after the change. Only a neighbor's sessions, gateway groups and routes are compared."""
+    if before is not None and any(
+        entry.type in ROUTING_TYPES or (entry.is_need and entry.is_up) for entry in before.entries
+    ):
         return NeighborQuery.STATE_AFTER
     return NeighborQuery.LOGIN_AFTER
 

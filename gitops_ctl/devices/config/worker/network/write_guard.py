@@ -7,6 +7,7 @@ from dataclasses import replace
 from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkChecks
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
+from gitops_ctl.devices.access.operational.need_routes import ExpectedNeeds
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
@@ -16,6 +17,7 @@ from gitops_ctl.devices.config.worker.network.gaps import GapList
 from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.model.routes import WAY_OUT, RouteNeed
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 
@@ -103,6 +105,10 @@ class WriteGuard:
         check = NetworkCheck(settings, impact, store.generation, self._clock, store.status.network_check)
         check.hide_secrets = mask.redact_referenced
         check.gaps = self._gaps
+        if not impact.is_harmless:
+            self._write.routes = self._choose_routes(settings)
+        check.device = self._write.device
+        check.routes = self._write.routes
         if not planned.changes or not check.is_needed:
             return None
 
@@ -112,6 +118,16 @@ class WriteGuard:
         if settings.mode == "report":
             self._gaps.add("ModeReport")
         return check
+
+    def _choose_routes(self, settings: NetworkChecks) -> ExpectedNeeds:
+        """Return the routes to expect. The grant lacks them if the model finds nothing that could take one away."""
+        grant = self._store.status.grant
+        if grant is not None and grant.expected_routes is not None:
+            losers = {RouteNeed(item.vrf, item.address): item.may_lose for item in grant.expected_routes}
+            return ExpectedNeeds(tuple(losers), losers)
+        if settings.outages == "report":  # nothing has asked which losses its preview names
+            return ExpectedNeeds()
+        return ExpectedNeeds(tuple(self._device.deps.worker.site_needs.list_needs()) or (RouteNeed("", WAY_OUT),))
 
     async def _retry_other_workers(self) -> None:
         """Ask again for the other workers if they are unknown, so that an earlier refusal leaves no device out."""

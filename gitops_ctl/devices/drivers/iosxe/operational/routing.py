@@ -6,8 +6,8 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.access.operational.health import RouteQuery
 from gitops_ctl.devices.access.operational.leaves import XmlTrees
+from gitops_ctl.devices.access.operational.need_routes import list_queries
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG
 from gitops_ctl.devices.drivers.iosxe.operational.health import build_neighbor_filters, parse_health
 from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS
@@ -19,7 +19,6 @@ from gitops_ctl.devices.model.routes import (
     RouteNeed,
     RoutingNeighbor,
     RoutingScope,
-    list_prefixes,
     select_ipv4,
 )
 
@@ -60,7 +59,7 @@ async def _read_native(session: NetconfSession, sections: str) -> XmlTrees:
 
 async def read_routing(session: NetconfSession, needs: Sequence[RouteNeed]) -> ObservedRouting:
     """Read the neighbors in OSPF and EIGRP, and the routes to some needs, in one request. Raises if it is refused."""
-    queries = [RouteQuery(need.vrf, prefix) for need in needs for prefix in list_prefixes(need.address)]
+    queries = sorted(list_queries(needs))
     return parse_routing((await session.get(*build_neighbor_filters(), build_route_filter(queries))).data, needs)
 
 
