@@ -1230,6 +1230,37 @@ spec:
                     type: boolean
                     description: Git has `checks` without a mode, which means `undo`. An object that 0.6.0 stored has `report`
                       there.
+                  expectedRoutes:
+                    items:
+                      description: A destination to which the device and its managed neighbors must keep a route, if they
+                        had one.
+                      properties:
+                        address:
+                          description: Address of a DHCP, DNS or AAA server, or `0.0.0.0/0` for the way out.
+                          maxLength: 100
+                          minLength: 1
+                          pattern: ^[^\x00-\x20\x7f]+$
+                          type: string
+                        vrf:
+                          description: VRF of the route. Empty for the global table.
+                          maxLength: 256
+                          type: string
+                        mayLose:
+                          description: The devices whose loss of it the preview has foreseen.
+                          items:
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                          maxItems: 200
+                          type: array
+                      required:
+                      - address
+                      type: object
+                    maxItems: 32
+                    type: array
+                    description: The routes that the network check expects. If unset, it expects those to the destinations
+                      of the samples.
                   siblingKeys:
                     items:
                       maxLength: 256

@@ -11,7 +11,8 @@ from typing import Annotated, Final, Literal
 from pydantic import Field
 
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.cisco.network_checks import CheckGaps, NetworkCheckResult, UndoStatus
+from gitops_ctl.api.cisco.device_status import MAX_NEEDS
+from gitops_ctl.api.cisco.network_checks import CheckGaps, ExpectedRoute, NetworkCheckResult, UndoStatus
 from gitops_ctl.api.fields import (
     ATOMIC,
     UNIQUE,
@@ -232,6 +233,8 @@ class Grant(Model):
     """The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster."""
     default_check_mode: bool | None = None
     """Git has `checks` without a mode, which means `undo`. An object that 0.6.0 stored has `report` there."""
+    expected_routes: Annotated[tuple[ExpectedRoute, ...], Field(max_length=MAX_NEEDS)] | None = None
+    """The routes that the network check expects. If unset, it expects those to the destinations of the samples."""
     sibling_keys: Annotated[tuple[ShortText, ...], Field(max_length=256)] | None = None
     """Top-level keys that Git gives to other objects of the device. This one leaves them instead of removing them."""
     outage_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
