@@ -34,7 +34,7 @@ _RAW_DEFLATE: Final = -zlib.MAX_WBITS
 """Without a header, whose checksums of the dictionary and the text take as long as decompressing."""
 _MEMORY_LEVEL: Final = 5
 """Each object gets a new compressor. The default level would allocate and clear eight times the tables for it."""
-_NEIGHBOR_FIELDS: Final = ("complete", "neighbors", "otherHosts", "addressing", "otherDownPorts")
+_NEIGHBOR_FIELDS: Final = ("complete", "neighbors", "otherHosts", "addressing", "otherDownPorts", "routing")
 _TIMESTAMP_LENGTH: Final = len("2026-01-01T00:00:00Z")
 
 
@@ -92,7 +92,7 @@ class CachedDevice(NamedTuple):
         trigger_key: fingerprint of everything but our own evidence. If it is unchanged, no reconcile is needed.
         structure_key: the same without the worker's network sample.
         spec_key: fingerprint of the spec.
-        neighbors_key: fingerprint of the neighbors, addresses, hosts and down ports in the sample, and whether it is complete.
+        neighbors_key: fingerprint of the neighbors, addresses, hosts, routes and down ports in the sample, and of `complete`.
         claim: its claim to a chassis and Node.
         has_finalizer: it has our finalizer.
         is_deleted: it only waits for its finalizers.
