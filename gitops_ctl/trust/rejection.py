@@ -39,6 +39,9 @@ def format_rejection(
     parts += [f"rule: {details.rule}"] if details.rule and details.rule not in error.message else []
     if accepted and stalled is not None:  # the error's hint is for the next attempt, and does not clear this commit
         parts += _describe_recovery(stalled, accepted=accepted)
+    elif accepted and request.follows_tag and not error.is_pending:  # a tag has no history to add a recovery to
+        name = request.ref.removeprefix("refs/tags/")
+        parts.append(f"to go back: git tag --force --sign {name} {accepted} && git push --force origin {request.ref}")
     else:
         parts.append(f"to fix: {error.hint}")
     return "; ".join(parts)

@@ -22,6 +22,11 @@ NO_LONGER_REQUIRED = {
     "TalosCluster.spec.machineConfig.patches array required",
     "TalosOperation.spec.machineConfig.patches array required",
 }
+# No mode means `undo`. The changelog has the upgrade step.
+NO_LONGER_DEFAULT = {
+    f'{kind}.spec.checks.mode string default="report"': f"{kind}.spec.checks.mode string"
+    for kind in ("DeviceConfig", "IOSXEConfig", "IOSXRConfig")
+}
 
 
 def read_baseline(name: str) -> set[str]:
@@ -42,6 +47,7 @@ def check_out(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path], Path
 )
 def test_nothing_is_removed_or_renamed(name: str):
     baseline = {line.removesuffix(" required") if line in NO_LONGER_REQUIRED else line for line in read_baseline(name)}
+    baseline = {NO_LONGER_DEFAULT.get(line, line) for line in baseline}
     assert sorted(baseline - read_surface(name)) == []
 
 

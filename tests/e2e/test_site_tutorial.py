@@ -163,6 +163,7 @@ def test_each_change_and_its_way_back_works_from_the_wheel(tmp_path, wheel_progr
         assert not (tmp_path / ".local/state/gitops-ctl/lab/site").exists()
 
 
+@pytest.mark.ci
 def test_the_page_is_short_and_needs_only_git_the_forge_and_kubectl():
     assert len(PAGE.split()) <= 1500
     commands = re.findall(r"(?m)^\$ (gitops-ctl lab|\S+)", PAGE)

@@ -194,7 +194,7 @@ def test_a_consent_counts_only_in_the_directory_where_it_was_given(
 def test_a_consent_of_too_few_people_is_not_sent_for_a_document_that_cannot_help(tmp_path: Path, team: Team) -> None:
     scenario = TrustScenario.begin(tmp_path / "two", team.policy(ROLES, rules=OF_TWO))
     scenario.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
-    assert "only the reviewers of a forge merge" in scenario.verify().message
+    assert "only the reviewers of a forge merge" in scenario.verify().refused.hint
 
 
 def plain(first: int, last: int, *, recreate: bool = False) -> str:
