@@ -1,6 +1,7 @@
 """Render the rules by which the consequences of a change are judged."""
 
 from gitops_ctl.devices.consequences.link_rules import LINK_RULES
+from gitops_ctl.devices.drivers.iosxe.config.summary.quiet_keys import HARMLESS, JUDGED
 from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged_subjects import DEFINITIONS, SUBJECTS
 
 
@@ -29,15 +30,17 @@ def render_unjudged() -> str:
     lines = [
         "# What is not judged",
         "",
-        "The preview of a change follows VLANs, routes and IPv4 access lists. If a change removes or replaces one of the",
-        "settings below, it gets one line:",
+        "The preview of a change follows VLANs, routes and IPv4 access lists. A change of any other setting gets one",
+        "line, unless that setting is [harmless](#keys-that-get-no-line):",
         "",
         "```text",
-        "unknown: core: not judged: BGP, the MST region",
+        "unknown: core: not judged: BGP, `storm_control.broadcast_level`",
         "```",
         "",
         "That holds nothing: review that part yourself. A setting that is already the cause of another",
-        "[consequence](consequences.md) gets no such line. Descriptions, remarks and logging get none either.",
+        "[consequence](consequences.md) gets no such line.",
+        "",
+        "Most settings are named by their key. These have a name, and count only if they are removed or replaced:",
         "",
         "| Not judged | Example | Also if it is new |",
         "|---|---|---|",
@@ -49,5 +52,17 @@ def render_unjudged() -> str:
         "| Object | Named by |",
         "|---|---|",
         *(f"| {row.noun} | {', '.join(f'`{key}`' for key in row.users.split())} |" for row in DEFINITIONS),
+        "",
+        "## Keys that get no line",
+        "",
+        "A key includes all below it. `*` stands for any text, and `interface` for each interface and template.",
+        "",
+        "| Harmless | Keys |",
+        "|---|---|",
+        *(f"| {words} | `{'`, `'.join(keys.split())}` |" for words, keys in HARMLESS.items()),
+        "",
+        "| Judged | Keys |",
+        "|---|---|",
+        *(f"| {words} | `{'`, `'.join(keys.split())}` |" for words, keys in JUDGED.items()),
     ]
     return "\n".join((*lines, ""))

@@ -63,6 +63,9 @@ def _explain_unserved(network: Network, device: str, interface: Interface) -> Ca
     for name in (device, *servers):
         if not network.switches[name].dhcp.is_enabled:
             return Cause(Fault.DHCP_OFF, name)
+        if any(map(interface.has_subnet_of, network.switches[name].dhcp.excluded_pools)):
+            detail = f"excludes all addresses of its pool for {interface.ipv4[0].value.network}"
+            return Cause(Fault.OTHER, name, pointer="/dhcp/excluded_addresses", detail=detail)
     if servers:
         return Cause(Fault.DHCP_POOL_GONE, servers[0], detail=str(interface.ipv4[0].value.network))
     return Cause(Fault.DHCP_NOT_SERVED, device, interface.name, interface.pointer)

@@ -5,19 +5,20 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Final
 
+from gitops_ctl.devices.consequences.blocked_ports import has_radius, list_blocked_ports
 from gitops_ctl.devices.consequences.change import select_deleted
 from gitops_ctl.devices.consequences.flood import Reach
 from gitops_ctl.devices.consequences.gateways import collect_vlans, list_routed_interfaces
-from gitops_ctl.devices.consequences.host_ports import group_hosts, list_host_ports
-from gitops_ctl.devices.consequences.links import Block, Traffic
+from gitops_ctl.devices.consequences.host_ports import group_hosts
+from gitops_ctl.devices.consequences.links import Traffic
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.possible_paths import collect_exits, merge_sources
 from gitops_ctl.devices.consequences.protocols import VTP_MEMBERS
-from gitops_ctl.devices.consequences.switch import Port, Switch
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, has_vlan, list_vlans, unite
 
+_SETTLE_UNLISTED: Final = "move those ports to another VLAN, or shut them down"
 _SETTLE_MOVE: Final = "use a VLAN that reaches a known gateway, or that other ports use with that router"
 
 
@@ -54,7 +55,7 @@ class HostJudge:
             if harmed:
                 yield from self._judge_harmed(device, harmed)
             if device in self._change.edited:
-                yield from self._judge_blocked_ports(device, harmed)
+                yield from list_blocked_ports(self._paths, device)
                 yield from self._judge_moves(device)
         yield from self._judge_vtp_deletions()
 
@@ -68,14 +69,21 @@ class HostJudge:
         yield from self._judge_possible_users(device, rest & (self._paths.select_served(device) | stopped))
 
     def _soften_if_unlisted(self, found: Consequence, vlan: int) -> Consequence:
-        """Make an outage a risk if the switch lists its VLANs, but not this one. It may have been deleted earlier."""
+        """Doubt an outage if the switch lists its VLANs, but not this one. It may have been deleted, or only left Git."""
         database = self._change.before.switches[found.device].vlans
         is_unlisted = database.listed and vlan != DEFAULT_VLAN and not has_vlan(database.listed, vlan)
         # Under VTP, the running configuration has only the extended VLANs.
         shows_normal_range = not database.may_have_others or database.listed & (1 << 1002) - 1
-        if found.needs_consent and is_unlisted and shows_normal_range and database.vtp_mode != "client":
-            return found._replace(level=Level.RISK, doubt=f"its data does not define VLAN {vlan}, so it may be unused")
-        return found
+        if not (found.needs_consent and is_unlisted and shows_normal_range and database.vtp_mode != "client"):
+            return found
+
+        sample = self._change.before.get_sample(found.device)
+        if has_vlan(unite(sample.learned.values()), vlan):
+            return found
+        doubt = f"its data does not define VLAN {vlan}, so it may be unused"
+        if sample.down.issuperset(found.ports):
+            return found._replace(level=Level.RISK, doubt=doubt)
+        return found._replace(level=Level.UNKNOWN, doubt=doubt, remedy=_SETTLE_UNLISTED)
 
     def _judge_possible_users(self, device: str, vlans: VlanSet) -> Iterator[Consequence]:
         if not vlans:
@@ -91,32 +99,6 @@ class HostJudge:
             if causes:
                 yield Consequence(Level.RISK, Effect.POSSIBLE_USERS_CUT, device, used, ports, causes)
 
-    def _judge_blocked_ports(self, device: str, harmed: VlanSet) -> Iterator[Consequence]:
-        """Yield the hosts whose own port newly drops their traffic."""
-        old_switch = self._change.before.switches[device]
-        new_switch = self._change.after.switches[device]
-        if not new_switch.dhcp.inspected and not any(group.settings.closed_list for group in new_switch.groups):
-            return
-
-        blocked: dict[int, dict[str, Cause]] = defaultdict(dict)
-        for name, old, new, used in list_host_ports(self._change, device, self._paths.select_served(device)):
-            working = used & ~unite(vlans for vlans, _ in _list_port_blocks(device, old_switch, name, old))
-            for vlans, cause in _list_port_blocks(device, new_switch, name, new):
-                for vlan in list_vlans(vlans & working & ~harmed):
-                    blocked[vlan].setdefault(name, cause)
-
-        for vlan, causes in sorted(blocked.items()):
-            unique = tuple(dict.fromkeys(causes.values()))
-            found = Consequence(Level.OUTAGE, Effect.FORWARDING_STOPS, device, 1 << vlan, tuple(causes), unique)
-            if all(cause.fault is Fault.CLOSED_LIST for cause in unique) and self._has_radius(found):
-                found = found._replace(level=Level.RISK, doubt="RADIUS may send another access list")
-            yield found
-
-    def _has_radius(self, found: Consequence) -> bool:
-        """Return True if all ports of a consequence have 802.1X or MAB."""
-        desks = dict(self._change.after.list_desks(found.device))
-        return all(name in desks and desks[name].authenticates for name in found.ports)
-
     def _judge_moves(self, device: str) -> Iterator[Consequence]:
         """Yield the desks that get a VLAN in which they reach no gateway."""
         before = dict(self._change.before.list_desks(device))
@@ -126,7 +108,9 @@ class HostJudge:
             was_served = (
                 name in before and before[name].is_configured and bool(old_vlans & self._paths.select_served(device))
             )
-            for vlan in list_vlans(port.host_vlans & ~old_vlans if port.is_configured else 0):
+            # `default interface` leaves a port in VLAN 1.
+            is_in_use = port.is_configured or (was_served and port.mode == "dynamic-auto")
+            for vlan in list_vlans(port.host_vlans & ~old_vlans if is_in_use else 0):
                 moves[vlan, was_served].append(name)
 
         for (vlan, was_served), ports in sorted(moves.items()):
@@ -140,7 +124,7 @@ class HostJudge:
         """Make a move a risk if it may be meant: a VLAN without a gateway isolates hosts, or ports wait in it."""
         if not found.needs_consent or found.vlans & self._routed_vlans:
             return found
-        if self._has_radius(found):
+        if has_radius(self._change.after, found):
             return found._replace(level=Level.RISK, doubt="RADIUS may assign another VLAN")
         if self._change.before.get_sample(found.device).down.issuperset(found.ports):
             return found._replace(level=Level.RISK, doubt="nothing is connected there now")
@@ -256,14 +240,3 @@ def _select_outbound(network: Network) -> VlanSet:
     for exits in collect_exits(network):
         vlans |= unite(own for node, own in exits.items() if node not in network.plain_switches)
     return vlans
-
-
-def _list_port_blocks(device: str, switch: Switch, name: str, port: Port) -> Iterator[Block]:
-    if port.closed_list:
-        found = switch.find_port(name)
-        pointer = found[1].pointers[name] if found else ""
-        yield Block(ALL_VLANS, Cause(Fault.CLOSED_LIST, device, name, pointer, port.closed_list))
-
-    # ARP inspection admits only the hosts whose DHCP lease the switch has snooped.
-    if not port.trusts_arp and (unbound := switch.dhcp.inspected & ~switch.dhcp.snooped):
-        yield Block(unbound, Cause(Fault.NO_BINDINGS, device))

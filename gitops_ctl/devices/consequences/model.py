@@ -32,6 +32,7 @@ class Effect(StrEnum):
     AAA_LOST = "AaaLost"
     MANAGEMENT_LOST = "ManagementLost"
     LOGIN_LOST = "LoginLost"
+    SSH_LOST = "SshLost"
     LOGINS_NARROWED = "LoginsNarrowed"
     POSSIBLE_USERS_CUT = "PossibleUsersCut"
     REDUNDANT_PATH_LOST = "RedundantPathLost"
@@ -76,6 +77,9 @@ class Fault(StrEnum):
     VLAN_DELETED = "VlanDeleted"
     VLAN_DELETED_BY_VTP = "VlanDeletedByVtp"
     NO_BINDINGS = "NoBindings"
+    FIXED_ADDRESSES = "FixedAddresses"
+    NO_PORT_SERVER = "NoPortServer"
+    ONE_ADDRESS = "OneAddress"
     OPTION_82 = "Option82"
     DHCP_NOT_SERVED = "DhcpNotServed"
     DHCP_POOL_GONE = "DhcpPoolGone"
@@ -162,7 +166,7 @@ class Consequence(NamedTuple):
         match self.effect:
             case Effect.MANAGEMENT_LOST:
                 return "management"
-            case Effect.LOGIN_LOST:
+            case Effect.LOGIN_LOST | Effect.SSH_LOST:
                 return "login"
             case Effect.AAA_LOST:
                 return _AAA_NAMES[self.aaa_protocol]

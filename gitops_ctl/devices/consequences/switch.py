@@ -36,6 +36,8 @@ class Port(SummaryPart, frozen=True):
         authenticates: it has 802.1X or MAB, so RADIUS can give it a VLAN and an access list.
         is_closed: it forwards nothing until that login, unlike a port in monitor mode.
         limits_addresses: port security admits fewer addresses than a switch brings.
+        admits_one_address: port security admits only one, as it does by default.
+        needs_server: it is closed, and has no VLAN or policy for a login that fails.
         closed_list: the name of an access list on it that admits nothing.
     """
 
@@ -63,6 +65,8 @@ class Port(SummaryPart, frozen=True):
     authenticates: bool = False
     is_closed: bool = False
     limits_addresses: bool = False
+    admits_one_address: bool = False
+    needs_server: bool = False
     is_span_destination: bool = False
     trusts_dhcp: bool = False
     trusts_arp: bool = False
@@ -210,7 +214,8 @@ class Dhcp(SummaryPart, frozen=True):
 
     Attributes:
         is_enabled: False after `no service dhcp`, which stops both its relay and its server.
-        pools: the network address of each pool.
+        pools: the network address of each pool that has an address to hand out.
+        excluded_pools: that of each other pool.
         routers: the gateways that the pools hand out.
         inspected: the VLANs with dynamic ARP inspection, and without an ARP access list.
         adds_option_82: snooping inserts the relay information, as it does by default.
@@ -220,6 +225,7 @@ class Dhcp(SummaryPart, frozen=True):
 
     is_enabled: bool = True
     pools: tuple[str, ...] = ()
+    excluded_pools: tuple[str, ...] = ()
     routers: tuple[str, ...] = ()
     snooped: VlanSet = 0
     inspected: VlanSet = 0
@@ -248,6 +254,7 @@ class Switch(SummaryPart, frozen=True):
         channels: the pointer of each port channel.
         priorities: for each spanning-tree priority that is better than the default, its VLANs.
         access_lists: each list that `list_uses` names.
+        lacks_port_servers: it enforces 802.1X, and has no server to ask.
         unread_ports: those whose mode no key stands for.
         lacks_facts: it was imported, and Git does not say what the import has left out.
     """
@@ -264,6 +271,7 @@ class Switch(SummaryPart, frozen=True):
     login_faults: tuple[LoginFault, ...] = ()
     access_lists: dict[str, AccessList] = field(default_factory=dict)
     list_uses: tuple[ListUse, ...] = ()
+    lacks_port_servers: bool = False
     unread_ports: tuple[str, ...] = ()
     lacks_facts: bool = False
 

@@ -10,7 +10,7 @@ _NAMED_SUBJECTS: Final = 6
 
 
 class UnjudgedEdit(NamedTuple):
-    """A setting that a change removes or replaces.
+    """A setting that a change adds, removes or replaces.
 
     Attributes:
         subject: completes "not judged:".

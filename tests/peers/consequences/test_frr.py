@@ -12,7 +12,7 @@ from random import Random
 import pytest
 
 from gitops_ctl.devices.consequences.analysis import find_consequences, find_outages
-from gitops_ctl.devices.consequences.model import Effect, Level
+from gitops_ctl.devices.consequences.model import Effect, Fault, Level
 from tests.support.devices.consequences.packet_judge import find_met_needs
 from tests.support.devices.consequences.random_routed import build_campus, make_change, render_campus
 from tests.support.devices.consequences.routed_lab import RoutedLab
@@ -37,7 +37,7 @@ def ask_model(before, after):
     new = render_campus(after).switches
     found = find_consequences(old.switches, new, old.cabling)
     # The guard takes the shorter way, and must hold what the plan shows.
-    assert find_outages(old.switches, new, old.cabling) == [item for item in found if item.level is Level.OUTAGE]
+    assert find_outages(old.switches, new, old.cabling) == [item for item in found if item.needs_consent]
     return found
 
 
@@ -45,8 +45,8 @@ def compare(consequences, before, after):
     """Return the needs of one change by verdict. `before` and `after` are those that the packets showed to be met."""
     found = [item for item in consequences if item.effect in NEEDS]
     lost = before - after
-    # A list that stops the Internet and admits other traffic is no outage.
-    outages = {(who, need) for who, need in lost if need not in ("internet", "route out")}
+    # A list that stops the Internet and admits other traffic is no outage, unless its implicit deny stops the web.
+    outages = {(who, need) for who, need in lost if need not in ("internet", "web", "route out")}
     outages |= {(who, need) for who, need in lost if need == "internet" and (who, "route out") in lost}
 
     held = set()
@@ -54,6 +54,8 @@ def compare(consequences, before, after):
     for item in (item for item in found if item.level is Level.OUTAGE):
         needs = {(item.vlan or item.device, need) for need in NEEDS[item.effect]}
         held |= needs
+        if item.effect is Effect.ROUTE_OUT_LOST and any(cause.fault == Fault.LIST_DENIES for cause in item.causes):
+            needs = {(item.vlan, "web")} if (item.vlan, "web") in lost else needs
         if needs & after or not needs & lost or not item.causes:
             false.add(item.name)
 

@@ -9,11 +9,12 @@ from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
+from gitops_ctl.devices.consequences.routing.logins import Clients, LoginJudge
 from gitops_ctl.devices.consequences.routing.port_lists import list_port_losses
 from gitops_ctl.devices.consequences.routing.scope import Scope, edits_only_routes_and_lists
 from gitops_ctl.devices.consequences.routing.segments import is_router
 from gitops_ctl.devices.consequences.routing.subnets import NEED_NAMES, list_host_losses
-from gitops_ctl.devices.consequences.routing.summary import ServerGroup, parse_address, parse_subnet
+from gitops_ctl.devices.consequences.routing.summary import ServerGroup, format_address, parse_address, parse_subnet
 from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
 from gitops_ctl.devices.consequences.routing.trunk_lists import list_trunk_losses
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
@@ -26,6 +27,7 @@ from gitops_ctl.devices.consequences.routing.weakenings import (
 )
 from gitops_ctl.devices.consequences.switch import Switch
 
+_SETTLE_SOURCE: Final = "add it to the servers' clients and consent, or keep the old one by a source interface"
 MAX_ROUTERS: Final = 200
 MAX_PREFIXES: Final = 3000
 MAX_LINKS: Final = 1000
@@ -45,7 +47,13 @@ class RouteJudge:
     def list_losses(self, known: Sequence[Consequence]) -> list[Consequence]:
         """Return the consequences that can be outages, apart from the `known` outages of the VLANs."""
         names = {item.name for item in known if item.level is Level.OUTAGE}
-        return [item for item in self._list_losses() if item.name not in names]
+        found = [item for item in self._list_losses() if item.name not in names]
+
+        # A switch that loses its management needs no second line for its logins.
+        lost = {
+            item.device for item in (*known, *found) if item.effect is Effect.MANAGEMENT_LOST and item.needs_consent
+        }
+        return [item for item in found if item.effect is not Effect.SSH_LOST or item.device not in lost]
 
     def _list_losses(self) -> Iterator[Consequence]:
         yield from list_port_losses(self._change)
@@ -62,9 +70,21 @@ class RouteJudge:
             yield from list_host_losses(self._paths, self._before, self._after, self._differences, self._scope)
         before = SwitchNeeds(self._before)
         after = SwitchNeeds(self._after)
+        logins = LoginJudge(self._before, before, after, self._differences)
         for device in self._change.before.switches if self._affects_routers else self._edited:
             if self._concerns_switch(device):
                 yield from self._judge_switch(device, before, after)
+            clients = logins.list_clients(self._change.after.switches[device])
+            if self._concerns_logins(device, clients) and (found := logins.judge(device, clients)):
+                yield found
+
+    def _concerns_logins(self, device: str, clients: Sequence[Clients]) -> bool:
+        if not clients or device in self._edited:
+            return bool(clients)
+        interfaces = self._change.after.switches[device].interfaces
+        if any(self._scope.concerns(parse_subnet(address.text)) for item in interfaces for address in item.ipv4):
+            return True
+        return any(self._scope.concerns_server(item.addresses[0][0]) for item in clients)
 
     def _concerns_switch(self, device: str) -> bool:
         switch = self._change.after.switches[device]
@@ -164,9 +184,29 @@ class RouteJudge:
             earlier = [item for item in earlier if item.name == group.name] or earlier
 
             need = Need(after.follow_group(device, group), partial(_follow_groups, before, device, earlier))
-            if loss := judge_need(need, self._differences):
+            loss = judge_need(need, self._differences)
+            if loss is None or not loss.needs_consent:
+                loss = self._judge_sources(device, group, before, after) or loss
+            if loss:
                 found = _build_consequence(device, Effect.AAA_LOST, loss)
                 yield found._replace(detail=group.protocol, aaa_protocol=group.protocol)
+
+    def _judge_sources(self, device: str, group: ServerGroup, before: SwitchNeeds, after: SwitchNeeds) -> Loss | None:
+        """Doubt the servers of a group that a switch asks from a new address. They know each client by its address."""
+        old_groups = self._change.before.switches[device].forwarding.server_groups
+        earlier = next((item for item in old_groups if not set(item.servers).isdisjoint(group.servers)), None)
+        # TACACS+ serves only logins, so another source interface for it has the rules for lockouts.
+        if earlier is None or (group.protocol == "TACACS+" and earlier.source_interface != group.source_interface):
+            return None
+        old = before.collect_sources(device, earlier)
+        new = after.collect_sources(device, group)
+        if not old or not new or not old.isdisjoint(new):
+            return None
+
+        address = format_address(min(new))
+        blamed = [device] if device in self._change.edited else self._edited or self._change.edited
+        causes = tuple(Cause(Fault.OTHER, name, detail=f"makes {device} ask from {address}") for name in blamed)
+        return Loss(Level.UNKNOWN, causes, f"they may not know the address {address}", remedy=_SETTLE_SOURCE)
 
 
 def _is_lesser_loss(item: Consequence) -> bool:

@@ -1,7 +1,7 @@
-"""Follows what a switch itself needs: its AAA servers, and the controller."""
+"""Follows what a switch itself needs: its AAA servers, the controller, and the people who log in."""
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from gitops_ctl.devices.consequences.filters.model import TCP, UDP, Ranges
 from gitops_ctl.devices.consequences.filters.packets import PacketSet, build_packets, build_replies
@@ -22,21 +22,31 @@ from gitops_ctl.devices.consequences.routing.summary import ServerGroup, parse_a
 from gitops_ctl.devices.consequences.switch import Interface, Switch
 from gitops_ctl.devices.model.interfaces import is_same_interface
 
+SSH_PORT: Final = 22
+_MAX_LOGIN_ADDRESSES: Final = 8
+"""Of a switch with more addresses, so many stand for all."""
+
 
 class _Service(NamedTuple):
-    """What a switch sends to one peer. `is_served`: the peer opens the connection."""
+    """What a switch sends to one peer.
+
+    Attributes:
+        is_served: the peer opens the connection.
+        peers: the addresses for which `peer` stands, if there are several.
+    """
 
     peer: int
     protocol: int
     own_ports: Ranges
     peer_ports: Ranges
     is_served: bool = False
+    peers: Ranges = ()
 
     def build_exchange(self, sources: Ranges) -> Exchange:
         packets = build_packets(
             protocol=self.protocol,
             source=sources,
-            destination=((self.peer, self.peer),),
+            destination=self.peers or ((self.peer, self.peer),),
             source_port=self.own_ports,
             destination_port=self.peer_ports,
         )
@@ -53,9 +63,7 @@ class SwitchNeeds:
 
     def follow_group(self, device: str, group: ServerGroup) -> Servers:
         switch = self._state.network.switches[device]
-        source = next(
-            (item for item in _list_live(switch) if is_same_interface(item.name, group.source_interface)), None
-        )
+        source = _find_source(switch, group)
         protocol = UDP if group.protocol == "RADIUS" else TCP
         vrf = source.vrf if source else group.vrf
 
@@ -64,6 +72,42 @@ class SwitchNeeds:
             return {}
         services = (_Service(address, protocol, HIGH_PORTS, ((port, port),)) for address, port in group.servers)
         return {item.peer: self._follow(device, vrf, source, item) for item in services}
+
+    def collect_sources(self, device: str, group: ServerGroup) -> set[int]:
+        """Return the addresses from which a switch may ask the servers of a group; none if that is not known."""
+        switch = self._state.network.switches[device]
+        if source := _find_source(switch, group):
+            return {parse_address(source.ipv4[0].ip)}
+        if device not in self._routers:
+            live = [item for item in _list_live(switch) if item.vrf == group.vrf]
+            return {parse_address(live[0].ipv4[0].ip)} if len(live) == 1 else set()
+
+        router = Router(device, group.vrf)
+        targets = (self._state.locate(address) for address, _ in group.servers if address)
+        hops = (hop for target in targets for hop in self._state.find_paths(target).choose(router).hops)
+        return {hop.out.addresses[0] for hop in hops if hop.out and hop.out.router == router}
+
+    def follow_logins(self, device: str, clients: Ranges) -> Outcome:
+        """Follow SSH from some addresses of one subnet. Any address of the switch will do."""
+        network = self._state.network
+        first, last = clients[0]
+        hosts = range(first + 1, last) or range(first, last + 1)
+        peer = next((item for item in reversed(hosts) if item not in self._state.segments.by_address), last)
+        service = _Service(peer, TCP, ((SSH_PORT, SSH_PORT),), HIGH_PORTS, is_served=True, peers=clients)
+
+        def rank(item: Interface) -> tuple[bool, bool]:
+            return item.ipv4[0].ip != network.get_sample(device).address, bool(item.vlan or item.port)
+
+        live = (item for item in _list_live(network.switches[device]) if self._is_up(device, item))
+        outcomes = []
+        for source in sorted(live, key=rank)[:_MAX_LOGIN_ADDRESSES]:
+            outcomes.append(self._follow(device, source.vrf, source, service))
+            if outcomes[-1].is_certain:
+                return outcomes[-1]
+        return join_outcomes(outcomes)
+
+    def _is_up(self, device: str, interface: Interface) -> bool:
+        return device not in self._routers or (device, interface.name) in self._state.segments.attachments
 
     def follow_controller(self, device: str) -> Servers:
         """Follow the worker's session, if the switch has reported where that comes from."""
@@ -151,6 +195,10 @@ class SwitchNeeds:
 
 def _list_live(switch: Switch) -> Iterator[Interface]:
     return (item for item in switch.interfaces if item.ipv4 and not item.is_shut)
+
+
+def _find_source(switch: Switch, group: ServerGroup) -> Interface | None:
+    return next((item for item in _list_live(switch) if is_same_interface(item.name, group.source_interface)), None)
 
 
 def _find_next_hop(switch: Switch, vrf: str, address: int) -> int:

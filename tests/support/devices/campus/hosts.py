@@ -5,6 +5,7 @@ code of the product's model of the network, so that it can judge that.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
 from tests.support.devices.campus.network import GATEWAYS, HOST_PORTS, MANAGEMENT_VLAN, SwitchSettings, list_joined
@@ -45,6 +46,16 @@ def _reaches_gateway(campus: Campus, host: Host, vlan: int) -> bool:
 def list_cut_hosts(before: Campus, after: Campus) -> set[Host]:
     """Return the hosts that lose their gateway. One whose port is shut, or in a quarantine, was taken off on purpose."""
     return (list_served(before) & list_hosts(after).keys()) - list_served(after) - _list_quarantined(after)
+
+
+def list_doubtful_hosts(before: Campus, after: Campus) -> set[Host]:
+    """Return the hosts that are cut off if their switch still has their VLAN, which its data lacks."""
+
+    def complete(campus: Campus) -> Campus:
+        used = {name: {vlan: "" for host, vlan in _list_hosts(before) if host.switch == name} for name in campus}
+        return {name: replace(switch, vlans=used[name] | switch.vlans) for name, switch in campus.items()}
+
+    return list_cut_hosts(complete(before), complete(after)) - list_served(before)
 
 
 def _list_quarantined(campus: Campus) -> set[Host]:

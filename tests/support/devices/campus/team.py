@@ -38,6 +38,7 @@ from tests.support.devices.campus.hosts import (
     Host,
     has_new_next_hop,
     list_cut_hosts,
+    list_doubtful_hosts,
     list_hosts,
     list_served,
     list_stranded_hosts,
@@ -301,6 +302,7 @@ class CampusTeam:
         named = {name_outage(declared, host) for host in self._excused}
         # A management VLAN that leaves the data counts as deleted, also where it stays on the switch.
         others = list_without_vlan(before.declared, declared) | list_stranded_hosts(before.settings, declared)
+        others |= list_doubtful_hosts(before.declared, declared)
         if self._relies_on_absent(before):
             others |= list_hosts(declared).keys()
         possible = {name_outage(declared, host) for host in others}
@@ -397,6 +399,7 @@ class CampusTeam:
         cuts_management = list_reachable(declared) != set(SWITCHES)
         is_harmful = cuts_hosts or cuts_management or list_without_vlan(before.declared, declared)
         is_doubtful = any(has_new_next_hop(state, declared) for state in states) or self._relies_on_absent(before)
+        is_doubtful |= bool(list_doubtful_hosts(before.declared, declared))
         require(Rule.SOUND_IS_NOT_HELD, is_harmful or is_doubtful, "it cuts nobody off")
 
     def _relies_on_absent(self, before: _Before) -> bool:

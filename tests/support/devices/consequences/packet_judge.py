@@ -24,7 +24,7 @@ _QUIET_S = 0.15
 
 
 def find_met_needs(lab):
-    """Return (VLAN, need) for `dhcp`, `dns`, `any`, `internet` and `route out`, and (switch, `tacacs`)."""
+    """Return (VLAN, need) for `dhcp`, `dns`, `any`, `internet`, `web` and `route out`, and (switch, `tacacs`)."""
     with _Probes(lab) as probes:
         for _ in range(2):  # a neighbor that was unreachable in the last version takes a second try
             probes.send_all()
@@ -116,6 +116,7 @@ class _Probes(ExitStack):
             for port in _TCP_PORTS:
                 self._connect(node, source, (destination, port), self._name_needs(vlan, destination))
 
+        self._connect(node, source, (str(INTERNET), 443), {(vlan, "web")})
         unfiltered = self._open(node, (source, 0), partial(self._note, {(vlan, "route out")}))
         unfiltered.setsockopt(socket.IPPROTO_IP, socket.IP_TOS, UNFILTERED_TOS)
         _send(unfiltered, b"!", (str(INTERNET), 5000))

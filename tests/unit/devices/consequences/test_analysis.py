@@ -207,7 +207,7 @@ SOUND = {
     "desk is parked and shut": (build_star, "access-2: int gi1/0/2; switchport access vlan 999; shutdown"),
     "desk gets its guards": (
         build_star,
-        "access-2: int gi1/0/2; spanning-tree bpduguard enable; switchport port-security",
+        "access-2: int gi1/0/2; spanning-tree bpduguard enable; switchport port-security maximum 3; switchport port-security",
     ),
     "native VLAN on both ends": (
         build_star,

@@ -17,7 +17,23 @@ def close(interface, direction):
 def test_an_outbound_list_on_the_last_routed_link_is_held_whether_or_not_routes_are_followed(monkeypatch, max_routers):
     monkeypatch.setattr(losses, "MAX_ROUTERS", max_routers)
 
-    assert name_outages(build_office().judge(f"acc-4: {close('te1/1/1', 'out')}"))
+    held = {item.name for item in build_office().judge(f"acc-4: {close('te1/1/1', 'out')}") if item.needs_consent}
+
+    assert held
+    assert "acc-4:management" not in held
+
+
+@pytest.mark.parametrize(
+    ("more", "names"),
+    [
+        ("", set()),
+        ("no ip default-gateway 192.0.2.1", {"acc-1:management"}),
+        ("int vlan99; ip access-group NONE in", {"acc-1:management"}),
+        ("int range te1/1/1 - 2; switchport trunk allowed vlan remove 99", {"acc-1:management"}),
+    ],
+)
+def test_an_outbound_list_on_its_own_interface_cuts_off_no_switch_and_hides_no_other_cause(more, names):
+    assert name_outages(build_ospf().judge(f"acc-1: {close('vlan99', 'out')}; {more}")) == names
 
 
 @pytest.mark.parametrize(

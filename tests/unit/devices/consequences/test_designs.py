@@ -288,7 +288,9 @@ DOUBTS = {
         "risk ManagementLost access-2",
     ),
     "management VLAN leaves the trunk beside a routed link": (
-        lambda: build_routed_closet().edit("dist-1: int vlan99; standby 99 ip 192.0.2.254"),
+        lambda: build_routed_closet().edit(
+            "dist-1: int vlan99; standby 99 ip 192.0.2.254; router ospf 1; network 0.0.0.0 255.255.255.255 area 0"
+        ),
         f"{UPLINK}switchport trunk allowed vlan remove 99",
         "risk ManagementLost access-2",
     ),

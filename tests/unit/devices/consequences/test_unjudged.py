@@ -1,11 +1,14 @@
 """A change that the model does not follow gets one line, and a harmless one gets none."""
 
+import fnmatch
+import re
 from pathlib import Path
 
 import pytest
 
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
+from gitops_ctl.devices.drivers.iosxe.config.summary.quiet_keys import HARMLESS, JUDGED
 from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged import list_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged_subjects import DEFINITIONS, SUBJECTS
 from tests.support.devices.consequences.campus import enter
@@ -97,6 +100,33 @@ def test_replacement_or_restriction_is_named(before, ticket, pointer):
 )
 def test_harmless_change_is_not_named(before, ticket):
     assert list_pointers(before, ticket) == []
+
+
+@pytest.mark.parametrize(
+    ("ticket", "subject"),
+    [
+        ("int gi1/0/1; duplex half", "`duplex`"),
+        ("int gi1/0/1; power inline never", "`power_inline"),
+        ("int gi1/0/1; authentication port-control auto", "`network_access_control.authentication_port_control`"),
+        ("int vlan10; no ip proxy-arp", "`ipv4.proxy_arp`"),
+        ("no cdp run", "`cdp"),
+        ("ip arp inspection validate src-mac", "`arp.inspection_validate_src_mac`"),
+    ],
+)
+def test_any_other_key_is_named_when_it_comes_and_when_it_goes(ticket, subject):
+    plain = enter({}, INTERFACES)
+    edited = enter(plain, ticket)
+
+    for edits in (list_unjudged(plain, edited), list_unjudged(edited, plain)):
+        assert [edit.subject.startswith(subject) for edit in edits] == [True]
+
+
+def test_each_quiet_key_is_a_key_of_the_data():
+    lines = (line.split()[0] for line in KEYS.read_text().splitlines() if line.strip())
+    keys = [re.sub(r"^(interfaces\.\w+|templates)\.", "interface.", f"{key}.") for key in lines]
+    patterns = [key for row in (*HARMLESS.values(), *JUDGED.values()) for key in row.split()]
+
+    assert [pattern for pattern in patterns if not fnmatch.filter(keys, f"{pattern}.*")] == []
 
 
 def test_edits_make_one_unknown_unless_they_are_the_cause_of_another_consequence():

@@ -155,6 +155,8 @@ def list_switch_risks(before, after):
         ("aaa/tacacs_groups/0/server_names=[two]", "a server"),
         ("aaa/tacacs_groups/0/server_names=[two, one]", "a server"),
         ("aaa/new_model=false", "new-model"),
+        ("aaa/local_authentication_max_fail_attempts=3", "max-fail"),
+        ("aaa/authorization/config_commands=true", "config-commands"),
         ("aaa/tacacs_groups/0/vrf=Mgmt-vrf", "a server"),
         ("aaa/tacacs/servers/0/ip=192.0.2.39", "a server"),
         ("aaa/tacacs/servers/0/key=another-key", "a server"),
@@ -214,6 +216,13 @@ def test_a_switch_change_that_may_admit_less_is_a_risk(change, named):
 )
 def test_a_switch_change_that_admits_as_many_is_no_risk(change):
     assert list_switch_risks(SWITCH, edit(SWITCH, change)) == []
+
+
+@pytest.mark.parametrize(("minutes", "seconds", "count"), [(0, 0, 0), (0, 1, 1), (0, 59, 1), (0, 60, 0), (1, 5, 0)])
+def test_a_timeout_of_less_than_a_minute_is_a_risk(minutes, seconds, count):
+    after = edit(SWITCH, f"{VTY}/exec_timeout_minutes={minutes}", f"{VTY}/exec_timeout_seconds={seconds}")
+
+    assert len(list_switch_risks(SWITCH, after)) == count
 
 
 def test_the_first_permit_of_a_list_that_the_lines_name_is_a_risk():

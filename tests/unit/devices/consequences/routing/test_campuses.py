@@ -11,7 +11,7 @@ DHCP = "permit udp any any eq bootps"
 DESKS = {"acc-1:vlan-10", "acc-2:vlan-10"}
 DESK_LEASES = {"acc-1:dhcp-10", "acc-2:dhcp-10"}
 ALL_LEASES = DESK_LEASES | {"acc-1:dhcp-20", "acc-2:dhcp-20"}
-SPLIT = ALL_LEASES | {"core:vlan-64"}
+SPLIT = ALL_LEASES | {"core:vlan-64"} | {f"{name}:login" for name in ("acc-1", "acc-2", "dist-1", "dist-2")}
 
 OUTAGES = {
     "the last permit is forgotten": (on_pair(apply_list(f"{DHCP}; deny tcp any any eq 23")), DESKS, "ListDenies"),
@@ -79,10 +79,10 @@ def test_a_sound_change_has_no_consequence(build, ticket):
     assert build().judge(ticket) == []
 
 
-def test_a_gateway_without_a_route_is_a_risk():
+def test_a_gateway_without_a_route_is_a_risk_for_its_hosts():
     found = build_ospf().judge("core: int te1/0/2; shutdown")
 
-    assert not name_outages(found)
+    assert name_outages(found) == {"dist-2:login"}
     assert {("risk", "DhcpLost", "acc-1"), ("risk", "DhcpLost", "acc-2")} <= summarize(found)
 
 

@@ -27,7 +27,7 @@ def name_needs(found):
 
 
 WAY_OUT = {"way-out-10", "way-out-20"}
-EVERYTHING = WAY_OUT | {"dhcp-10", "dhcp-20", "dns-10", "tacacs"}
+EVERYTHING = WAY_OUT | {"dhcp-10", "dhcp-20", "dns-10", "tacacs", "login"}
 OUTAGES = {
     "the default route goes": (f"core: no {DEFAULT}", WAY_OUT),
     "it is no longer originated": ("core: router ospf 1; no default-information originate", WAY_OUT),
@@ -55,7 +55,10 @@ OUTAGES = {
         {"dns-10"},
     ),
     "the pool loses its DNS servers": ("core: ip dhcp pool DESKS; no dns-server 192.0.2.68 192.0.2.69", {"dns-10"}),
-    "the servers' list forgets TACACS+": (f"core: {apply_list('permit udp any any', 'vlan64', 'out')}", {"tacacs"}),
+    "the servers' list forgets TACACS+": (
+        f"core: {apply_list('permit udp any any; permit tcp any eq 22 any', 'vlan64', 'out')}",
+        {"tacacs"},
+    ),
     "a switch's own list forgets TACACS+": (f"acc-1: {apply_list('permit tcp any any eq 22', 'vlan99')}", {"tacacs"}),
     "the list of a desk's port forgets DHCP": (
         f"acc-1: {apply_list(f'permit ip {DESK_SUBNET} any', 'gi1/0/1')}",
@@ -114,8 +117,8 @@ RISKS = {
     ),
     "a list stops HSRP": (on_pair(apply_list("deny udp any any eq 1985; permit ip any any")), "HellosLost", "dist-1"),
     "a subnet without known hosts": (
-        on_pair("router ospf 1; no network 192.0.2.0 0.0.0.255 area 0; exit; no aaa authentication login default")
-        + " + acc-1: no aaa authentication login default + acc-2: no aaa authentication login default",
+        on_pair("router ospf 1; no network 192.0.2.0 0.0.0.255 area 0")
+        + " + *: no aaa authentication login default; line vty 0 4; no access-class ADMINS in",
         "SubnetCut",
         "dist-1",
     ),
@@ -296,7 +299,7 @@ def test_a_vlan_between_two_neighbors_is_followed_over_its_trunks():
 def test_the_controller_is_a_need_if_the_switch_reports_its_address(source, names):
     campus = build_ospf().sample("acc-1", address="192.0.2.11", session_source=source)
     only_ssh = apply_list("permit udp any any; permit tcp any any eq 22", "vlan99", "out")
-    with_netconf = apply_list("permit udp any any; permit tcp any any eq 830", "vlan99", "out")
+    with_netconf = apply_list("permit udp any any; permit tcp any any eq 22 830", "vlan99", "out")
 
     assert name_outages(campus.judge(on_pair(only_ssh))) == names
     assert not name_outages(campus.judge(on_pair(with_netconf)))

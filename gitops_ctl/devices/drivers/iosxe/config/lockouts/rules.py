@@ -28,6 +28,8 @@ _SECTIONS: Final = (
 )
 _LAST_STANDARD_LINE: Final = 4
 """Every switch has the lines up to this one."""
+_MIN_TIMEOUT: Final = 60
+"""In seconds. `exec-timeout 0 5`, typed for five minutes, leaves no time to take it back."""
 _SESSION_SETTINGS: Final = frozenset(
     {
         *("exec-timeout", "session-timeout", "absolute-timeout", "logging", "history", "length", "width"),
@@ -53,7 +55,7 @@ def may_lock_out(change: Change) -> bool:
 def list_lockout_risks(before: ConfigNode, after: ConfigNode, profile: DeviceProfile, address: str) -> list[str]:
     """Return a phrase for each difference that may admit fewer people. The worker reaches the switch at `address`."""
     lists = ListComparer(before, after, profile)
-    risks = [*_check_ssh(before, after), *lists.check_management_interface(address)]
+    risks = [*_check_ssh(before, after), *_check_aaa(before, after), *lists.check_management_interface(address)]
     for old, new in _pair_lines(before, after):
         if not _is_closed(old):
             risks += _check_line(old, new)
@@ -100,10 +102,28 @@ def _check_line(old: ConfigNode | None, new: ConfigNode | None) -> Iterator[str]
         yield "the vty lines get a lower privilege level"
     if _has_no_exec(new):
         yield "the vty lines get `no exec`"
+    if 0 < (seconds := _read_timeout(new)) < _MIN_TIMEOUT and seconds != _read_timeout(old):
+        yield f"`exec-timeout` of the vty lines ends an idle session after {seconds} s"
 
     ignored = {*_SESSION_SETTINGS, *_JUDGED_APART, "privilege", "login", "no-exec"}
     for name in list_tightened(read_values(old, without=ignored), read_values(new, without=ignored)):
         yield f"`{name}` of the vty lines changes"
+
+
+def _read_timeout(line: ConfigNode | None) -> int:
+    """Return the seconds of `exec-timeout`; 0 if there is no limit, or none is set."""
+    return 60 * int(read_text(line, "exec-timeout minutes") or 0) + int(read_text(line, "exec-timeout seconds") or 0)
+
+
+def _check_aaa(before: ConfigNode, after: ConfigNode) -> Iterator[str]:
+    """Yield the risks in `aaa` that concern every line."""
+    old, new = (read_text(root, "aaa local authentication attempts max-fail") for root in (before, after))
+    if new and (not old or int(new) < int(old)):
+        yield "`max-fail` lets anyone lock a local user by wrong passwords"
+
+    had, has = (find_node(root, "aaa authorization config-commands") is not None for root in (before, after))
+    if has and not had:
+        yield "`aaa authorization config-commands` lets a server refuse each command of the configuration mode"
 
 
 def _read_privilege(line: ConfigNode | None) -> int:

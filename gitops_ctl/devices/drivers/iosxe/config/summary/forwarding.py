@@ -156,12 +156,18 @@ def _read_features(item: JsonObject) -> Features:
 
 def _list_pools(configuration: JsonObject) -> Iterator[Pool]:
     for position, item in enumerate(get_objects(configuration, "dhcp_pools")):
-        if not (address := parse_address(get_str(item, "network_number"))):
-            continue
-        mask = get_str(item, "network_mask")
-        length = read_number(mask.removeprefix("/")) or parse_address(mask).bit_count() or find_classful_length(address)
-        servers = (parse_address(str(server)) for server in get_list(item, "dns_servers"))
-        yield Pool(build_prefix(address, min(length, 32)), f"/dhcp_pools/{position}", tuple(filter(None, servers)))
+        if subnet := read_pool_subnet(item):
+            servers = (parse_address(str(server)) for server in get_list(item, "dns_servers"))
+            yield Pool(subnet, f"/dhcp_pools/{position}", tuple(filter(None, servers)))
+
+
+def read_pool_subnet(pool: JsonObject) -> Prefix | None:
+    """Return the subnet of a DHCP pool; None if it has none, as that for one host."""
+    if not (address := parse_address(get_str(pool, "network_number"))):
+        return None
+    mask = get_str(pool, "network_mask")
+    length = read_number(mask.removeprefix("/")) or parse_address(mask).bit_count() or find_classful_length(address)
+    return build_prefix(address, min(length, 32))
 
 
 def _list_server_groups(configuration: JsonObject) -> Iterator[ServerGroup]:

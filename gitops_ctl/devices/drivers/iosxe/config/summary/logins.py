@@ -28,6 +28,16 @@ def list_login_faults(configuration: JsonObject, closed_lists: Set[str]) -> tupl
     return tuple(LoginFault(text, pointer, is_on_all_lines=is_closed) for text, pointer in faults.items())
 
 
+def lacks_port_servers(configuration: JsonObject) -> bool:
+    """Return True if a switch enforces 802.1X, and no method of it can answer."""
+    if get_object(configuration, "dot1x").get("system_auth_control") is not True:
+        return False
+    aaa = get_object(configuration, "aaa")
+    groups = [str(item.get("name")) for item in get_objects(aaa, "radius_groups")]
+    methods = get_list(aaa, "authentication", "dot1x_defaults") or ["radius", *groups]
+    return not any(_may_answer(aaa, str(method)) for method in methods)
+
+
 def _check_line(
     configuration: JsonObject, line: JsonObject, pointer: str, closed_lists: Set[str]
 ) -> Iterator[tuple[str, str]]:

@@ -22,6 +22,13 @@ _MODES: Final = ("access", "trunk", "dynamic-auto", "dynamic-desirable")
 _PRIVATE_MODES: Final = ("private-vlan-host", "private-vlan-promiscuous")
 _FEW_ADDRESSES: Final = 10
 """A switch brings more addresses than this. Port security admits one by default."""
+_FALLBACKS: Final = (
+    "authentication_event_server_dead_action_authorize",
+    "authentication_event_server_dead_action_authorize_vlan",
+    "authentication_event_server_dead_action_reinitialize_vlan",
+    "authentication_event_no_response_action_authorize_vlan",
+    "authentication_event_fail_action_authorize_vlan",
+)
 _MAX_SPAN_PORTS: Final = 1024
 
 
@@ -70,7 +77,6 @@ class PortReader:
         ipv4 = get_object(data, "ipv4")
         access_control = get_object(data, "network_access_control")
         allowed, is_list_known = _read_allowed(switchport)
-        speed = read_number(own.get("speed"))
 
         return Port(
             mode=_read_mode(switchport, (own, channel)),
@@ -87,7 +93,7 @@ class PortReader:
             channel_mode=get_str(own, "port_channel_mode", default="on") if port.channel else "",
             differs_from_channel=_differs(get_object(own, "switchport"), get_object(channel, "switchport")),
             min_links=read_number(channel.get("min_links")),
-            speed=str(speed or ""),
+            speed=str(read_number(own.get("speed")) or ""),
             mtu=read_number(channel.get("mtu") or own.get("mtu") or self._system_mtu, DEFAULT_MTU),
             guards_access=self._has_bpdu_guard(spanning_tree, is_trunk=False),
             guards_trunk=self._has_bpdu_guard(spanning_tree, is_trunk=True),
@@ -98,6 +104,8 @@ class PortReader:
             authenticates=_authenticates(access_control),
             is_closed=_is_closed(access_control),
             limits_addresses=_limits_addresses(switchport),
+            admits_one_address=_limits_addresses(switchport, below=2),
+            needs_server=_is_closed(access_control) and not self._has_fallback(own, access_control),
             is_span_destination=is_span_destination,
             trusts_dhcp=ipv4.get("dhcp_snooping_trust") is True,
             trusts_arp=ipv4.get("arp_inspection_trust") is True,
@@ -115,6 +123,13 @@ class PortReader:
         if "mode" in get_object(channel, "switchport"):
             merged["switchport"] = get_object(channel, "switchport")
         return merged
+
+    def _has_fallback(self, own: JsonObject, access_control: JsonObject) -> bool:
+        """Return True if a port may admit a host although no server answers."""
+        has_policy = any(
+            "service_policy_type_control_subscriber" in layer for layer, _ in self._templates.list_layers(own)
+        )
+        return has_policy or any(access_control.get(key) for key in _FALLBACKS)
 
     def _has_bpdu_guard(self, spanning_tree: JsonObject, *, is_trunk: bool) -> bool:
         """Return True if BPDU guard is on: on the port, or by default for a port on which PortFast is in effect."""
@@ -179,10 +194,10 @@ def _is_closed(access_control: JsonObject) -> bool:
     return access_control.get("authentication_port_control") == "auto" and not is_open
 
 
-def _limits_addresses(switchport: JsonObject) -> bool:
+def _limits_addresses(switchport: JsonObject, below: int = _FEW_ADDRESSES) -> bool:
     if switchport.get("port_security") is not True or "port_security_maximum_ranges" in switchport:
         return False
-    return read_number(switchport.get("port_security_maximum"), 1) < _FEW_ADDRESSES
+    return read_number(switchport.get("port_security_maximum"), 1) < below
 
 
 def _read_allowed(switchport: JsonObject) -> tuple[VlanSet, bool]:

@@ -2,18 +2,20 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.filters.evaluate import admits_nothing
+from gitops_ctl.devices.consequences.filters.packets import join_ranges
+from gitops_ctl.devices.consequences.routing.summary import parse_address
 from gitops_ctl.devices.consequences.switch import Dhcp, Switch, VlanDatabase
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, unite
 from gitops_ctl.devices.drivers.iosxe.config.summary.access_lists import read_access_lists
-from gitops_ctl.devices.drivers.iosxe.config.summary.forwarding import read_forwarding
+from gitops_ctl.devices.drivers.iosxe.config.summary.forwarding import read_forwarding, read_pool_subnet
 from gitops_ctl.devices.drivers.iosxe.config.summary.interfaces import list_interfaces
 from gitops_ctl.devices.drivers.iosxe.config.summary.list_uses import list_uses
-from gitops_ctl.devices.drivers.iosxe.config.summary.logins import list_login_faults
+from gitops_ctl.devices.drivers.iosxe.config.summary.logins import lacks_port_servers, list_login_faults
 from gitops_ctl.devices.drivers.iosxe.config.summary.ports import PortReader
 from gitops_ctl.devices.drivers.iosxe.config.summary.routing import read_routing
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import (
@@ -48,6 +50,7 @@ def read_switch(configuration: JsonObject) -> Switch:
         login_faults=list_login_faults(configuration, closed_lists),
         access_lists=access_lists,
         list_uses=uses,
+        lacks_port_servers=lacks_port_servers(configuration),
     )
 
 
@@ -108,9 +111,11 @@ def _read_dhcp(configuration: JsonObject) -> Dhcp:
     filters = (vlans for item in get_objects(arp, "inspection_filters") for vlans in get_objects(item, "vlans"))
     filtered = unite(read_vlans({key: item[key] for key in ("ids", "ranges") if key in item}) for item in filters)
     service = get_object(configuration, "service")
+    excluded = [pool for pool in pools if _is_excluded(pool, get_objects(dhcp, "excluded_addresses"))]
     return Dhcp(
         is_enabled=service.get("dhcp_config", service.get("dhcp")) is not False,
-        pools=select_ips(pool.get("network_number") for pool in pools),
+        pools=select_ips(pool.get("network_number") for pool in pools if pool not in excluded),
+        excluded_pools=select_ips(pool.get("network_number") for pool in excluded),
         routers=select_ips(router for pool in pools for router in get_list(pool, "default_routers")),
         snooped=read_vlans(dhcp.get("snooping_vlans")) if dhcp.get("snooping") is True else 0,
         inspected=read_vlans(arp.get("inspection_vlan")) & ~filtered,
@@ -118,3 +123,16 @@ def _read_dhcp(configuration: JsonObject) -> Dhcp:
         accepts_option_82=dhcp.get("relay_information_trust_all") is True,
         snoops_option_82=dhcp.get("snooping_information_option_allow_untrusted") is True,
     )
+
+
+def _is_excluded(pool: JsonObject, exclusions: Sequence[JsonObject]) -> bool:
+    """Return True if `ip dhcp excluded-address` leaves a pool no address but those of its routers."""
+    subnet = read_pool_subnet(pool)
+    if subnet is None or not exclusions or "secondary_networks" in pool:
+        return False
+    routers = (parse_address(str(router)) for router in get_list(pool, "default_routers"))
+    taken = [(address, address) for address in (subnet.first, subnet.last, *routers)]
+    for item in exclusions:
+        if item.get("vrf") == pool.get("vrf"):
+            taken.append((parse_address(get_str(item, "from")), parse_address(str(item.get("to", item.get("from"))))))
+    return any(first <= subnet.first and subnet.last <= last for first, last in join_ranges(taken))

@@ -1,13 +1,16 @@
-"""Finds the edits of a device's data that `unjudged_subjects.py` lists, so that a preview can name them."""
+"""Finds the edits of a device's data that are neither judged nor known to be harmless, so that a preview can name them."""
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from fnmatch import translate
+from functools import cache
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects
 from gitops_ctl.devices.consequences.unjudged import UnjudgedEdit
 from gitops_ctl.devices.drivers.iosxe.config.summary.list_uses import list_uses
+from gitops_ctl.devices.drivers.iosxe.config.summary.quiet_keys import HARMLESS, JUDGED
 from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged_subjects import DEFINITIONS, SUBJECTS, Definition, Subject
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 
@@ -38,7 +41,7 @@ class _Edit(NamedTuple):
 
 
 def list_unjudged(before: JsonObject, after: JsonObject) -> Iterator[UnjudgedEdit]:
-    """Yield what an edit removes or replaces, and the model does not follow."""
+    """Yield what an edit changes, and the model does not follow."""
     sections = {key for key in before.keys() | after.keys() if before.get(key) != after.get(key)}
     device = _Edit({key: before.get(key) for key in sections}, {key: after.get(key) for key in sections}, "")
     interfaces = list(_list_interface_edits(device))
@@ -49,6 +52,43 @@ def list_unjudged(before: JsonObject, after: JsonObject) -> Iterator[UnjudgedEdi
         yield from _check_definitions(definition, device, after)
     if not sections.isdisjoint(("interfaces", "templates", "line")):
         yield from _list_unknown_lists(before, after)
+
+    yield from _list_other_keys(device, "")
+    for edit in interfaces:
+        if edit.new:  # who loses a deleted interface is judged
+            yield from _list_other_keys(edit, "interface.")
+
+
+def _list_other_keys(edit: _Edit, start: str) -> Iterator[UnjudgedEdit]:
+    """Yield each changed key that no table has. It is named by its first two steps."""
+    old = Counter(_list_values(edit.old, ()))
+    new = Counter(_list_values(edit.new, ()))
+    changed = {keys for keys, _ in (old - new) + (new - old)}
+    for keys in sorted({keys[:2] for keys in changed if not _compile_known().match(f"{start}{'.'.join(keys)}.")}):
+        yield UnjudgedEdit(f"`{'.'.join(keys)}`", "/".join((edit.pointer, *keys)), is_partly_judged=True)
+
+
+def _list_values(value: JsonValue, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], tuple[object, ...]]]:
+    """Yield the keys down to each value, and that value with the names of the items that it is in."""
+    if keys in _INTERFACE_PATHS:
+        return
+    if isinstance(value, Mapping):
+        name = _identify(value) if keys else ()
+        for key, child in value.items():
+            below = keys if key == "subinterfaces" else (*keys, key)
+            yield from ((path, (name, *found)) for path, found in _list_values(child, below))
+    elif isinstance(value, list | tuple):
+        for item in value:
+            yield from _list_values(item, keys)
+    elif value is not None:
+        yield keys, (str(value),)
+
+
+@cache
+def _compile_known() -> re.Pattern[str]:
+    """Return a pattern for the keys that are quiet, or have a row of their own. It takes a key with a last dot."""
+    rows = (*HARMLESS.values(), *JUDGED.values(), *(row.paths for row in (*SUBJECTS, *DEFINITIONS)))
+    return re.compile("|".join(translate(f"{key}.*") for row in rows for key in row.split()))
 
 
 def _list_interface_edits(device: _Edit) -> Iterator[_Edit]:

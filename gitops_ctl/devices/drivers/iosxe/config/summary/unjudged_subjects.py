@@ -1,6 +1,6 @@
 """The settings that can disturb traffic, and that the model of the network does not follow.
 
-A key that no row has is either judged, or stops no traffic. The manual's list is generated from these rows.
+A key that neither a row nor `quiet_keys.py` has is named as it is. The manual's list is generated from these rows.
 """
 
 from typing import Final, NamedTuple
