@@ -17,6 +17,7 @@ from gitops_ctl.devices.consequences.hosts import HostJudge
 from gitops_ctl.devices.consequences.management import list_management_losses
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level, sort_consequences
 from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.consequences.outbound_lists import correct_management_losses, list_closed_links
 from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.protocols import list_protocol_risks
 from gitops_ctl.devices.consequences.redundancy import (
@@ -121,7 +122,9 @@ def _list_losses(paths: VlanPaths, routes: RouteJudge) -> list[Consequence]:
         *list_lost_routed_links(paths.change),
         *list_retagged_exits(paths),
     ]
-    return [*found, *routes.list_losses(known=found)]
+    known = correct_management_losses(paths.change, found)
+    known += routes.list_losses(known)
+    return [*known, *list_closed_links(paths.change, found, known)]
 
 
 def _list_unknown_ends(paths: VlanPaths, found: Sequence[Consequence]) -> list[Consequence]:
