@@ -185,6 +185,10 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     verdicts = VerdictController(shared, _list_caches(deliveries), sources, syncs, proposals)
     if domains.fleet is not None:
         domains.fleet.when_loaded(lambda fleet: verdicts.add_fleet(fleet.devices, fleet.configs, trim_object))
+    if domains.devices is not None:  # with shards, the fleet's controllers run in one replica only
+        domains.devices.when_loaded(lambda sharded: deliveries.share_devices(sharded.topology.caches.devices))
+    elif domains.fleet is not None:
+        domains.fleet.when_loaded(lambda fleet: deliveries.share_devices(fleet.devices.caches.devices))
     return Controllers(sources, syncs, proposals, checks, domains, http, rendering, deliveries, verdicts)
 
 

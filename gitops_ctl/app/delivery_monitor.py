@@ -1,14 +1,15 @@
 """The manager's controller that watches whether the accepted commits are delivered.
 
 It writes nothing. The GitSource controller stores its condition, and the checks controller posts its results. It has
-its own informers, because with shards the controller of the configurations may run in another replica.
+its own informers, because with shards the controller of the configurations may run in another replica. The
+CiscoDevices are large and change often, so it shares their informer, which each replica has.
 """
 
 import asyncio
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import structlog
 
@@ -16,6 +17,7 @@ from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.kinds import GitSource, Sync
 from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.app.on_demand import wait_for_group
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.core.conditions import Condition
@@ -29,11 +31,12 @@ from gitops_ctl.git.source.delivery import DELIVERED, Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
-from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerState
 from gitops_ctl.trust.attribution.declared import parse_owner
+from gitops_ctl.workflows.follow.devices import WatchedDevice, hash_version, trim_device
 from gitops_ctl.workflows.follow.judge import (
     CommitHistory,
     SourceView,
@@ -48,9 +51,13 @@ from gitops_ctl.workflows.follow.judge import (
 from gitops_ctl.workflows.follow.objects import ChangedObjects, is_result
 from gitops_ctl.workflows.follow.report import build_condition, build_delivery
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, trim_rollout
-from gitops_ctl.workflows.follow.steps import FollowStep, get_settle_s, is_finished
+from gitops_ctl.workflows.follow.steps import FollowStep, get_settle_s, get_target_namespace, is_finished
+
+if TYPE_CHECKING:
+    from gitops_ctl.devices.nodes.cached import CachedDevice
 
 T = TypeVar("T")
+_Owned = WatchedConfig | WatchedRollout | WatchedDevice
 
 _DEBOUNCE_S: Final = 0.5
 _DEBOUNCE_S_PER_OBJECT: Final = 0.004
@@ -107,6 +114,8 @@ class DeliveryMonitor(ManagedController):
         self._syncs = syncs
         self._states: dict[NamespacedName, _RevisionState] = {}
         self._last_delivered: dict[NamespacedName, str] = {}
+        self._devices: dict[ObjectId, WatchedDevice] = {}
+        self._device_informer: Informer[CachedDevice] | None = None
         self.configs = {
             kind: Informer(
                 shared.client,
@@ -144,6 +153,11 @@ class DeliveryMonitor(ManagedController):
                 builder.watches(other, self._on_object_change)
             else:
                 builder.runs(partial(self._watch_once_installed, other))
+
+    def share_devices(self, informer: "Informer[CachedDevice]") -> None:
+        """Judge the CiscoDevices too. Their controller runs `informer`, once the cluster has a device."""
+        self._device_informer = informer
+        informer.add_handler(self._on_device_change)
 
     async def _watch_once_installed(self, informer: Informer[JsonObject]) -> None:
         """Run the informer of another project's kind. Most clusters lack it, and that is not worth a warning."""
@@ -237,9 +251,9 @@ class DeliveryMonitor(ManagedController):
         return None
 
     async def _load_undelivered(self, key: NamespacedName, state: _RevisionState) -> ChangedObjects | None:
-        """Return the changes since the last delivered commit, if an object has inputs. None while they are unknown."""
+        """Return the changes since the last delivered commit, if a device or an input needs them. None if unknown."""
         view = state.view
-        if not any(kind.inputs for kind, _ in view.list_objects()):
+        if not view.devices and not any(kind.inputs for kind, _ in view.list_objects()):
             return ChangedObjects()
         if state.undelivered is None:
             load = partial(load_history, view=view, commit=view.tip, cache=self._documents)
@@ -252,7 +266,7 @@ class DeliveryMonitor(ManagedController):
     async def _update_condition(self, key: NamespacedName, state: _RevisionState, undelivered: ChangedObjects) -> None:
         view = state.view
         condition = None
-        if view.configs or view.list_objects():
+        if view.configs or view.devices or view.list_objects():
             steps = await asyncio.to_thread(assess_tip, view, undelivered)
             stored = _get_stored_condition(view.source)
             is_doubtful = self._is_doubtful(key, state, _WHOLE_SOURCE, steps, keeps_spec=True)
@@ -274,7 +288,7 @@ class DeliveryMonitor(ManagedController):
         """Return True while the result may be older than the commit, as `follow` does, and judge again later."""
         failed = [step for step in steps if step.stage.is_failure]
         if not failed and is_finished(steps):
-            failed = [step for step in steps if step.has_rendered_input]
+            failed = [step for step in steps if step.has_unproven_input]
         if not failed or not all(step.is_doubtful(keeps_spec=keeps_spec) for step in failed):
             state.doubts.pop(commit, None)
             return False
@@ -287,6 +301,7 @@ class DeliveryMonitor(ManagedController):
     async def _is_cache_behind(self, view: SourceView) -> bool:
         """Return True if a Sync has applied a spec that the view lacks. The old one would pass as delivered."""
         rollouts = {key: rollout.generation for key, rollout in self._rollouts.cache.items()}
+        devices = dict(self._devices)
         for group, kind, namespace in {key[:3] for key in view.configs}:
             cache = self.configs[kind].cache
             known = {key.name: config.generation for key, config in cache.items() if key.namespace == namespace}
@@ -296,7 +311,25 @@ class DeliveryMonitor(ManagedController):
                 own = view.configs.get(ObjectId(group, kind, namespace, name))
                 if name not in known or (own is not None and own.generation != generation):
                     return True
+        if await self._are_devices_behind(view, devices):
+            return True
         return await self._are_rollouts_behind(view, rollouts) or await self._are_objects_behind(view)
+
+    async def _are_devices_behind(self, view: SourceView, known: Mapping[ObjectId, WatchedDevice]) -> bool:
+        owners = view.owners
+
+        def is_behind(device: JsonObject) -> bool:
+            cached = known.get(ObjectId(*DEVICE.gvk.group_kind, *get_key(device)))
+            return get_owning_sync(device) in owners and (cached is None or cached.version != hash_version(device))
+
+        if self._device_informer is None or not self._device_informer.usable:
+            return False
+        namespaces = {key.namespace for key in (*view.devices, *view.configs)}
+        for namespace in namespaces | set(map(get_target_namespace, view.syncs)):
+            listed = await self._shared.client.collect(DEVICE.path(namespace), keep=is_behind, metadata_only=True)
+            if any(listed.items):
+                return True
+        return False
 
     async def _are_objects_behind(self, view: SourceView) -> bool:
         for resource, namespace in {(kind.resource, get_key(obj)[0]) for kind, obj in view.list_objects()}:
@@ -322,6 +355,8 @@ class DeliveryMonitor(ManagedController):
         """Return True if the caches are complete. An installation may lack the CRD of a kind, or the right to it."""
         unused = (InformerState.ABSENT, InformerState.FORBIDDEN)
         devices: list[Informer[Any]] = [*self.configs.values(), self._rollouts] if self._has_devices else []
+        if self._device_informer is not None:
+            devices.append(self._device_informer)
         informers = [*devices, *self._objects.values()]
         in_use = (item for item in informers if item.cache or item.health.state not in unused)
         return self._syncs.usable and all(informer.usable for informer in in_use)
@@ -339,7 +374,12 @@ class DeliveryMonitor(ManagedController):
             for name, rollout in self._rollouts.cache.items()
             if rollout.owner is not None and (rollout.owner.namespace, rollout.owner.source) == key
         }
-        return SourceView(source, tip, syncs, configs, rollouts, live, self._has_devices)
+        devices = {
+            name: device
+            for name, device in self._devices.items()
+            if device.owner is not None and (device.owner.namespace, device.owner.source) == key
+        }
+        return SourceView(source, tip, syncs, configs, rollouts, live, self._has_devices, devices)
 
     def _get_current(self, key: NamespacedName) -> _RevisionState | None:
         """Return the state of a source if it is about the published revision."""
@@ -384,8 +424,20 @@ class DeliveryMonitor(ManagedController):
         for key in {NamespacedName(owner.namespace, owner.source) for owner in filter(None, map(parse_owner, objects))}:
             self._enqueue(key)
 
-    def _on_owned_change(self, change: CacheChange[WatchedConfig] | CacheChange[WatchedRollout]) -> None:
+    def _on_device_change(self, change: "CacheChange[CachedDevice]") -> None:
         old, new = change.values
+        if old is not None and new is not None and old.structure_key == new.structure_key:
+            return  # only its health evidence is new
+        name = ObjectId(*DEVICE.gvk.group_kind, *change.key)
+        before = self._devices.pop(name, None)
+        if new is not None:
+            self._devices[name] = trim_device(new.unpack())
+        self._enqueue_changed(before, self._devices.get(name))
+
+    def _on_owned_change(self, change: CacheChange[WatchedConfig] | CacheChange[WatchedRollout]) -> None:
+        self._enqueue_changed(*change.values)
+
+    def _enqueue_changed(self, old: _Owned | None, new: _Owned | None) -> None:
         if old == new:
             return
         for item in (old, new):

@@ -16,13 +16,14 @@ from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.progress import ConfigProgress, assess_progress, list_commits
 from gitops_ctl.jobs.registry import KINDS, get_description
-from gitops_ctl.jobs.state import CommitStage, Key
-from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
+from gitops_ctl.jobs.state import CommitStage, Key, Progress
+from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, SYNC
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.snapshot import Snapshot
 from gitops_ctl.workflows.follow.assessment import assess_scope, build_passage
-from gitops_ctl.workflows.follow.objects import ChangedObjects, is_result
+from gitops_ctl.workflows.follow.devices import assess_device
+from gitops_ctl.workflows.follow.objects import ChangedObjects, DeviceEdit, is_result
 from gitops_ctl.workflows.follow.scope import CommitScope
 
 _STAGES: Final = tuple(CommitStage)
@@ -160,13 +161,17 @@ class CommitTracker:
 
         # Other objects keep no record of earlier commits, so only the newest one answers for them.
         is_newest = get_str(snapshot.get_object(GIT_SOURCE, *source), "status", "accepted", "revision") == row.commit
-        objects = ChangedObjects(self._list_results(source), has_plain=True) if is_newest else ChangedObjects()
+        devices = self._assess_devices(source) if is_newest else {}
+        edits = dict.fromkeys(devices, DeviceEdit.DECLARED)
+        objects = (
+            ChangedObjects(self._list_results(source), has_plain=True, devices=edits) if is_newest else ChangedObjects()
+        )
         held = frozenset(entry.file for sync in syncs for entry in sync.status.held)
         name = NamespacedName(*source)
         scope = CommitScope(
             name, frozenset(row.commits), held, (), dict.fromkeys(configs, False), frozenset(), (), objects
         )
-        assessment = assess_scope(scope, build_passage(row.commit, row.later, syncs), configs, snapshot)
+        assessment = assess_scope(scope, build_passage(row.commit, row.later, syncs), configs, snapshot, devices)
 
         others = (*assessment.syncs, *assessment.objects)
         lacking = [step for step in others if get_stage_color(step.stage) in ("False", "Unknown")]
@@ -180,6 +185,13 @@ class CommitTracker:
         syncs = (view_as(Sync, obj) for obj in self._snapshot.get_objects(SYNC).values())
         own = (sync for sync in syncs if (sync.metadata.namespace, sync.spec.source_ref.name) == source)
         return [sync for sync in own if not sync.spec.dry_run]
+
+    def _assess_devices(self, source: Key) -> dict[ObjectId, Progress]:
+        return {
+            ObjectId(*DEVICE.gvk.group_kind, *key): assess_device(obj)
+            for key, obj in self._snapshot.get_objects(DEVICE).items()
+            if (owner := parse_owner(obj)) and (owner.namespace, owner.source) == source
+        }
 
     def _list_results(self, source: Key) -> dict[ObjectId, bool]:
         """Return the objects of the other jobs that the source's Syncs have applied, as `ChangedObjects.declared`."""

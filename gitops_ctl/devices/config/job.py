@@ -35,6 +35,7 @@ from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.apps import describe_hosting_risks
 from gitops_ctl.devices.model.handoff import describe_handoff_risks
 from gitops_ctl.devices.model.names import REGION, ZONE
+from gitops_ctl.devices.model.projection import describe_move_risks
 from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
 from gitops_ctl.jobs.description import (
     NO_STATUS,
@@ -112,7 +113,7 @@ class ConfigDescription(KindDescription):
 
 
 class DeviceDescription(KindDescription):
-    """Describes a CiscoDevice. Its configuration tells whether a change of it has arrived.
+    """Describes a CiscoDevice. `workflows.follow.devices` tells whether a change of it has arrived.
 
     Only a device that has failed is shown: without a node worker, a configured device never becomes Ready.
     """
@@ -122,6 +123,7 @@ class DeviceDescription(KindDescription):
         for name, old, new in change.list_changed(self.resource):
             risks += describe_hosting_risks(name.name, old, new)
             risks += describe_handoff_risks(name.name, old, new)
+            risks += describe_move_risks(name.name, old, new)
         for plan in super().plan_change(change):
             yield replace(plan, risks=(*plan.risks, *risks))
 

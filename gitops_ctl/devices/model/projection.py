@@ -1,21 +1,24 @@
 """Computes the labels that a device's Node must have, and their hash."""
 
+import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from itertools import combinations
 from typing import Final
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.name_formats import is_label_value, is_qualified_name
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.device import Device, is_node_optional
 from gitops_ctl.devices.model.encoding import encode_plain, sorted_map
 from gitops_ctl.devices.model.policy.model import FleetPolicy
 
 LABELS_MISSING: Final = "RequiredLabelsMissing"
 LABELS_DISAGREE: Final = "LegacyTopologyDisagrees"
 _TOPOLOGY_PREFIXES: Final = (names.TOPOLOGY, names.OPERATIONS, names.DISTRIBUTION)
+_MAX_GUESSED_KEYS: Final = 12
 _LEGACY: Final = (("region", names.REGION), ("zone", names.ZONE))
 
 
@@ -52,8 +55,60 @@ def projected_labels(device: Device, policy: FleetPolicy) -> LabelProjection | P
     conflict = next(find_label_conflicts(device, identity), "")
     if conflict:
         return ProjectionProblem(LABELS_DISAGREE, conflict)
-    labels = {**_get_ordinary_labels(device), **{key: device.labels[key] for key in policy.projected_keys}, **identity}
+    labels = {
+        **_get_ordinary_labels(device.spec),
+        **{key: device.labels[key] for key in policy.projected_keys},
+        **identity,
+    }
     return LabelProjection(sorted_map(labels), projection_hash(labels))
+
+
+def may_project_to(device: JsonObject, recorded: str) -> bool:
+    """Return False if no policy gives a CiscoDevice the projection with this hash, so the hash is of earlier labels.
+
+    It is for readers without the fleet policy, and tries each choice of the labels that a policy can copy. A device
+    with more than `_MAX_GUESSED_KEYS` of those always passes.
+    """
+    labels = get_str_map(device, "metadata", "labels")
+    copyable = [(key, value) for key, value in labels.items() if _is_copyable(key)]
+    if len(copyable) > _MAX_GUESSED_KEYS:
+        return True
+
+    node_name = get_str(device, "spec", "nodeName") or get_str(device, "metadata", "name")
+    fixed = {**_get_ordinary_labels(get_object(device, "spec")), **identity_labels(node_name)}
+    choices = (choice for size in range(len(copyable) + 1) for choice in combinations(copyable, size))
+    return any(projection_hash({**dict(choice), **fixed}) == recorded for choice in choices)
+
+
+def _is_copyable(key: str) -> bool:
+    return key in (names.REGION, names.ZONE) or key.startswith(names.TOPOLOGY)
+
+
+def describe_move_risks(name: str, old: JsonObject, new: JsonObject) -> Iterator[str]:
+    """Say if a change of a CiscoDevice alters labels that its Node may have, which needs an approval by hash."""
+    if not old or not new or is_node_optional(new):
+        return
+    before, after = (_list_node_labels(device) for device in (old, new))
+    # A label that a policy copies is also required, so a new one is not on the Node.
+    keys = before.keys() | _get_ordinary_labels(get_object(new, "spec")).keys()
+    if not (changed := sorted(key for key in keys if before.get(key) != after.get(key))):
+        return
+
+    given, kept = (get_str(item, "metadata", "annotations", names.APPROVE_RECLASSIFICATION) for item in (new, old))
+    lack = "" if given and given != kept else " This change gives no new hash."
+    namespace = get_str(new, "metadata", "namespace")
+    words = ["kubectl", "get", f"ciscodevice/{name}", *(["-n", namespace] if namespace else [])]
+    command = shlex.join([*words, "-o", "jsonpath={.status.topologyProjection.effectiveLabelHash}"])
+    yield (
+        f"{name} changes {', '.join(changed)}. If its Node has another value, the move is refused unless the "
+        f"annotation {names.APPROVE_RECLASSIFICATION} has the hash that `{command}` prints.{lack}"
+    )
+
+
+def _list_node_labels(device: JsonObject) -> dict[str, str]:
+    labels = get_str_map(device, "metadata", "labels")
+    copyable = {key: value for key, value in labels.items() if _is_copyable(key)}
+    return {**_get_ordinary_labels(get_object(device, "spec")), **copyable}
 
 
 def projection_hash(labels: Mapping[str, str]) -> str:
@@ -71,9 +126,9 @@ def identity_labels(node_name: str) -> dict[str, str]:
     }
 
 
-def _get_ordinary_labels(device: Device) -> dict[str, str]:
+def _get_ordinary_labels(spec: JsonObject) -> dict[str, str]:
     """Return `spec.labels` without topology keys. Those are legacy there; the metadata is authoritative."""
-    return {key: value for key, value in get_str_map(device.spec, "labels").items() if not _is_topology(key)}
+    return {key: value for key, value in get_str_map(spec, "labels").items() if not _is_topology(key)}
 
 
 def _is_topology(key: str) -> bool:

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.jobs.state import LiveObjects
+from gitops_ctl.jobs.state import LiveObjects, Progress
+from gitops_ctl.workflows.follow.devices import assess_devices
 from gitops_ctl.workflows.follow.objects import assess_objects
 from gitops_ctl.workflows.follow.scope import CommitScope, assess_configs
 from gitops_ctl.workflows.follow.steps import FollowedCommit, FollowStep, assess_sync, has_applied
@@ -55,7 +56,11 @@ def build_passage(
 
 
 def assess_scope(
-    scope: CommitScope, passage: CommitPassage, configs: Mapping[ObjectId, JsonObject], live: LiveObjects
+    scope: CommitScope,
+    passage: CommitPassage,
+    configs: Mapping[ObjectId, JsonObject],
+    live: LiveObjects,
+    devices: Mapping[ObjectId, Progress],
 ) -> CommitAssessment:
     """Return how far a commit got in all that it changes. The Syncs must have been read before the other objects."""
     commit = passage.commit
@@ -64,6 +69,7 @@ def assess_scope(
         for sync in passage.syncs
     ]
     is_applied = has_applied(passage.syncs, syncs, commit)
-    devices = assess_configs(scope, configs, is_applied=is_applied, later=passage.later)
+    written = assess_configs(scope, configs, is_applied=is_applied, later=passage.later)
     objects = assess_objects(scope.objects, live, passage.owners, is_applied=is_applied)
-    return CommitAssessment(syncs, devices, [*objects, *scope.unread], is_applied)
+    objects += assess_devices(scope.objects.devices, devices, is_applied=is_applied)
+    return CommitAssessment(syncs, written, [*objects, *scope.unread], is_applied)

@@ -39,12 +39,13 @@ from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_flee
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.jobs import registry
-from gitops_ctl.jobs.state import CommitStage, LiveObjects
+from gitops_ctl.jobs.state import CommitStage, LiveObjects, Progress
 from gitops_ctl.kube.reconcile_requests import make_request_token
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC, TALOS_CLUSTER, TALOS_OPERATION, Resource
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 from gitops_ctl.workflows.follow.assessment import CommitPassage, assess_scope
+from gitops_ctl.workflows.follow.devices import fetch_device_progress, fetch_rendered_devices
 from gitops_ctl.workflows.follow.objects import ChangedObjects
 from gitops_ctl.workflows.follow.polling import poll_until
 from gitops_ctl.workflows.follow.released import ReleasedWrites, list_consented_commits, may_release
@@ -52,6 +53,7 @@ from gitops_ctl.workflows.follow.scope import (
     CommitScope,
     add_device_configs,
     add_objects,
+    add_rendered_devices,
     add_unread_devices,
     build_scope,
     find_base,
@@ -386,13 +388,23 @@ class CommitFollower:
         if later:
             scope = update_inputs(scope, self._store, (self._commit.id, tip), syncs, self._request.checkout.documents)
         live = await self._read_objects(scope.objects, syncs)
+        devices: dict[ObjectId, Progress] = {}
+        if all(map(self._has_attempted, syncs)):  # until then, the CiscoDevices are those of an earlier commit
+            scope = add_rendered_devices(
+                scope, await fetch_rendered_devices(self._client, syncs, scope.objects.rendering)
+            )
+            devices = await fetch_device_progress(self._client, scope.objects.devices)
 
         passage = CommitPassage(self._commit, later, syncs, partial(self._is_fresh, SYNC), self._owners)
-        assessment = assess_scope(scope, passage, configs, live)
+        assessment = assess_scope(scope, passage, configs, live, devices)
         steps = [step for step in assessment.list_steps() if not _is_migrating(step, live, self._steered)]
         if assessment.is_applied:
             steps += released.list_steps(configs)
         return mark_window_waits(steps) if self._opens_too_late(syncs) else steps
+
+    def _has_attempted(self, sync: Sync) -> bool:
+        revisions = (sync.status.last_attempted_revision, sync.status.last_applied_revision)
+        return any(self._commit.is_in(revision or "") for revision in revisions)
 
     async def _read_objects(self, changed: ChangedObjects, syncs: Sequence[Sync]) -> LiveObjects:
         named = {name.namespace for name in (*changed.declared, *(item.name for item in changed.inputs))}
@@ -516,7 +528,7 @@ class ProgressEstimator:
 def _is_migrating(step: FollowStep, live: LiveObjects, steered: Collection[NamespacedName]) -> bool:
     """Return True for a `steered` cluster whose migration is to start or runs. `migrations` follows that instead."""
     is_steered = any(NamespacedName(namespace, step.name) in steered for namespace in (step.namespace, ""))
-    has_other_work = step.has_changed_input or step.has_rendered_input
+    has_other_work = step.has_changed_input or step.has_unproven_input
     if step.kind != TALOS_CLUSTER.gvk.kind or has_other_work or not is_steered:
         return False
     if not (cluster := live.get_object(TALOS_CLUSTER, step.namespace, step.name)):

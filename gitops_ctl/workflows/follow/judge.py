@@ -26,16 +26,18 @@ from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.registry import RegisteredKind
-from gitops_ctl.jobs.state import CommitStage, LiveObjects
+from gitops_ctl.jobs.state import CommitStage, LiveObjects, Progress
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
 from gitops_ctl.workflows.follow.assessment import assess_scope, build_passage
-from gitops_ctl.workflows.follow.objects import ChangedObjects, assess_object, assess_objects, is_result
+from gitops_ctl.workflows.follow.devices import WatchedDevice, assess_devices
+from gitops_ctl.workflows.follow.objects import ChangedObjects, DeviceEdit, assess_object, assess_objects, is_result
 from gitops_ctl.workflows.follow.overtaken import list_replaced
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, list_removed_rollouts, list_requested_rollouts
 from gitops_ctl.workflows.follow.scope import (
     CommitScope,
     add_device_configs,
     add_objects,
+    add_rendered_devices,
     build_scope,
     find_base,
     list_live_ids,
@@ -104,7 +106,7 @@ def trim_object(obj: JsonObject) -> JsonObject:
 
 @dataclass(frozen=True, slots=True)
 class SourceView:
-    """A GitSource with its accepted commit `tip`, its Syncs, and the configurations and rollouts that those applied.
+    """A GitSource with its accepted commit `tip`, its Syncs, and the devices, configurations and rollouts of those.
 
     `live` has the objects of the other jobs, whoever applied them. Without `has_devices`, this manager runs no devices.
     """
@@ -116,6 +118,11 @@ class SourceView:
     rollouts: Mapping[NamespacedName, WatchedRollout]
     live: LiveObjects
     has_devices: bool = True
+    devices: Mapping[ObjectId, WatchedDevice] = field(default_factory=dict)
+
+    @property
+    def device_progress(self) -> dict[ObjectId, Progress]:
+        return {name: device.progress for name, device in self.devices.items()}
 
     @property
     def owners(self) -> set[NamespacedName]:
@@ -200,6 +207,7 @@ def assess_tip(view: SourceView, undelivered: ChangedObjects) -> list[FollowStep
     applied = {sync.metadata.name for sync in view.syncs if sync.status.last_applied_revision == view.tip}
     if all(step.stage.is_final or step.name in applied for step in steps):
         steps += _assess_all_objects(view, undelivered)
+        steps += _assess_all_devices(view, undelivered)
         steps += (config.step for config in view.configs.values())
         steps += (step for rollout in view.rollouts.values() if not rollout.has_ended for step in rollout.steps)
     return [*steps, *_assess_resolved_files(view.source, is_tip=True)]
@@ -215,13 +223,21 @@ def _assess_all_objects(view: SourceView, undelivered: ChangedObjects) -> Iterat
         yield waiting.get((step.kind, step.namespace, step.name), step)
 
 
+def _assess_all_devices(view: SourceView, undelivered: ChangedObjects) -> Iterator[FollowStep]:
+    edits = {name: undelivered.devices.get(name, DeviceEdit.DECLARED) for name in view.devices}
+    return assess_devices(edits, view.device_progress, is_applied=True)
+
+
 def assess_commit(view: SourceView, history: CommitHistory) -> list[FollowStep]:
     """Return the steps of the Syncs and devices that one commit changes."""
     scope = add_device_configs(history.scope, (config.decode() for config in view.configs.values()))
+    rendered = (name for name, device in view.devices.items() if device.sync in scope.objects.rendering)
+    scope = add_rendered_devices(scope, rendered)
     names = {key.name for key in scope.syncs}
     syncs = [sync for sync in view.syncs if sync.metadata.name in names]
     live = {key: view.configs[key].decode() for key in scope.configs if key in view.configs}
-    assessment = assess_scope(scope, build_passage(history.commit, history.later, syncs, view.owners), live, view.live)
+    passage = build_passage(history.commit, history.later, syncs, view.owners)
+    assessment = assess_scope(scope, passage, live, view.live, view.device_progress)
     is_applied = assessment.is_applied
 
     steps = list(assessment.syncs)

@@ -3,6 +3,7 @@
 Device configurations and rollouts record earlier commits, so `scope` and `rollout_steps` follow them device by device.
 """
 
+import enum
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
@@ -11,18 +12,27 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import OUR_GROUPS
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId, is_terminating
-from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.change import ChangedInput
 from gitops_ctl.jobs.registry import RegisteredKind
 from gitops_ctl.jobs.state import CommitStage, LiveObjects, Progress, get_key
-from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL, SYNC, TALOS_OPERATION
+from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, PROPOSAL, SYNC, TALOS_OPERATION
 from gitops_ctl.workflows.follow.steps import FollowReason, FollowStep, build_step, get_target_namespace, reads_file
+from gitops_ctl.workflows.upgrade.labels import drop_upgrade_labels
 
 _NOT_RESULTS: Final = (GIT_SOURCE, SYNC, PROPOSAL, TALOS_OPERATION)
 """A GitSource or Sync has commits of its own, and the others are never in Git."""
+
+
+class DeviceEdit(enum.Enum):
+    """What a commit does to a CiscoDevice."""
+
+    DECLARED = enum.auto()
+    RELABELLED = enum.auto()
+    REMOVED = enum.auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +45,7 @@ class ChangedObjects:
         rendering: the Syncs that render. Git does not show which of their objects change, so all count.
         unassessed: the steps of the objects that nobody can assess.
         has_plain: it changes or removes an object for which only the Sync answers.
+        devices: the CiscoDevices, which `devices` follows.
     """
 
     declared: Mapping[ObjectId, bool] = field(default_factory=dict)
@@ -42,6 +53,7 @@ class ChangedObjects:
     rendering: frozenset[NamespacedName] = frozenset()
     unassessed: Sequence[FollowStep] = ()
     has_plain: bool = False
+    devices: Mapping[ObjectId, DeviceEdit] = field(default_factory=dict)
 
     def list_kinds(self) -> list[RegisteredKind]:
         """Return the kinds whose live objects `assess_objects` needs."""
@@ -69,6 +81,7 @@ def find_changed_objects(
     """Return what these Syncs make of the changed documents. Without `has_devices`, nobody else follows a device."""
     declared: dict[ObjectId, bool] = {}
     inputs: dict[ObjectId, ChangedInput] = {}
+    devices: dict[ObjectId, DeviceEdit] = {}
     unassessed = []
     has_plain = bool(old.keys() - new.keys())
     for sync, document in _list_read(syncs, [*old.values(), *new.values()]):
@@ -81,6 +94,8 @@ def find_changed_objects(
         is_remote = sync.spec.kube_config_secret_ref is not None
 
         if kind and kind.has_history and has_devices:
+            if kind.resource == DEVICE and not is_remote and not sync.spec.dry_run:
+                devices[name] = _classify_edit(old.get(document.id), document) if is_kept else DeviceEdit.REMOVED
             continue
         if kind is None or not kind.description.is_managed(document.tree) or (is_remote and sync.spec.wait):
             has_plain = True
@@ -96,7 +111,12 @@ def find_changed_objects(
 
     rendering = frozenset(_get_key(sync) for sync in syncs if is_present(sync.spec.render))
     read = [item for name, item in inputs.items() if any(registry.list_readers(name.group_kind))]
-    return ChangedObjects(declared, read, rendering, unassessed, has_plain or bool(rendering))
+    return ChangedObjects(declared, read, rendering, unassessed, has_plain or bool(rendering), devices)
+
+
+def _classify_edit(old: Document | None, new: Document) -> DeviceEdit:
+    before, after = (get_object(drop_upgrade_labels(item.tree), "metadata", "labels") for item in (old or new, new))
+    return DeviceEdit.DECLARED if before == after else DeviceEdit.RELABELLED
 
 
 def _list_read(syncs: Sequence[Sync], documents: Sequence[Document]) -> Iterator[tuple[Sync, Document]]:
@@ -135,7 +155,7 @@ def assess_objects(
 
         for name, is_kept in changed.declared.items():
             if is_kept and name.group_kind == group_kind and name not in objects:
-                steps.append(_describe_missing(name, is_read=group_kind.kind in live.objects))
+                steps.append(describe_missing(name, is_read=group_kind.kind in live.objects))
             elif name.group_kind == group_kind and name not in objects:
                 steps += _assess_removal(kind, name, live)
     return [*steps, *_list_unreadable(changed.inputs, live), *changed.unassessed]
@@ -175,10 +195,11 @@ def assess_object(kind: RegisteredKind, obj: JsonObject, live: LiveObjects, *, i
     step = build_step(kind.resource.gvk.kind, *get_key(obj), kind.description.assess_delivery(obj, live))
     if is_terminating(obj) and not step.stage.is_failure:
         step = replace(step, stage=CommitStage.WAITING, message="it is being deleted")
-    return replace(step, is_object=True, has_rendered_input=is_rendered and bool(kind.inputs))
+    return replace(step, is_object=True, has_unproven_input=is_rendered and bool(kind.inputs))
 
 
-def _describe_missing(name: ObjectId, *, is_read: bool) -> FollowStep:
+def describe_missing(name: ObjectId, *, is_read: bool) -> FollowStep:
+    """Return the step of a declared object that was not found. `is_read` means that its kind could be read."""
     if not is_read:
         return describe_unassessed(name, "its status cannot be read, for lack of a permission or of its controller")
     message = "the system does not have it; a later commit may have removed it"

@@ -23,7 +23,7 @@ from gitops_ctl.jobs.state import CommitStage, get_key
 from gitops_ctl.kube.resources import DEVICE, TALOS_CLUSTER
 from gitops_ctl.workflows.changes.documents import load_changed_documents
 from gitops_ctl.workflows.changes.migrations import find_changed_migrations
-from gitops_ctl.workflows.follow.objects import ChangedObjects, describe_unassessed, find_changed_objects
+from gitops_ctl.workflows.follow.objects import ChangedObjects, DeviceEdit, describe_unassessed, find_changed_objects
 from gitops_ctl.workflows.follow.steps import (
     FollowReason,
     FollowStep,
@@ -172,6 +172,12 @@ def add_device_configs(scope: CommitScope, live: Iterable[JsonObject]) -> Commit
         if is_released or get_owning_sync(config) in scope.objects.rendering:
             added[key] = True
     return replace(scope, configs=added | scope.configs, unread=() if added else scope.unread)
+
+
+def add_rendered_devices(scope: CommitScope, live: Iterable[ObjectId]) -> CommitScope:
+    """Add the `live` CiscoDevices of the Syncs that render. Git does not show which of them a commit changes."""
+    devices = {**dict.fromkeys(live, DeviceEdit.DECLARED), **scope.objects.devices}
+    return replace(scope, objects=replace(scope.objects, devices=devices))
 
 
 def add_unread_devices(scope: CommitScope, readable: Iterable[JsonObject]) -> CommitScope:

@@ -68,8 +68,8 @@ class FollowStep:
         other_steps: what the user can do instead of `next_step`.
         is_object: the commit changes this object, and its job has assessed it.
         has_changed_input: the commit changes a document that the object reads.
-        has_rendered_input: a Sync renders what the object reads. Git does not show that version, so nothing proves
-            that a good status is about it.
+        has_unproven_input: nothing proves that a good status is about the new input: a Sync renders what the object
+            reads, or a CiscoDevice has other labels.
         is_for_secret: the stage is that of a value from `gitops-ctl secret`, and not of the commit.
     """
 
@@ -85,7 +85,7 @@ class FollowStep:
     other_steps: tuple[str, ...] = ()
     is_object: bool = False
     has_changed_input: bool = False
-    has_rendered_input: bool = False
+    has_unproven_input: bool = False
     is_for_secret: bool = False
 
     @property
@@ -111,7 +111,7 @@ class FollowStep:
     def is_doubtful(self, *, keeps_spec: bool) -> bool:
         """Return True for a result that may be older than the commit."""
         if self.is_object:
-            return self.stage.is_failure or (self.has_rendered_input and self.stage.is_final)
+            return self.stage.is_failure or (self.has_unproven_input and self.stage.is_final)
         return self.is_device and (self.stage is CommitStage.BLOCKED or (keeps_spec and self.stage.is_failure))
 
     def to_json(self) -> JsonObject:

@@ -16,13 +16,15 @@ from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.devices.model.identity import activation_child_name
+from gitops_ctl.devices.model.names import APPROVE_RECLASSIFICATION, ZONE
+from gitops_ctl.devices.nodes.cached import trim_device
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.source.checks.commit_status import CONTEXT
 from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.git.source.delivery import select_condition
 from gitops_ctl.git.source.resolved_files import StaleReport
 from gitops_ctl.git.source.restore import parse_snapshot
-from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG, ROLLOUT
+from gitops_ctl.kube.resources import DEVICE, NETWORK_CONTROLLER_CONFIG, ROLLOUT
 from gitops_ctl.network_controllers.document_digest import digest_sections
 from gitops_ctl.workflows.follow.judge import trim_config, trim_object
 from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
@@ -31,6 +33,7 @@ from tests.support.api.network_controllers import a_controller_config
 from tests.support.devices.config.configs import MOMENT, a_config
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 from tests.support.git.source.checks_forge import KEY, ChecksForge, ChecksHarness
+from tests.unit.workflows.follow.test_devices import an_enrolled_switch, declare
 
 pytestmark = pytest.mark.ci
 
@@ -52,6 +55,7 @@ class Network:
         self.forge = harness.forge
         self.configs = {}
         self.rollouts = []
+        self.device = None
         self.controller_configs = []
         self.find_stale_files = mock.AsyncMock()
         self.informers = defaultdict(lambda: mock.Mock(cache={}))
@@ -78,6 +82,8 @@ class Network:
 
     async def collect(self, path, *, keep, **_options):
         objects = self.rollouts if path == ROLLOUT.path(KEY.namespace) else self.configs.values()
+        if path == DEVICE.path(KEY.namespace):
+            objects = [self.device]
         if path == NETWORK_CONTROLLER_CONFIG.path(KEY.namespace):
             objects = self.controller_configs
         return SimpleNamespace(items=list(map(keep, objects)))
@@ -126,6 +132,18 @@ class Network:
         metadata = {**declared["metadata"], "generation": generation, "annotations": owner}
         self.controller_configs = [{**declared, "metadata": metadata, "status": status}]
         return await self.merge({"site/controller.yaml": json.dumps(declared)})
+
+    async def merge_device(self, device):
+        """Commit a CiscoDevice. The Sync applies it, and the watch has not shown that yet."""
+        self.device = device
+        return await self.merge({"site/device.yaml": json.dumps(declare(device))})
+
+    def watch_device(self, device):
+        self.device = device
+        informer = mock.Mock()
+        self.monitor.share_devices(informer)
+        change = SimpleNamespace(key=NamespacedName.from_object(device), values=(None, trim_device(device)))
+        informer.add_handler.call_args.args[0](change)
 
     def finish(self, name, result="Applied"):
         status = self.configs[name]["status"]
@@ -284,6 +302,38 @@ async def test_a_good_status_is_delivered_only_when_it_names_the_new_document_ho
     compare({"areas": []})
     await network.settle(passes=1, interval_s=0)
     assert network.delivered == "True"
+
+
+@pytest.mark.quick
+async def test_a_move_without_approval_fails_until_a_later_commit_approves_it(network):
+    switch = an_enrolled_switch(KEY.namespace, KEY.name)
+    added = await network.merge_device(switch.device)
+    network.watch_device(switch.device)
+    assert (await network.settle(added), network.delivered) == (["pending"], "Unknown")
+    network.watch_device(switch.settle().device)
+    assert (await network.settle(added), network.delivered) == (["success"], "True")
+
+    switch.device["metadata"]["labels"][ZONE] = "hall-2"
+    move = await network.merge_device(switch.device)
+    assert await network.settle(move, interval_s=600) == [None]
+    assert network.monitor.get_delivery(KEY).revision == added
+    network.watch_device(switch.device)
+    assert (await network.settle(move, interval_s=600), network.delivered) == (["pending"], "Unknown")
+
+    switch.step()
+    network.watch_device(switch.device)
+    assert (await network.settle(move, interval_s=60), network.delivered) == (["failure"], "False")
+    recorded = switch.status["topologyProjection"]["effectiveLabelHash"]
+    assert f"{APPROVE_RECLASSIFICATION}: {recorded}" in network.forge.comments[move]
+
+    switch.device["metadata"]["annotations"][APPROVE_RECLASSIFICATION] = recorded
+    approval = await network.merge_device(switch.device)
+    network.watch_device(switch.device)
+    assert (await network.settle(approval), network.delivered) == (["pending"], "Unknown")
+    switch.step()
+    network.watch_device(switch.device)
+    states = await network.settle(move, approval, passes=3, interval_s=60)
+    assert (states, network.delivered) == (["success", "success"], "True")
 
 
 async def test_a_kind_whose_job_this_manager_does_not_run_is_never_delivered(network):

@@ -28,6 +28,7 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import GroupKind, NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
+from gitops_ctl.devices.model.names import APPROVE_RECLASSIFICATION, ZONE
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.state import get_key
@@ -62,6 +63,7 @@ from tests.unit.jobs.situations import (
     list_failing_objects,
     live,
 )
+from tests.unit.workflows.follow.test_devices import an_enrolled_switch, declare
 
 pytestmark = pytest.mark.ci
 
@@ -542,3 +544,26 @@ def test_the_plan_says_that_rendered_objects_are_not_assessed(open_site, has_clu
     site.objects = site.objects if has_cluster else []
     review = site.ask_review()
     assert ("Sync main:\n  ! Not assessed" in review, "No devices differ" in review) == (True, False)
+
+
+@pytest.mark.parametrize(("steps", "is_approved", "code"), [(0, True, 3), (1, False, 1), (1, True, 0)])
+def test_a_move_to_another_zone_is_green_only_once_it_is_in_force(open_site, steps, is_approved, code):
+    switch = an_enrolled_switch(NAMESPACE).settle()
+    before = declare(switch.device)
+    recorded = switch.status["topologyProjection"]["effectiveLabelHash"]
+    switch.device["metadata"]["labels"][ZONE] = "hall-2"
+    if is_approved:
+        switch.device["metadata"]["annotations"][APPROVE_RECLASSIFICATION] = recorded
+    for _ in range(steps):
+        switch.step()
+    site = open_site(Situation("", [declare(switch.device)], [switch.device], before=[before]))
+
+    result, text = site.run("follow", "--timeout", "30")
+    assert result == code
+    assert asyncio.run(site.is_commit_green_on_the_web()) is (code == 0)
+    assert APPROVE_RECLASSIFICATION in site.ask_review()
+    if not is_approved:
+        manager, _ = site.run_manager()
+        remedy = f"{APPROVE_RECLASSIFICATION}: {recorded}"
+        assert remedy in text
+        assert remedy in manager.get_verdict(switch.device)["message"]
