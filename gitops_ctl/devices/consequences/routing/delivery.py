@@ -83,11 +83,13 @@ class Exchange(NamedTuple):
 
     Attributes:
         needs_all: it is a loss if the end of a list takes a part of them, as with a wildcard that is too narrow.
+        is_served: the other end opens the connection, so that the roles are swapped in messages.
     """
 
     requests: PacketSet
     replies: PacketSet = ALL_PACKETS
     needs_all: bool = False
+    is_served: bool = False
 
 
 class Arrival(NamedTuple):
@@ -102,7 +104,7 @@ class Arrival(NamedTuple):
 def send(state: RoutedNetwork, sender: Sender, target: Target, exchange: Exchange) -> Outcome:
     """Return what becomes of requests to a destination, and of their replies."""
     outcome = Outcome()
-    there = Trip(state.find_paths(target), sender, outcome, needs_all=exchange.needs_all)
+    there = Trip(state.find_paths(target), sender, outcome, exchange)
     there.run(exchange.requests)
 
     home = state.find_paths(sender.home)
@@ -116,7 +118,7 @@ def send(state: RoutedNetwork, sender: Sender, target: Target, exchange: Exchang
             router=arrivals[0].router if arrivals[0] in local else None,
             unfiltered=sender.unfiltered,
         )
-        back = Trip(home, replier, outcome, needs_all=exchange.needs_all, is_reply=True)
+        back = Trip(home, replier, outcome, exchange, is_reply=True)
         back.run(_answer(tuple(dict.fromkeys(item.packets for item in arrivals)), exchange.replies))
         outcome.is_possible |= bool(back.arrivals)
         outcome.is_certain |= any(not item.doubt for item in back.arrivals)
@@ -156,14 +158,15 @@ class Trip:
     """
 
     def __init__(
-        self, paths: Paths, sender: Sender, outcome: Outcome, *, needs_all: bool, is_reply: bool = False
+        self, paths: Paths, sender: Sender, outcome: Outcome, exchange: Exchange, *, is_reply: bool = False
     ) -> None:
         self.paths = paths
         self.sender = sender
         self.arrivals: list[Arrival] = []
         self.held: dict[tuple[Router, bool], PacketSet] = {}
         self._outcome = outcome
-        self._needs_all = needs_all
+        self._needs_all = exchange.needs_all
+        self._words = "the replies" if is_reply != exchange.is_served else "that"
         self._is_reply = is_reply
         self._pending: list[tuple[Router, str]] = []
         outcome.trips.append(self)
@@ -251,7 +254,7 @@ class Trip:
         elif passing and not verdict.is_certain:
             doubt = doubt or f"the list {applied.use.name} has a condition that is not computed"
         if not self._is_way_back(router, hop):
-            cause = explain_denial(place.device, applied, packets, stopped="the replies" if self._is_reply else "that")
+            cause = explain_denial(place.device, applied, packets, stopped=self._words)
             denial = find_last_denial(applied, packets)
             self._add_drop(Drop(cause, doubt, is_aimed(denial), is_implicit=denial is None))
         return passing, doubt

@@ -50,7 +50,9 @@ class _Service(NamedTuple):
             source_port=self.own_ports,
             destination_port=self.peer_ports,
         )
-        return Exchange(packets & ANSWERING, OPENING) if self.is_served else Exchange(packets & OPENING, ANSWERING)
+        if self.is_served:
+            return Exchange(packets & ANSWERING, OPENING, is_served=True)
+        return Exchange(packets & OPENING, ANSWERING)
 
 
 class SwitchNeeds:

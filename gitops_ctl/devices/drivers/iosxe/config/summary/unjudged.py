@@ -65,7 +65,7 @@ def _list_other_keys(edit: _Edit, start: str) -> Iterator[UnjudgedEdit]:
     new = Counter(_list_values(edit.new, ()))
     changed = {keys for keys, _ in (old - new) + (new - old)}
     for keys in sorted({keys[:2] for keys in changed if not _compile_known().match(f"{start}{'.'.join(keys)}.")}):
-        yield UnjudgedEdit(f"`{'.'.join(keys)}`", "/".join((edit.pointer, *keys)), is_partly_judged=True)
+        yield UnjudgedEdit(f"`{'.'.join(keys)}`", "/".join((edit.pointer, *keys)))
 
 
 def _list_values(value: JsonValue, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], tuple[object, ...]]]:
