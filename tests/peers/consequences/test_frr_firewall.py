@@ -202,7 +202,7 @@ def judge_site(seed, changes):
     return results
 
 
-@pytest.mark.parametrize(("sites", "changes"), [(6, 2), pytest.param(30, 7, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("sites", "changes"), [(6, 3), pytest.param(30, 7, marks=pytest.mark.slow)])
 def test_no_outage_passes_both_the_hold_and_the_check(sites, changes):
     _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))  # each TCP probe has a socket

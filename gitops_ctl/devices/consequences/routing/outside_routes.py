@@ -47,7 +47,7 @@ class OutsideRoutes:
         self._segments = segments
         self._neighbors = neighbors
         self._borders = borders
-        self._sampled = before or self
+        self._sampled: OutsideRoutes = before or self
 
     @cached_property
     def speakers(self) -> Sequence[Speaker]:

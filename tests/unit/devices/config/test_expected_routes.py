@@ -48,6 +48,8 @@ def test_only_the_needs_of_the_new_data_are_expected(ticket, is_expected):
 
 def test_the_first_of_two_ends_may_lack_its_route_until_the_second_is_written():
     ticket = "core: int te1/0/1; ip ospf hello-interval 3 + dist-1: int te1/0/24; ip ospf hello-interval 3"
-    campus = add_firewall(build_ospf()).edit("core: router ospf 1; default-information originate")
+    campus = add_firewall(build_ospf()).edit(
+        "core: router ospf 1; default-information originate + *: line vty 0 4; no access-class ADMINS in"
+    )
     assert expect(campus, ticket)[WAY_OUT] == ["dist-1"]
     assert expect(build_with_firewall(), ticket) == {}  # each order cuts TACACS+ off, which the preview names
