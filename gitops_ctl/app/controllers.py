@@ -183,6 +183,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     deliveries.on_progress = checks.queue.add
     domains = prepare_domains(shared, scheduling, devices, rollouts or RolloutIntervals(), network)
     verdicts = VerdictController(shared, _list_caches(deliveries), sources, syncs, proposals)
+    proposals.reconciler.store_verdict = verdicts.store_for_proposal
     if domains.fleet is not None:
         domains.fleet.when_loaded(lambda fleet: verdicts.add_fleet(fleet.devices, fleet.configs, trim_object))
     if domains.devices is not None:  # with shards, the fleet's controllers run in one replica only

@@ -12,24 +12,26 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.annotations import add_kubectl_steps
 from gitops_ctl.jobs.description import NO_STATUS, KindDescription, build_finding
+from gitops_ctl.jobs.holds import add_hold
 from gitops_ctl.jobs.judgement import Verdict, add_wrong_values
 from gitops_ctl.jobs.state import LiveObjects
 
 
 def judge_object(description: KindDescription, obj: JsonObject, live: LiveObjects) -> Verdict:
-    """Return the verdict on one object. `live` has the time, and the objects of its `related` kinds."""
+    """Return the verdict on one object. `live` has the time, and the objects of its `related` kinds and Syncs."""
     row = description.assess_readiness(obj, live)
-    ready = get_str(row, "ready")
-    is_acceptable = ready == "True" or description.is_under_way(row)
+    is_acceptable = get_str(row, "ready") == "True" or description.is_under_way(row)
 
     # Readers that show findings must not miss an object that fails `status`.
     findings = tuple(add_kubectl_steps(finding, obj) for finding in description.list_findings(obj, live))
     if not findings and not is_acceptable:
         findings = (build_finding(row),)
 
+    # The finding and the consent of a hold are the Sync's, so that a person is asked once.
+    row = add_hold(row, description.resource, obj, live)
     consents = tuple(islice(description.list_consents(obj, live), MAX_DUE_CONSENTS))
     return Verdict(
-        ready=ready,
+        ready=get_str(row, "ready"),
         reason=get_str(row, "reason") or NO_STATUS,
         message=add_wrong_values(get_str(row, "message"), consents),
         generation=get_int(obj, "metadata", "generation"),

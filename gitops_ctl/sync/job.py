@@ -29,6 +29,7 @@ from gitops_ctl.jobs.description import (
     describe_fix,
     is_observed,
 )
+from gitops_ctl.jobs.holds import WAITS_FOR_ANOTHER
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.repository import (
@@ -42,7 +43,6 @@ from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, g
 from gitops_ctl.kube import resources
 
 _SHOWN_HOLDS: Final = 5
-_WAITS_FOR_ANOTHER: Final = (ErrorCode.DEPENDENCY_NOT_READY.reason, ErrorCode.SOURCE_NOT_ACCEPTED.reason)
 
 
 class SyncDescription(KindDescription):
@@ -110,7 +110,7 @@ def _list_sync_findings(row: JsonObject) -> Iterator[Finding]:
     is_listed = reason == ErrorCode.PRUNE_BLOCKED.reason or (reason == ErrorCode.OBJECTS_HELD.reason and holds)
     if ready == "True" or is_listed:
         return
-    if ready == "False" and reason not in _WAITS_FOR_ANOTHER:
+    if ready == "False" and reason not in WAITS_FOR_ANOTHER:
         yield build_finding(row, build_retry_step(row, "gsync"), is_failure=True)
     else:
         yield build_finding(row)
@@ -122,7 +122,7 @@ def _list_hold_findings(row: JsonObject) -> Iterator[Finding]:
     Those that only wait for another object are left out, unless there are no others.
     """
     held = get_objects(row, "held")
-    causes = [entry for entry in held if get_str(entry, "reason") not in _WAITS_FOR_ANOTHER] or held
+    causes = [entry for entry in held if get_str(entry, "reason") not in WAITS_FOR_ANOTHER] or held
     shown = causes[:_SHOWN_HOLDS]
     more = get_int(row, "heldCount") - len(shown)
     for entry in shown:

@@ -19,15 +19,25 @@ from gitops_ctl.app.verdicts.caches import CachedKind
 from gitops_ctl.app.verdicts.crds import CRD_RETRY_S, CrdState, CrdStates
 from gitops_ctl.app.verdicts.plan import MAX_LAG_S, plan_delay_s
 from gitops_ctl.app.wiring.shared import SharedDependencies
-from gitops_ctl.core.errors import Conflict, NotFound
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.holds import has_unlisted_holds, index_holds
 from gitops_ctl.jobs.judgement import JudgedObject, Verdict
 from gitops_ctl.jobs.state import LiveObjects
 from gitops_ctl.jobs.verdict import judge_object
 from gitops_ctl.kube.merge_patch import apply_merge_patch
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_TELEMETRY, ROLLOUT, UPGRADE, Resource
+from gitops_ctl.kube.resources import (
+    DEVICE,
+    DEVICE_CONFIGS,
+    IOSXE_TELEMETRY,
+    PROPOSAL,
+    ROLLOUT,
+    SYNC,
+    UPGRADE,
+    Resource,
+)
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -167,6 +177,18 @@ class VerdictController(ManagedController):
             return patch
         return {**patch, **_build_patch(obj, verdict.to_json())}
 
+    async def store_for_proposal(self, proposal: JsonObject) -> JsonObject:
+        """Store the verdict on a Proposal that its reconcile has just written, and return the newest version of it."""
+        encoded = self._judge(PROPOSAL.gvk.kind, proposal).to_json()
+        if get_object(proposal, "status", VERDICT_FIELD) == encoded:
+            return proposal
+        with suppress(GitopsError):  # `reconcile` stores it later
+            if await self._crds.fetch(PROPOSAL) in (CrdState.CURRENT, CrdState.WITHOUT_CONSENTS):
+                path = PROPOSAL.path(*NamespacedName.from_object(proposal))
+                patch = _build_patch(proposal, encoded)
+                return await patch_status(self._shared.client, path, proposal, patch, manager=FIELD_MANAGER_VERDICT)
+        return proposal
+
     def _judge(self, kind: str, obj: JsonObject) -> Verdict:
         now = self._shared.client.clock.wall()
         if kind in _WORKER_KINDS and self._fleet is not None:
@@ -174,7 +196,7 @@ class VerdictController(ManagedController):
         return judge_object(registry.get_description(kind), obj, LiveObjects(now, self._kinds))
 
     def _can_judge(self, resource: Resource) -> bool:
-        """Return True if the cache of a kind is current, and those of our related kinds have been listed."""
+        """Return True if the cache of a kind is current, and those of the Syncs and our related kinds have been listed."""
         if not self._kinds[resource.gvk.kind].informer.usable:
             return False
         kind = registry.find_kind(resource.gvk.group_kind)
@@ -182,7 +204,7 @@ class VerdictController(ManagedController):
             return True
 
         # The kind of another project, such as Kueue's queue, is never listed in a cluster that lacks it.
-        ours = (other for other in kind.related if other.gvk.group in OUR_GROUPS)
+        ours = (other for other in (*kind.related, SYNC) if other.gvk.group in OUR_GROUPS)
         related = (self._kinds.get(other.gvk.kind) for other in ours)
         return all(cached is None or cached.informer.settled.is_set() for cached in related)
 
@@ -244,11 +266,13 @@ class VerdictController(ManagedController):
         await asyncio.gather(*(cached.informer.run() for cached in self._fleet.own))
 
     def _on_change(self, resource: Resource, change: CacheChange[Any]) -> None:
-        if self._shared.namespace and change.key.namespace not in ("", self._shared.namespace):
+        if not self._is_in_scope(change.key):
             return
         if change.kind == "added":
             self._unjudged.add(_build_item(resource.gvk.kind, change.key))
         self._enqueue(resource.gvk.kind, change.key)
+        if resource == SYNC:
+            self._enqueue_held(*(value or EMPTY for value in change.values))
 
         # The verdict on an object also depends on its neighbors, such as that on a config on its controller.
         # Devices change too often for that, and an unfinished rollout is judged periodically.
@@ -257,6 +281,31 @@ class VerdictController(ManagedController):
         for kind in registry.KINDS:
             if resource in kind.related:
                 self._enqueue_namespace(kind.resource.gvk.kind, change.key.namespace)
+
+    def _enqueue_held(self, old: JsonObject, new: JsonObject) -> None:
+        """Judge the objects again whose hold differs between two versions of a Sync."""
+        if has_unlisted_holds(old) != has_unlisted_holds(new):
+            for kind in registry.KINDS:
+                for key in self._kinds.get(kind.resource.gvk.kind, ()):
+                    self._enqueue_in_scope(kind.resource.gvk.kind, NamespacedName(*key))
+            return
+
+        before = index_holds(old)
+        after = index_holds(new)
+        for name in before.keys() | after.keys():
+            if before.get(name) == after.get(name):
+                continue
+            with suppress(ValueError):  # a document that cannot be read may have no ID
+                held = ObjectId.parse(name)
+                if held.kind in self._kinds and registry.find_kind(held.group_kind):
+                    self._enqueue_in_scope(held.kind, NamespacedName(held.namespace, held.name))
+
+    def _enqueue_in_scope(self, kind: str, key: NamespacedName) -> None:
+        if self._is_in_scope(key):
+            self._enqueue(kind, key)
+
+    def _is_in_scope(self, key: NamespacedName) -> bool:
+        return not self._shared.namespace or key.namespace in ("", self._shared.namespace)
 
     def _on_worker_change(self, change: CacheChange[JsonObject]) -> None:
         from gitops_ctl.app.verdicts.fleet import find_outage  # noqa: PLC0415 - as in `add_fleet`

@@ -1,6 +1,6 @@
 """`gitops-ctl explain`: explain an IOS command, an object, an error code, a scheduling decision or a rollout.
 
-For an object, the cluster provides the owning Sync, the accepted revision, and whether it is held or drifted. A
+For an object, the cluster provides its own state, the owning Sync, the accepted revision, and whether it is held or drifted. A
 checkout that contains this revision adds the file, the commit that last changed the document, its signer and the
 authorizing rule.
 """
@@ -48,6 +48,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.model import CommandLookup, 
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.network_controllers.summary import explain_controller_object, format_controller_explanation
 from gitops_ctl.workflows.checkout.origin import describe_origin
+from gitops_ctl.workflows.status.own_state import fetch_own_state, format_own_state
 from gitops_ctl.workflows.status.ownership import EVIDENCE_KEY, RENDERING_SYNC_KEY, describe_ownership, find_owning_sync
 
 _OBJECT = "object"
@@ -71,6 +72,8 @@ _INTERNAL_ROWS = frozenset(
     ]
 )
 """Rows about Kubernetes and the verification of commits. A device shows them only with `-o wide`."""
+_PARTS = ("state", "commit", "configuration", "controller")
+"""Facts that have several rows."""
 _SETTLED_ROWS = (("sync ready", "True Succeeded"), ("sync drift", "none reported"))
 _KIND_BY_ALIAS = {"repository": GIT_SOURCE} | {alias: kind for kind in (GIT_SOURCE, SYNC) for alias in kind.aliases}
 """The names that `status` and other commands use for a GitSource and a Sync."""
@@ -264,11 +267,13 @@ def _write_explanation(found: _LiveDetails, *, directory: Path, policy_path: str
         verdict = judge_device(found.config, now=SystemClock().wall(), source=found.source)
         verdict = replace(verdict, steps=tuple(step.with_file(file) for step in verdict.steps))
         details["configuration"] = explain_config(found.config, verdict)
-    plain = {name: value for name, value in details.items() if name not in ("commit", "configuration", "controller")}
-    if "configuration" in details or "controller" in details:
-        # These describe the object in its Sync, and would be mistaken for the state of the device.
-        plain = {f"sync {name}" if name in ("ready", "drift") else name: value for name, value in plain.items()}
+    # These describe the object in its Sync, and would be mistaken for its own state.
+    of_sync = ("ready", "drift")
+    plain = {
+        f"sync {name}" if name in of_sync else name: value for name, value in details.items() if name not in _PARTS
+    }
     rows = (
+        *format_own_state(get_object(details, "state"), with_conditions="controller" not in details),
         *format_config_explanation(get_object(details, "configuration")),
         *((name, _format_fact(value)) for name, value in plain.items() if value not in ("", None)),
         *_format_commit_rows(get_object(details, "commit"), file=file),
@@ -308,12 +313,15 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, director
         live = await client.find(resource.path(object_id.namespace, object_id.name)) or EMPTY
         details: dict[str, JsonValue] = {"object": str(object_id), "live": "present" if live else "absent"}
         if object_id.group_kind == OPERATION:
-            return _LiveDetails(
-                details | explain_operation(live) if live else _describe_absent(object_id), EMPTY, EMPTY
-            )
+            if not live:
+                return _LiveDetails(_describe_absent(object_id), EMPTY, EMPTY)
+            details["state"] = await fetch_own_state(client, live, object_id=object_id, sync=EMPTY)
+            return _LiveDetails(details | explain_operation(live), EMPTY, EMPTY)
         sync = await find_owning_sync(client, live, object_id=object_id, namespace=target.namespace)
         is_config = any(object_id.group_kind == (kind.group, kind.name) for kind in DEVICE_CONFIGS)
         config = locate_unverified(live, directory) if is_config else EMPTY
+        if live and not is_config and (state := await fetch_own_state(client, live, object_id=object_id, sync=sync)):
+            details["state"] = state
         if live and any(object_id.group_kind == (kind.group, kind.name) for kind in CONTROLLER_KINDS):
             details["controller"] = explain_controller_object(live)
         if not sync:

@@ -348,6 +348,7 @@ def _report(
         "removed": [show(name) for plan in plans for name in plan.removed],
         "unchanged": [show(name) for plan in plans for name in plan.unchanged],
     }
+    has_changes = files["created"] or files["changed"] or files["removed"]
     is_device = request.is_for_devices or not request.product
     if request.output is not None:
         data = {**files, "secretKeys" if is_device else "aliases": sorted(secrets)}
@@ -355,7 +356,9 @@ def _report(
     else:
         for action in ("created", "changed", "removed"):
             echo(*(f"{action} {name}" for name in files[action]))
-        echo(", ".join(f"{len(names)} {action}" for action, names in files.items()))
+        # In the output of `git commit`, a row of zeros would seem to be about the whole commit.
+        if has_changes or not is_run_as_hook():
+            echo(", ".join(f"{len(names)} {action}" for action, names in files.items()))
         if secrets:
             need = (
                 "The Secret needs these keys" if is_device else "The NetworkController needs these intentSecretSources"
@@ -363,5 +366,5 @@ def _report(
             echo(f"{need}: {', '.join(sorted(secrets))}")
     if next_step:
         echo(f"The resolved files are staged. Next, {next_step}.", err=True)
-    if request.exit_code and (files["created"] or files["changed"] or files["removed"]):
+    if request.exit_code and has_changes:
         raise click.exceptions.Exit(2)

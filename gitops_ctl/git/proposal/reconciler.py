@@ -7,7 +7,7 @@ is closed, but for at most ten minutes, so that an unreachable forge never block
 
 import asyncio
 import math
-from collections.abc import AsyncIterator, Callable, Iterable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from datetime import datetime
@@ -91,6 +91,8 @@ class ProposalReconciler:
         self._allow_file = allow_file
         self._states: dict[NamespacedName, ProposalState] = {}
         self._locks: WeakValueDictionary[NamespacedName, asyncio.Lock] = WeakValueDictionary()
+        self.store_verdict: Callable[[JsonObject], Awaitable[JsonObject]] | None = None
+        """Stores the verdict on a Proposal, and returns that. No other writer may do so while it is reconciled."""
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Reconcile one Proposal. Return the seconds until the next reconcile, or None if it is gone or finished.
@@ -400,7 +402,7 @@ class ProposalReconciler:
         self._deps.require_leader()
         obj = state.stored
         status = {**get_object(obj, "status"), **record_to_json(record)}
-        stored = await swap_status(self._deps.client, self._deps.resource, obj, status, manager=FIELD_MANAGER_STATUS)
+        stored = await self._swap_status(obj, status)
         if stored is not None:
             state.record_write(stored, self._deps.clock)
 
@@ -413,11 +415,18 @@ class ProposalReconciler:
             generation=get_int(obj, "metadata", "generation"),
             now=self._deps.clock.wall(),
         )
-        stored = await swap_status(self._deps.client, self._deps.resource, obj, status, manager=FIELD_MANAGER_STATUS)
+        stored = await self._swap_status(obj, status)
         state.stored = obj
         if stored is not None:
             state.record_write(stored, self._deps.clock)
             self._emit_event(obj, previous=previous, status=status)
+
+    async def _swap_status(self, obj: JsonObject, status: JsonObject) -> JsonObject | None:
+        """Write a changed status and then its verdict, so that kubectl shows READY and REASON with the phase."""
+        stored = await swap_status(self._deps.client, self._deps.resource, obj, status, manager=FIELD_MANAGER_STATUS)
+        if stored is None or self.store_verdict is None:
+            return stored
+        return await self.store_verdict(stored)
 
     def _emit_event(self, obj: JsonObject, *, previous: JsonObject, status: JsonObject) -> None:
         """Emit an Event if the Ready reason changed."""

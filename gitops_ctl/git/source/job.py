@@ -19,6 +19,7 @@ from gitops_ctl.core.json_value import (
     get_str,
 )
 from gitops_ctl.core.next_step import build_checkout_step
+from gitops_ctl.git.source.delivery import DELIVERED
 from gitops_ctl.jobs.description import (
     SIGN,
     KindDescription,
@@ -48,7 +49,12 @@ class SourceDescription(KindDescription):
         return 10.0 if get_object(obj, "status", "staleFiles") else None  # its devices may be written meanwhile
 
     def assess_readiness(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
-        return omit_revision(self.summarize(obj, live))
+        row = omit_revision(self.summarize(obj, live))
+        delivered = get_condition(row, DELIVERED) or EMPTY
+        if get_str(row, "ready") != "True" or get_str(delivered, "status") != "False":
+            return row
+        note = f"not delivered: {get_str(delivered, 'message')}"
+        return {**row, "message": "; ".join(filter(None, (get_str(row, "message"), note)))}
 
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         return _list_source_findings({**self.summarize(obj, live), "suspend": get_bool(obj, "spec", "suspend")})

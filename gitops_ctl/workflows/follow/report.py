@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from gitops_ctl.core.conditions import Condition, format_list, pluralize
+from gitops_ctl.core.conditions import Condition, format_list, pluralize, truncate
 from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.git.forge.messages import format_code, format_plain
@@ -54,7 +54,20 @@ def build_condition(commit: str, steps: Sequence[FollowStep]) -> Condition:
         return build_waiting_condition(commit)
     if reason is DeliveryReason.DELIVERED:
         return Condition(DELIVERED, "True", reason, f"{commit[:12]}: {text}")
+
+    # A hold is only in the Sync's status. A device or another target has its cause in its own row.
+    worst = _find_worst([step for step in steps if not step.has_commit])
+    if worst.stage.is_failure and worst.message and not worst.is_target:
+        text = f"{text}: {truncate(worst.message, limit=_MAX_TEXT)}"
     return Condition(DELIVERED, "False", reason, f"{commit[:12]}: {text}; see `gitops-ctl status`")
+
+
+def _find_worst(lacking: Sequence[FollowStep]) -> FollowStep:
+    return min([step for step in lacking if _has_stopped(step)] or lacking, key=_get_order)
+
+
+def _has_stopped(step: FollowStep) -> bool:
+    return step.stage.is_failure or step.stage is CommitStage.SUPERSEDED  # a superseded device never gets the commit
 
 
 def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
@@ -69,11 +82,9 @@ def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
             f"delivered to {format_list(targets, limit=3)}" if targets else "accepted and applied",
         )
 
-    # A superseded device never gets the commit.
-    stopped = [step for step in lacking if step.stage.is_failure or step.stage is CommitStage.SUPERSEDED]
-    worst = min(stopped or lacking, key=_get_order)
+    worst = _find_worst(lacking)
     cause = format_plain(f"{_get_name(worst)}: {_format_result(worst)}")
-    if stopped:
+    if _has_stopped(worst):
         return DeliveryReason.STOPPED, cause
     if result is FollowResult.NOT_WRITTEN:
         return (
@@ -92,8 +103,7 @@ def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryRe
     for step in shown:
         groups.setdefault(_format_result(step), []).append(step)
 
-    counts = Counter(step.stage.value for step in shown if step.is_target)
-    totals = ", ".join(f"{count} {stage}" for stage, count in counts.items()) or "no device was changed"
+    totals = _format_totals(shown)
     blocks = [
         f"### gitops-ctl: {_TITLES[reason]}",
         f"Commit `{commit[:12]}`: {totals}.",
@@ -110,6 +120,14 @@ def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryRe
         blocks.append(f"Not listed here: {len(shown) - listed} more.")
     blocks.append(f"To list every device, run `git fetch` and `gitops-ctl follow {commit[:12]}`.")
     return "\n\n".join(blocks)
+
+
+def _format_totals(steps: Sequence[FollowStep]) -> str:
+    """Count each listed entry. A GitSource or Sync that the commit passes through is counted by its kind."""
+    targets = Counter(step.stage.value for step in steps if step.is_target)
+    others = Counter(f"{step.kind} {step.stage.value}" for step in steps if not step.is_target)
+    totals = [f"{count} {result}" for result, count in (targets + others).items()]
+    return ", ".join(totals if targets else ["no device was changed", *totals])
 
 
 def _format_group(result: str, steps: Sequence[FollowStep], *, room: int) -> Iterator[str]:

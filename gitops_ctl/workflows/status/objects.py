@@ -7,6 +7,7 @@ from gitops_ctl.api.names import LABEL_OWNER
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.holds import add_hold
 from gitops_ctl.jobs.judgement import add_wrong_values, encode_consents
 from gitops_ctl.jobs.registry import RegisteredKind
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
@@ -83,7 +84,7 @@ def list_rows(live: LiveObjects) -> list[JsonObject]:
     """Return the rows of `status`. One that is not ready has the commands that a person can run next."""
     rows = []
     for description, obj, verdict in judge_objects(live):
-        row = description.summarize(obj, live)
+        row = add_hold(description.summarize(obj, live), description.resource, obj, live)
         if "nextSteps" not in row and verdict.ready != "True":
             usable = (step for step in verdict.steps if step.words and not step.needs_file)  # the message has a consent
             row = {**row, "nextSteps": [{"text": step.text, "command": step.format_command()} for step in usable]}

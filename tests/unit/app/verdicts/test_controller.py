@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.model.identity import choose_worker
@@ -285,3 +285,69 @@ def test_a_consent_is_stored_until_it_is_given_and_the_crd_of_0_5_0_gets_the_res
         assert ("consents" in manager.get_verdict(blocked), manager.count_writes()) == (False, 2)
 
     run([blocked], steps, crds=[crd])
+
+
+def a_holding_sync(obj, reason="ConsentMissing", count=1):
+    entry = {"object": str(ObjectId.from_object(obj)), "reason": reason, "message": "sign it", "since": MOMENT}
+    sync = an_object("Sync", held=[entry] if count else [], counts={"held": count})
+    sync["metadata"]["name"] = "main"
+    return sync
+
+
+@pytest.mark.parametrize(
+    "kind", ["TalosCluster", "IOSXEConfig", "CiscoDevice", "IOSXETelemetry", "NetworkControllerConfig"]
+)
+@pytest.mark.parametrize(("reason", "ready"), [("ConsentMissing", "False"), ("DependencyNotReady", "Unknown")])
+def test_an_object_is_not_ready_while_its_sync_holds_its_version_in_git(run, kind, reason, ready):
+    obj, *others = SITUATIONS[kind]["good"].objects
+
+    async def steps(manager):
+        assert manager.read_columns(obj)[0] == "True"
+        manager.put(a_holding_sync(obj, reason))
+        await asyncio.sleep(15)
+        assert manager.read_columns(obj) == (ready, "Held")
+        assert f"({reason}): sign it" in manager.get_verdict(obj)["message"]
+
+        manager.put(a_holding_sync(obj, count=0))
+        await asyncio.sleep(15)
+        assert manager.read_columns(obj)[0] == "True"
+
+    run([obj, *others, a_holding_sync(obj, count=0)], steps)
+
+
+def test_a_hold_of_another_object_counts_only_if_the_sync_does_not_list_all(run):
+    config = an_object("IOSXEConfig")
+
+    async def steps(manager):
+        assert manager.read_columns(config) == ("True", "InSync")
+        manager.put(a_holding_sync(an_object("TalosCluster"), count=51))
+        await asyncio.sleep(15)
+        assert manager.read_columns(config) == ("Unknown", "Held")
+
+    run([config, a_holding_sync(an_object("TalosCluster"))], steps)
+
+
+def test_a_source_says_why_it_is_not_delivered(run):
+    source = an_object("GitSource")
+    source["status"]["conditions"].append({**condition("False", "DeliveryStopped", "Delivered"), "message": "a hold"})
+
+    async def steps(manager):
+        verdict = manager.get_verdict(source)
+        assert (verdict["ready"], "a hold" in verdict["message"]) == ("True", True)
+
+    run([source], steps)
+
+
+@pytest.mark.parametrize("has_verdict", [True, False])
+def test_the_reconcile_of_a_proposal_stores_the_verdict_with_its_phase(run, has_verdict):
+    proposal = an_object("Proposal")
+
+    async def steps(manager):
+        status = {"phase": "Open", "conditions": [condition("True", "Open")]}
+        manager.put(proposal)
+        stored = await manager.controllers.proposals.reconciler._swap_status(manager.get(proposal), status)
+        assert manager.read_columns(proposal) == (("True", "Open") if has_verdict else ("", ""))
+        assert stored["metadata"]["resourceVersion"] == manager.get(proposal)["metadata"]["resourceVersion"]
+
+    proposal["status"] = {}
+    run([], steps, crds=[build_open_crd(resources.PROPOSAL, has_verdict=has_verdict)])

@@ -178,6 +178,13 @@ def test_another_projection_needs_approval_of_the_one_that_is_left() -> None:
     assert check_reclassification(approved, PROJECTION) is None
 
 
+@pytest.mark.parametrize(("given", "named"), [("2", "lacks the prefix sha256:"), ("sha256:3", "'sha256:3'")])
+def test_an_approval_with_a_wrong_value_is_named(given, named) -> None:
+    stored = {"topologyProjection": {"effectiveLabelHash": "sha256:2"}}
+    wrong = device(status=stored, annotations={names.APPROVE_RECLASSIFICATION: given})
+    assert named in check_reclassification(wrong, PROJECTION).message
+
+
 def test_an_approved_projection_waits_while_a_rollout_holds_the_device() -> None:
     stored = {
         "topologyProjection": {"effectiveLabelHash": "sha256:2"},

@@ -91,3 +91,15 @@ def test_notes_that_do_not_fit_are_counted():
     comment = build_delivery(COMMIT, steps).comment
     assert len(comment) < 65_000
     assert f"the notes of {200 - comment.count('not checked')} more devices" in comment
+
+
+HOLDING = FollowStep("Sync", "net", "main", CommitStage.BLOCKED, "ConsentMissing", "north is held: sign it")
+
+
+def test_the_condition_names_the_object_that_a_sync_holds():
+    assert HOLDING.message in build_condition(COMMIT, [build_step("sw1", "Applied"), HOLDING]).message
+
+
+def test_the_heading_counts_each_entry_of_the_comment():
+    steps = [HOLDING, *(build_step(f"sw{n}", "Applied") for n in range(3))]
+    assert "3 Applied, 1 Sync Blocked." in build_delivery(COMMIT, steps).comment

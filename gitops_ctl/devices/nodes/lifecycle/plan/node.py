@@ -135,13 +135,22 @@ def check_reclassification(device: JsonObject, projection: LabelProjection) -> D
             f"the projected labels differ from the current ones ({recorded}), and rollout {rollout} has locked "
             "the device: they can change once the lock is released",
         )
-    if _annotations(device).get(names.APPROVE_RECLASSIFICATION) == recorded:
+    given = _annotations(device).get(names.APPROVE_RECLASSIFICATION)
+    if given == recorded:
         return None
     return DeviceProblem(
         DeviceReason.RECLASSIFICATION,
         f"the projected labels differ from the current ones ({recorded}): restore them, or approve the change "
-        f"with the annotation {names.APPROVE_RECLASSIFICATION}: {recorded}",
+        f"with the annotation {names.APPROVE_RECLASSIFICATION}: {recorded}{_describe_wrong_hash(given, recorded)}",
     )
+
+
+def _describe_wrong_hash(given: str | None, recorded: str) -> str:
+    if given is None:
+        return ""
+    if f"sha256:{given}" == recorded:
+        return " (the annotation is there, but its value lacks the prefix sha256:)"
+    return f" (the annotation is there, but has another value, which does not count: {given[:80]!r})"
 
 
 def build_node(

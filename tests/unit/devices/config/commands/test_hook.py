@@ -145,3 +145,11 @@ def test_plain_git_gives_no_answer_about_deleted_values(resolved, is_deleted):
     resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
     done = git("commit", "-am", "Enforce", check=False)
     assert (done.returncode, "vlan.vlans[id=20]" in done.stderr) == (int(is_deleted), is_deleted)
+
+
+@pytest.mark.ci
+def test_the_hook_prints_no_counts_for_a_commit_that_changes_no_resolved_file(resolved):
+    install_hook(TAUGHT)
+    resolved.write({"notes.txt": "racks"})
+    git("add", "notes.txt")
+    assert git("commit", "-m", "Add notes").stderr == ""
