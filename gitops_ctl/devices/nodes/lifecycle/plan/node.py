@@ -135,7 +135,7 @@ def check_reclassification(device: JsonObject, projection: LabelProjection) -> D
             f"the projected labels differ from the current ones ({recorded}), and rollout {rollout} has locked "
             "the device: they can change once the lock is released",
         )
-    given = _annotations(device).get(names.APPROVE_RECLASSIFICATION)
+    given = get_str(_annotations(device), names.APPROVE_RECLASSIFICATION)
     if given == recorded:
         return None
     return DeviceProblem(
@@ -145,8 +145,8 @@ def check_reclassification(device: JsonObject, projection: LabelProjection) -> D
     )
 
 
-def _describe_wrong_hash(given: str | None, recorded: str) -> str:
-    if given is None:
+def _describe_wrong_hash(given: str, recorded: str) -> str:
+    if not given:
         return ""
     if f"sha256:{given}" == recorded:
         return " (the annotation is there, but its value lacks the prefix sha256:)"
