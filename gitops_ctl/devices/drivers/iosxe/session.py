@@ -14,7 +14,6 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import find_platform
 from gitops_ctl.devices.drivers.iosxe.config.roots import NativeEditor
 from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
 from gitops_ctl.devices.drivers.iosxe.operational.ping import ping_targets
-from gitops_ctl.devices.drivers.iosxe.operational.queries import read_saved_configuration
 from gitops_ctl.devices.drivers.model import DeviceSyncState
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession
 
@@ -69,6 +68,9 @@ class IosXeSession(NativeEditor, NetconfConfigSession):
             await self._call_rpc(_build_rpc(CISCO_IA, "sync-from"), self.session.limits.commit_s)
 
     async def read_saved(self) -> DeviceReading[SavedConfiguration]:
+        # The queries load the NETCONF client, which `plan` and `commit` do not need.
+        from gitops_ctl.devices.drivers.iosxe.operational.queries import read_saved_configuration  # noqa: PLC0415
+
         return await read_saved_configuration(self.session)
 
     async def save_config(self) -> None:

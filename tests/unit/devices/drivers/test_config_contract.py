@@ -83,6 +83,8 @@ class DriverUnderTest:
 
     def prepare(self, rig):
         self.edit(rig, "running", self.sample.foreign)
+        if self.profile.dialect.has_startup:
+            rig.switch.save()
 
     def render(self, data):
         return render_configuration(data, self.profile)

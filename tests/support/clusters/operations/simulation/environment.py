@@ -33,6 +33,7 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.documents.loader import LoadLimits, load
@@ -402,7 +403,16 @@ class Worker(Process[TalosClusterSimulation]):
         )
 
     def start(self) -> None:
+        self._report_machines()
         self.run(self._work)
+
+    def _report_machines(self) -> None:
+        """Note the first read of each machine that answers, as the real worker does. A cluster is not Ready without."""
+        harness = self._harness
+        report = {"status": {"observed": {"at": to_rfc3339(harness.clock.wall())}}}
+        for name, obj in harness.get("talosmachines").items():
+            if harness.live.machines[name].reachable and "observed" not in obj.get("status", {}):
+                harness.ask("PATCH", f"{API}/talosmachines/{name}/status", report, media="application/merge-patch+json")
 
     async def _work(self) -> None:
         while True:
