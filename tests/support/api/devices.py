@@ -252,7 +252,7 @@ def a_full_device() -> dict[str, Any]:
             "imageSourceAllow": ["192.0.2.0/24"],
             "journal": {"id": TOKEN, "sequence": 3, "state": "Ready"},
         },
-        preflight=[a_preflight()],
+        preflight=[a_preflight(reloadSent=True)],
         certificate={
             "phase": "CertificateInstalled",
             "message": "installed",

@@ -183,6 +183,8 @@ class FakeProposals:
         self._git = git or self._git
 
     async def read_mode(self, cluster: Cluster) -> GitMode:
+        if self._git.values_problem and not self._git.values:
+            return GitMode(detail=self._git.values_problem, source=SOURCE)
         return GitMode(Mode(self._git.values), "cni.yaml", source=SOURCE) if self._git.values else GitMode()
 
     async def locate_values(
