@@ -184,11 +184,11 @@ async def test_a_site_survives_its_server_and_an_older_backup_repeats_nothing_in
     created = [name for name, obj in (await list_objects(site)).items() if name not in before and obj["kind"] in kinds]
     assert (len(created), [name for name in created if name not in preview]) == (9, [])
 
-    # Ownership came back: a removal removes, and the replaced password returns.
+    # Ownership came back: a removal removes, and the user from before Git stays, with its new password.
     await site.commit({"sw1": a_config("sw1", range(10, 39))})
     await until_phase(site, "sw1")
     assert list_vlans(switches["sw1"]) == list(range(10, 39))
-    assert switches["sw1"].read().findtext("{*}username/{*}secret/{*}secret") == "$9$earlier"
+    assert switches["sw1"].read().findtext("{*}username/{*}secret/{*}secret") == "$9$hashed"
 
     # After the backup, a consent is spent and a CLI block is sent.
     await site.commit({"sw1": a_config("sw1", [10]), "sw2": a_config("sw2", [10, 20], cli=[BLOCK])})

@@ -10,6 +10,7 @@ from gitops_ctl.devices.yang.plan.ordering import is_order_significant
 from gitops_ctl.devices.yang.plan.ownership import encode_ownership, release_keys
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.documents.nac.model import KEPT_SECRET
 from tests.support.devices.config.engine import decode_ownership, render_configuration
 from tools.conformance.plan_result import is_applied
 
@@ -291,23 +292,27 @@ class PlanCases:
         device.apply({})
         assert device.snapshot() == expect(port())
 
-    def test_a_replaced_secret_is_restored_with_its_type(self, device):
+    def test_a_replaced_secret_is_restored_with_its_type_only_where_the_data_keeps_it(self, device):
         def enable(secret):
             return {"system": {"enable_secret": secret, "enable_secret_type": "9"}}
 
         device.apply(vlans(10))
         device.edit_by_hand(enable("old-value"))
         device.apply(vlans(10) | enable("new-value"))
-        device.apply({})
-        assert device.snapshot() == expect(enable("old-value"))
+        device.apply(vlans(10) | {"system": {"enable_secret": KEPT_SECRET}})
+        assert device.snapshot() == expect(vlans(10) | enable("old-value"))
 
-    def test_a_replaced_secret_is_restored_without_being_stored(self, device):
+        device.apply(vlans(10) | enable("new-value"))
+        device.apply({})
+        assert device.snapshot() == expect({})
+
+    def test_a_user_that_leaves_the_data_keeps_its_new_secret_and_none_is_stored(self, device):
         device.apply(vlans(10))
         device.edit_by_hand(user(secret="old-value", secret_encryption="9"))
         device.apply(vlans(10) | user(secret="new-value", secret_encryption="0"))
         record = decode_ownership(device.record)
         assert "-value" not in repr((record, device.apply({}).changes))
-        assert device.snapshot() == expect(user(secret="old-value", secret_encryption="9"))
+        assert device.snapshot() == expect(user(secret="new-value", secret_encryption="0"))
 
     def test_values_are_compared_by_meaning(self, device):
         address = {"ipv6": {"addresses": [{"prefix": "2001:DB8:0:0::1/64"}]}}

@@ -231,7 +231,7 @@ def test_the_name_of_a_branch_is_one_word_in_a_hint_and_cannot_pose_as_a_commit(
 
 def test_two_proposals_land_one_after_the_other_though_they_change_one_switch(ann):
     ann.propose("users", "staff", "-m", "first")
-    ann.propose("operator", "oncall", "--enforce", "sw1", "-m", "second", path=DEVICES)
+    ann.propose("operator", "oncall", "--enforce", "sw1", "--deleted-values", "remove", "-m", "second", path=DEVICES)
     ann.checkout.write({"README.md": "text"})
     ann.git("add", "README.md")
     ann.run("commit", "--yes", "-m", "third")
