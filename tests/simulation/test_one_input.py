@@ -36,6 +36,19 @@ OTHER_TICKETS = (
     ("iol", "interface Et0/1", "shutdown"),
 )
 SEEDS = (1, 2, 3)
+FIREWALL = "198.18.1.1"
+SHOWN = f"""core#show ip eigrp neighbors
+EIGRP-IPv4 Neighbors for AS(1)
+H   Address                 Interface              Hold Uptime   SRTT   RTO  Q  Seq
+                                                   (sec)         (ms)       Cnt Num
+0   {FIREWALL}              Te1/0/24                 12 00:04:58   11   100  0  7
+core#show ip route
+Codes: L - local, C - connected, S - static, R - RIP, M - mobile, B - BGP
+
+Gateway of last resort is {FIREWALL} to network 0.0.0.0
+
+S*    0.0.0.0/0 [1/0] via {FIREWALL}
+"""
 
 
 def identify(findings):
@@ -82,8 +95,24 @@ def compare_judges(site, judgements, ticket):
     return {item["level"] for item in held}
 
 
+def start_session_with_firewall(site, monkeypatch):
+    """Give the core a neighbor that no simulator plays, in its sample and in the outputs beside the backups."""
+    core = site.system.network.switches["core"]
+    observe = core.observe
+    link = {"name": TO_FIREWALL, "holdS": 15, "neighbors": [FIREWALL]}
+
+    def observe_session():
+        routes = {"default": [{"prefix": "0.0.0.0/0", "nextHop": FIREWALL}]}
+        return observe() | {"eigrp": [{"as": 1, "vrf": "", "interfaces": [link]}], "routes": routes}
+
+    monkeypatch.setattr(core, "observe", observe_session)
+    (site.backups / "core-routes.txt").write_text(SHOWN)
+    site.run("reconcile", "core")
+    site.system.wait(30)
+
+
 @pytest.mark.parametrize("seed", SEEDS)
-def test_try_plan_and_the_guard_find_and_hold_the_same(tmp_path, judgements, seed):
+def test_try_plan_and_the_guard_find_and_hold_the_same(tmp_path, monkeypatch, judgements, seed):
     chosen = random.Random(seed)
     active = ((FIRST,), (FIRST, TO_FIREWALL), (FIRST, SECOND))[seed % 3]
     protocol = ("ospf", "eigrp")[seed % 2]
@@ -91,6 +120,8 @@ def test_try_plan_and_the_guard_find_and_hold_the_same(tmp_path, judgements, see
     (tmp_path / "home").mkdir()
 
     with open_twin_site(tmp_path / "home", backups, seed) as site:
+        if TO_FIREWALL in active:
+            start_session_with_firewall(site, monkeypatch)
         # The twins keep what the backups have.
         site.run("pause", "core", "dist", "acc", "iol")
         site.system.wait(10)

@@ -45,7 +45,7 @@ def test_check_reports_the_code_for_an_example_of_raw_data_or_a_render(code, tmp
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     options = ["--nac-validate"] if code is ErrorCode.NAC_RULE_VIOLATED else []
     # Data without an error must have resolved files.
-    if options or code in (ErrorCode.DEVICES_DISAGREE, ErrorCode.DEVICE_HALF_REMOVED):
+    if options or code in (ErrorCode.DEVICES_DISAGREE, ErrorCode.DEVICE_HALF_REMOVED, ErrorCode.VALUE_CUT):
         run(["nac", "resolve", str(tmp_path), "--write", str(tmp_path / "configs")])
         capsys.readouterr()
     run(["check", "--no-cache", "-o", "json", *options, str(tmp_path)])
