@@ -273,6 +273,9 @@ ANNOTATION_TEXT_ONLY: Final = f"{CONFIG_GROUP}/text-only"
 ANNOTATION_NAC_SOURCE: Final = f"{CONFIG_GROUP}/nac-source"
 """The project that a file was resolved from, as a path relative to the directory of the file."""
 
+DELIVERED: Final = "Delivered"
+"""The condition of a GitSource that says whether its accepted commit has taken effect."""
+
 RESOLVED_FILES_STALE: Final = "ResolvedFilesStale"
 """A condition of a GitSource, and its reason while it is true."""
 CHECKING_RESOLVED_FILES: Final = "CheckingResolvedFiles"

@@ -15,7 +15,7 @@ import structlog
 
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.kinds import GitSource, Sync
-from gitops_ctl.api.names import OUR_GROUPS
+from gitops_ctl.api.names import DELIVERED, OUR_GROUPS
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.app.on_demand import wait_for_group
@@ -27,7 +27,7 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.source.delivery import DELIVERED, Delivery, SourceDelivery
+from gitops_ctl.git.source.delivery import Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key

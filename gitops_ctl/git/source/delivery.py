@@ -3,16 +3,15 @@
 import enum
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Final, Protocol, TypeAlias
+from typing import Protocol, TypeAlias
 
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.kinds import GitSourceStatus
+from gitops_ctl.api.names import DELIVERED
 from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.forge.model import StatusState
 from gitops_ctl.git.source.model import GitSourceSnapshot
-
-DELIVERED: Final = "Delivered"
 
 
 class DeliveryReason(enum.StrEnum):

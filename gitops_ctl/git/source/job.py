@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from gitops_ctl.api.gitops.git_source import GitSource
-from gitops_ctl.api.names import RESOLVED_FILES_STALE
+from gitops_ctl.api.names import DELIVERED, RESOLVED_FILES_STALE
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_source
@@ -19,7 +19,6 @@ from gitops_ctl.core.json_value import (
     get_str,
 )
 from gitops_ctl.core.next_step import build_checkout_step
-from gitops_ctl.git.source.delivery import DELIVERED
 from gitops_ctl.jobs.description import (
     SIGN,
     KindDescription,

@@ -5,12 +5,13 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from gitops_ctl.api.names import DELIVERED
 from gitops_ctl.core.conditions import Condition, format_list, pluralize, truncate
 from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.git.forge.messages import format_code, format_plain
 from gitops_ctl.git.forge.model import StatusState
-from gitops_ctl.git.source.delivery import DELIVERED, Delivery, DeliveryReason, build_waiting_condition
+from gitops_ctl.git.source.delivery import Delivery, DeliveryReason, build_waiting_condition
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result
 
