@@ -137,7 +137,7 @@ def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> It
     yield from check_release(profile, _RELEASE)
     yield from check_extra_nodes(profile, _EXTRA_NODES)
     if device.cli:
-        yield from check_cli(profile, f"{_CLI}/0")
+        yield from check_cli(profile, _CLI)
     for index, block in enumerate(device.cli):
         yield from check_cli_secrets(block.name, block.content, f"{_CLI}/{index}")
     yield from check_literal_secrets(configuration, profile, secret_pointers=secrets, hint=_SECRET_HINT)
@@ -147,6 +147,8 @@ def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> It
 
 
 def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:
+    if pointer == _CLI:
+        return device.cli[0].origin
     if pointer.startswith(f"{_CLI}/"):
         return device.cli[int(pointer.rpartition("/")[2])].origin
     if pointer in (_RELEASE, _EXTRA_NODES):
