@@ -64,7 +64,7 @@ def ask_model(before, after):
     cabling = build_network_cabling({name: read_sample(build_device(before, name)) for name in before.switches})
     found = find_consequences(old, new, cabling)
     # The guard takes the shorter way, and must hold what the plan shows.
-    assert find_outages(old, new, cabling) == [item for item in found if item.level is Level.OUTAGE]
+    assert find_outages(old, new, cabling) == [item for item in found if item.needs_consent]
     return found
 
 

@@ -131,6 +131,7 @@ class Site:
                 self.manager.put(self.configs, obj)
             self.configs.synced.set()
             controllers.sources.informer.synced.set()
+            controllers.syncs.informer.settled.set()
             await self.clock.advance(SWEEP_S)
             yield
             await self.clock.advance(5)
