@@ -162,7 +162,13 @@ async def assert_private_and_faithful(driver, roots, path):
     """Record a configuration as it is, and with planted values. No mark is in the file, and the same keys import."""
     planted = plant_values(roots, driver)
     add_unknown_nodes(planted)
-    for shown in (roots, planted):
+
+    # An import leaves out a text that gives a password away, so the keys are compared on one that does not.
+    importable = list(map(deepcopy, planted))
+    for element in (element for root in importable for element in root.iter(etree.Element) if element.text):
+        element.text = element.text.replace("password ", "phrase ")
+
+    for shown in (roots, planted, importable):
         device = build_device(driver, shown)
         device.operational["serial"] = f"{NAME}{NUMBER}"
         results = {"device": ENDPOINT.name, NAME: [{"id": NAME, "seen": SENTENCE, "items": [ENDPOINT.login.password]}]}
@@ -175,6 +181,8 @@ async def assert_private_and_faithful(driver, roots, path):
         assert not leaks, leaks
         original, served = await import_device(device), await import_device(build_recorded_device(recording))
         before, after = Counter(list_keys(original.configuration)), Counter(list_keys(served.configuration))
-        assert before == after, f"lost {before - after}, gained {after - before}"
-        assert original.configuration or shown is planted, "nothing imports"
+        assert not before - after if shown is planted else before == after, (
+            f"lost {before - after}, gained {after - before}"
+        )
+        assert original.configuration or shown is not roots, "nothing imports"
     assert NAME in "".join(etree.tostring(root, encoding="unicode") for root in planted)
