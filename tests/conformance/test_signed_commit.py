@@ -40,7 +40,8 @@ async def test_a_project_reaches_netconfd(folder, netconfd, tmp_path):  # noqa: 
     (checkout / "network/data/telemetry.nac.yaml").write_text(TELEMETRY)
     (checkout / ".git").mkdir()
     options = ("--write", str(checkout / "site"), "--namespace", "lab", "--drift-policy", "revert")
-    await run(folder, "nac", "resolve", str(checkout / "network"), *options)
+    # netconfd has no operational data, which the default check needs before it lets a write begin.
+    await run(folder, "nac", "resolve", str(checkout / "network"), *options, "--checks", "report")
 
     # The other devices of the project have no CiscoDevice, and must not hold this one up.
     device = DOCUMENTS.format(address=netconfd.endpoint.address, port=netconfd.endpoint.port).partition("---")[0]

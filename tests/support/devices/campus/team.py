@@ -124,7 +124,12 @@ class CampusTeam:
         self._is_enforcing = True
         choice = self._draw.choice(("remove", "remove", "leave", "leave"))
         preview = self._commit_edits(self._draw.choices(FIRST_EDITS, k=2), "--enforce", "--deleted-values", choice)
-        followed = self._run_successfully("follow")
+        followed = self._system.run("follow")
+        if is_held(followed):  # a first change can rely on a next hop that no switch has
+            self._judge_hold(before)
+            self._consent(followed)
+            followed = self._follow_since(before)
+        require(Rule.STEP_WORKS, followed.code == 0, followed.text)
 
         require(Rule.PREVIEW_IS_EXACT, choice != "remove" or not list_staying(preview.text), preview.text)
         self._judge_green(before, followed, is_healthy=True)
