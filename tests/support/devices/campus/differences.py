@@ -36,3 +36,8 @@ def is_harmless_in_any_order(now: dict[str, SwitchSettings], wanted: dict[str, S
     changed = [name for name in now if list_differences(now[name], wanted[name])]
     subsets = (subset for size in range(len(changed) + 1) for subset in itertools.combinations(changed, size))
     return all(list_reachable(now | {name: wanted[name] for name in subset}) == set(SWITCHES) for subset in subsets)
+
+
+def list_newly_consented(old: dict[str, str], new: dict[str, str]) -> set[str]:
+    """Return the outages that the consents in `new` name, except those consents that `old` has too."""
+    return {name for switch, text in new.items() if text != old[switch] for name in text.partition(";")[0].split()}

@@ -16,6 +16,7 @@ from tests.support.devices.campus.choices import Answer, Manner
 from tests.support.devices.campus.differences import (
     is_harmless_in_any_order,
     list_differences,
+    list_newly_consented,
     list_without_vlan,
     narrows_a_path,
 )
@@ -249,7 +250,7 @@ class CampusTeam:
     def _note_consents(self) -> bool:
         """Excuse the hosts that a new consent names. Return True if there is one."""
         consents = read_consents(self._system.checkout)
-        names = _list_new_names(self._consents, consents)
+        names = list_newly_consented(self._consents, consents)
         self._consents = consents
         declared = self._read_declared()
         self._excused |= {host for host in list_hosts(declared) if name_outage(declared, host) in names}
@@ -574,8 +575,3 @@ class CampusTeam:
             self._system.note(f"$ git {' '.join(arguments)}\n{done.stdout}{done.stderr}")
         require(Rule.STEP_WORKS, done.returncode == 0, done.stderr)
         return done.stdout.strip()
-
-
-def _list_new_names(old: dict[str, str], new: dict[str, str]) -> set[str]:
-    """Return the outages that the consents in `new` name, except those consents that `old` has too."""
-    return {name for switch, text in new.items() if text != old[switch] for name in text.partition(";")[0].split()}
