@@ -111,6 +111,18 @@ async def fetch_followed_source(client: KubeClient, checkout: Checkout, *, names
     return current[0]
 
 
+def require_accepted_commit(checkout: Checkout, source: GitSource, *, head: str) -> None:
+    """Refuse a checkout that is behind the commit which `source` has accepted."""
+    accepted = source.status.accepted
+    if accepted and not _is_in_history(checkout, accepted.revision, head):
+        message = f"this branch lacks {accepted.revision[:12]}, which the controller has accepted"
+        raise Refused(message, code=ErrorCode.USAGE, hint="run `git pull`")
+
+
+def _is_in_history(checkout: Checkout, commit: str, head: str) -> bool:
+    return checkout.store.contains(commit) and is_ancestor(checkout.store, commit, head)
+
+
 class ConnectPreparation:
     """Plans one run of `forge connect`. What an earlier run has done is not planned again."""
 
@@ -166,13 +178,10 @@ class ConnectPreparation:
         )
 
     def _has_commit(self, commit: str) -> bool:
-        return self._checkout.store.contains(commit) and is_ancestor(self._checkout.store, commit, self._head)
+        return _is_in_history(self._checkout, commit, self._head)
 
     def _require_current_checkout(self) -> None:
-        accepted = self._source.status.accepted
-        if accepted and not self._has_commit(accepted.revision):
-            message = f"this branch lacks {accepted.revision[:12]}, which the controller has accepted"
-            raise Refused(message, code=ErrorCode.USAGE, hint="run `git pull`")
+        require_accepted_commit(self._checkout, self._source, head=self._head)
         if run_git("status", "--porcelain", "--", self._policy_path, directory=self._checkout.path):
             message = "the trust policy has edits that are not committed"
             raise Refused(message, code=ErrorCode.USAGE, subject=self._policy_path, hint="run `gitops-ctl commit`")

@@ -11,7 +11,6 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
@@ -20,7 +19,7 @@ from gitops_ctl.kube.reviews import is_allowed
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.checkout.repository import UserRepository
 from gitops_ctl.workflows.checkout.scope import is_within
-from gitops_ctl.workflows.forge.preparation import fetch_followed_source
+from gitops_ctl.workflows.forge.preparation import fetch_followed_source, require_accepted_commit
 
 _WORKLOADS: Final = (
     ("", "pods"),
@@ -99,13 +98,10 @@ async def find_followed(client: KubeClient, repository: UserRepository, *, names
         if source is None:
             return None
 
-        accepted = source.status.accepted.revision if source.status.accepted else ""
-        if not accepted:
+        if not source.status.accepted:
             message = "the controller has accepted no commit of this branch yet"
             raise Refused(message, code=ErrorCode.USAGE, hint="correct what `gitops-ctl status` shows")
-        if not (checkout.store.contains(accepted) and is_ancestor(checkout.store, accepted, repository.head)):
-            message = f"this branch lacks {accepted[:12]}, which the controller has accepted"
-            raise Refused(message, code=ErrorCode.USAGE, hint="run `git pull`")
+        require_accepted_commit(checkout, source, head=repository.head)
 
     metadata = source.metadata
     syncs = (await client.list_all(SYNC.path(metadata.namespace))).items
