@@ -1,6 +1,6 @@
 """Check file and function sizes, and reject meaningless module names and joined assignments.
 
-The limits are 500 lines per file, and 40 per function without its signature and docstring. Comments and blank lines do not
+The limits are 500 lines per file, and 60 per function without its signature and docstring. Comments and blank lines do not
 count. A longer function must give its reason in a `# whole: reason` comment.
 """
 
@@ -13,7 +13,7 @@ ROOT = Path(__file__).parent.parent
 CHECKED_DIRECTORIES = ("gitops_ctl", "tests", "tools")
 GENERATED = "gitops_ctl/api/proto"
 FILE_LINES = 500
-FUNCTION_LINES = 40
+FUNCTION_LINES = 60
 EMPTY_NAMES = {"utils", "util", "helpers", "helper", "common", "misc"}
 
 

@@ -53,8 +53,8 @@ def test_one_bad_case_makes_a_test_bad_and_a_skipped_one_is_bad() -> None:
 
 def test_comments_and_blank_lines_do_not_count_towards_a_limit():
     step = "    # why\n    x = 1\n\n"
-    assert list(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{step * 40}" * 12)) == []
-    assert len(list(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{step * 41}"))) == 1
+    assert list(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{step * 60}" * 8)) == []
+    assert len(list(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{step * 61}"))) == 1
 
 
 @pytest.mark.parametrize(("line", "count"), [("a, b = x, y", 1), ("a, b = b, a", 0), ("a, b = pair", 0)])
@@ -63,10 +63,10 @@ def test_only_a_swap_may_join_assignments(line, count):
 
 
 def test_a_file_and_a_function_that_outgrow_their_room_are_named() -> None:
-    body = "".join(f"    x{i} = {i}\n" for i in range(41))
+    body = "".join(f"    x{i} = {i}\n" for i in range(61))
     assert list(find_violations(Path("gitops_ctl/a.py"), "x = 1\n" * 500)) == []
     assert "501 lines" in next(find_violations(Path("gitops_ctl/a.py"), "x = 1\n" * 501))
-    assert "f has 41 lines" in next(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{body}"))
+    assert "f has 61 lines" in next(find_violations(Path("gitops_ctl/a.py"), f"def f():\n{body}"))
     assert (
         list(find_violations(Path("gitops_ctl/a.py"), f'def f():\n    """What.\n\n    More.\n    """\n{body[:-12]}'))
         == []

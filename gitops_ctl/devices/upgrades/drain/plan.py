@@ -32,7 +32,7 @@ class RecordPhase:
     phase: str
 
 
-def plan_pod(  # noqa: C901, PLR0911  one table
+def plan_pod(  # noqa: PLR0911  one table
     phase: str, pod: JsonObject | None, *, is_recovering: bool, is_attested: bool
 ) -> PodAction | RecordPhase:
     """Return the next step in draining one Pod, from its recorded `phase`: an action, or the next phase to record.

@@ -41,7 +41,7 @@ _SETTLE_STEPS: Final = {
 }
 
 
-def plan_action(  # noqa: C901, PLR0911  one return for each step
+def plan_action(  # noqa: PLR0911  one return for each step
     observed: UpgradeObservation, journal: JournalObservation
 ) -> UpgradeAction:
     """Return the next action of one device's upgrade.

@@ -151,7 +151,7 @@ class ItemMapper:
             return {name: self._unwrap(item, (*path, name)) for name, item in value.items()}
         return value
 
-    def _apply(self, rule: Rule, scopes: list[Any]) -> Any:  # noqa: C901, PLR0911 - one case for each form
+    def _apply(self, rule: Rule, scopes: list[Any]) -> Any:  # noqa: PLR0911 - one case for each form
         if isinstance(rule, str):
             if type(value := _read_key(rule, scopes)) is Located:
                 self._read.add(value.pointer)
