@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from gitops_ctl.api.names import MANAGER_ACCOUNT
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.kube.client import KubeClient
 
@@ -27,6 +28,11 @@ async def is_allowed(client: KubeClient, *, user: str, action: JsonObject, group
     review: JsonObject = {"apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": spec}
     reply = await client.create("/apis/authorization.k8s.io/v1/subjectaccessreviews", review)
     return get_object(reply, "status").get("allowed") is True
+
+
+async def may_manager(client: KubeClient, action: JsonObject, *, system_namespace: str) -> bool:
+    """Return True if the manager that runs in `system_namespace` may do `action`."""
+    return await is_allowed(client, user=f"system:serviceaccount:{system_namespace}:{MANAGER_ACCOUNT}", action=action)
 
 
 async def is_allowed_as(client: KubeClient, *, account: str, action: JsonObject) -> bool:

@@ -15,6 +15,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.jobs.holds import index_holds
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.changes.model import SPEC
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
@@ -321,8 +322,5 @@ def find_declared_document(documents: DocumentSet, object_id: ObjectId, *, targe
 
 def get_hold_message(sync: JsonObject, obj: JsonObject) -> str:
     """Return why a Sync does not apply an object, from the Sync's `status.held`, or an empty string."""
-    name = str(ObjectId.from_object(obj))
-    for entry in get_objects(sync, "status", "held"):
-        if get_str(entry, "object") == name:
-            return f"{get_str(entry, 'reason')}: {get_str(entry, 'message')}"
-    return ""
+    entry = index_holds(sync).get(str(ObjectId.from_object(obj)))
+    return f"{get_str(entry, 'reason')}: {get_str(entry, 'message')}" if entry else ""

@@ -3,11 +3,11 @@
 from collections.abc import AsyncIterator
 
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import ADMISSION, MANAGER_ACCOUNT
+from gitops_ctl.api.names import ADMISSION
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.json_value import EMPTY
 from gitops_ctl.kube import resources
-from gitops_ctl.kube.reviews import is_allowed
+from gitops_ctl.kube.reviews import may_manager
 from gitops_ctl.workflows.backup.installation import get_sync_accounts
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
 from gitops_ctl.workflows.doctor.jobs import list_findings
@@ -32,7 +32,6 @@ async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[Doctor
     client = installation.client
     admission = await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) or EMPTY
     listed = get_sync_accounts(admission)
-    manager = f"system:serviceaccount:{installation.system_namespace}:{MANAGER_ACCOUNT}"
     by_sync = await list_findings(installation, "syncs")
     for sync in await installation.list_objects(resources.SYNC):
         subject = format_subject(sync)
@@ -45,7 +44,7 @@ async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[Doctor
             cluster=f"list it under `tenants` in the chart, or {bootstrap}", embedded=bootstrap
         )
         is_local = view.spec.kube_config_secret_ref is None
-        if is_local and not await is_allowed(client, user=manager, action=action):
+        if is_local and not await may_manager(client, action, system_namespace=installation.system_namespace):
             yield DoctorFinding(subject, f"the manager may not act as its ServiceAccount {account}", fix)
         elif is_local and admission and f"system:serviceaccount:{namespace}:{account}" not in listed:
             yield DoctorFinding(subject, f"the admission policies do not know its ServiceAccount {account}", fix)

@@ -2,7 +2,6 @@
 
 from collections.abc import AsyncIterator, Awaitable
 
-from gitops_ctl.api.names import MANAGER_ACCOUNT
 from gitops_ctl.api.summary import summarize
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden, GitopsError
@@ -10,7 +9,7 @@ from gitops_ctl.core.ids import get_namespace
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.kube import resources
-from gitops_ctl.kube.reviews import is_allowed
+from gitops_ctl.kube.reviews import may_manager
 from gitops_ctl.notify.model import NotificationSubject
 from gitops_ctl.notify.trouble import credentials
 from gitops_ctl.notify.trouble.expiry import find_gnoi_trouble, find_own_login_trouble
@@ -67,13 +66,12 @@ async def _check_stored_credentials(
 
 async def _check_tokens(installation: CheckedInstallation, source: JsonObject) -> list[Trouble]:
     client = installation.client
-    manager = f"system:serviceaccount:{installation.system_namespace}:{MANAGER_ACCOUNT}"
     names = {get_str(source, *path, "credentialsSecretRef", "name") for path in (("spec",), ("spec", "forge"))}
 
     # Otherwise whoever edits a GitSource could have an administrator send any Secret to a host of their choice.
     for name in sorted(filter(None, names)):
         action = {"namespace": get_namespace(source), "verb": "get", "resource": "secrets", "name": name}
-        if not await is_allowed(client, user=manager, action=action):
+        if not await may_manager(client, action, system_namespace=installation.system_namespace):
             raise BlockedError(f"the manager may not read the Secret {name}", code=ErrorCode.CREDENTIALS_MISSING)
 
     async with ForgeHttpClient(clock=client.clock) as http:

@@ -3,7 +3,6 @@
 from dataclasses import dataclass, field
 
 from gitops_ctl.api.gitops.git_source import GitSource
-from gitops_ctl.api.names import MANAGER_ACCOUNT
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.http import HttpClient
@@ -12,7 +11,7 @@ from gitops_ctl.git.forge.credentials import read_forge_token
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.settings.readers import SettingsReader, build_settings_reader
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.reviews import is_allowed
+from gitops_ctl.kube.reviews import may_manager
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +46,7 @@ async def read_stored_token(client: KubeClient, source: GitSource, *, http: Http
     assert source.spec.forge.credentials_secret_ref is not None
     name = source.spec.forge.credentials_secret_ref.name
     action = {"namespace": source.metadata.namespace, "verb": "get", "resource": "secrets", "name": name}
-    if not await is_allowed(client, user=f"system:serviceaccount:{system_namespace}:{MANAGER_ACCOUNT}", action=action):
+    if not await may_manager(client, action, system_namespace=system_namespace):
         hint = "run `gitops-ctl forge connect --token-file FILE`, or list it under the tenant's `secrets` in the chart"
         raise BlockedError(f"the manager may not read the Secret {name}", code=ErrorCode.CREDENTIALS_MISSING, hint=hint)
     return await read_forge_token(client, source=source, apps=GithubAppTokens(http, client.clock))

@@ -5,7 +5,7 @@ from typing import Final
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import MANAGER_ACCOUNT, POLICY_PATH
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
@@ -15,7 +15,7 @@ from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
-from gitops_ctl.kube.reviews import is_allowed
+from gitops_ctl.kube.reviews import is_allowed, may_manager
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.checkout.repository import UserRepository
 from gitops_ctl.workflows.checkout.scope import is_within
@@ -109,12 +109,6 @@ async def find_followed(client: KubeClient, repository: UserRepository, *, names
     return FollowedBranch(obj, tuple(view_as(Sync, sync) for sync in syncs))
 
 
-async def may_manager(client: KubeClient, action: JsonObject) -> bool:
-    """Return True if the manager may do `action`, the `resourceAttributes` of an access review."""
-    manager = service_account_username(await client.fetch_system_namespace(), MANAGER_ACCOUNT)
-    return await is_allowed(client, user=manager, action=action)
-
-
 async def require_granted_account(client: KubeClient, sync: Sync) -> None:
     """Refuse a Sync whose account no administrator has set up. Its authors choose the name, so it may be any account."""
     account = sync.spec.service_account_name
@@ -124,7 +118,7 @@ async def require_granted_account(client: KubeClient, sync: Sync) -> None:
         "resource": "serviceaccounts",
         "name": account,
     }
-    if not await may_manager(client, action):
+    if not await may_manager(client, action, system_namespace=await client.fetch_system_namespace()):
         raise Refused(
             f"the manager may not act as its ServiceAccount {account}",
             code=ErrorCode.USAGE,

@@ -15,11 +15,12 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import CONFIG_MAP, SECRET
+from gitops_ctl.kube.reviews import may_manager
 from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER, Tenant
 from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.workflows.forge.source import build_read_rule
-from gitops_ctl.workflows.joining.followed import FollowedBranch, may_manager
+from gitops_ctl.workflows.joining.followed import FollowedBranch
 
 _REFERENCES: Final = (
     (SECRET, ("credentialsSecretRef",)),
@@ -92,7 +93,7 @@ async def fetch_second_source(client: KubeClient, first: FollowedBranch, *, prop
             continue
         kind = resource.gvk.kind
         action = {"namespace": first.namespace, "verb": "get", "resource": resource.plural, "name": name}
-        if not await may_manager(client, action):
+        if not await may_manager(client, action, system_namespace=await client.fetch_system_namespace()):
             message = f"the manager may not read the {kind} {name}"
             hint = "correct what `gitops-ctl status` shows for that source"
             raise Refused(message, code=ErrorCode.USAGE, subject=f"GitSource/{first.namespace}/{first.name}", hint=hint)
