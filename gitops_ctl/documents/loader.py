@@ -21,6 +21,7 @@ from gitops_ctl.documents.files.renderers import RENDER_FIRST
 from gitops_ctl.documents.parsing.json_parser import parse_json, split_json
 from gitops_ctl.documents.parsing.nulls import restore_nulls
 from gitops_ctl.documents.parsing.positions import get_scalar_source, locate
+from gitops_ctl.documents.parsing.yaml_blocks import parse_in_blocks
 from gitops_ctl.documents.parsing.yaml_parser import ParsedDocument, ParseDiagnostic, ParseLimits, parse_yaml
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.redaction import get_safe_prefix, is_sensitive
@@ -358,7 +359,7 @@ class _FileLoader:
         own = self._limits.growth * len(text)
         limits = ParseLimits(bounds.depth, min(bounds.size, own + self._spare))
         part = _Part(text, part.offset)
-        strict = parse_yaml(text, limits=limits)
+        strict = parse_in_blocks(text, limits=limits)
         for piece, parsed in (strict.diagnostics and _parse_relaxed(part, limits)) or [(part, strict)]:
             self._spare -= max(0, min(max(parsed.size, strict.size) - own, self._spare))
             self.add(piece, parsed)

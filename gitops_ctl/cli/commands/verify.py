@@ -4,7 +4,8 @@
 it.
 """
 
-from collections.abc import Callable, Sequence
+import sys
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
@@ -20,6 +21,8 @@ from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonValue
+from gitops_ctl.core.progress import open_progress
+from gitops_ctl.core.repository.history import list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.trust.authority.held import list_held_documents
@@ -33,6 +36,8 @@ from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale_in_co
 EXIT_REFUSED = 1
 _PUSHED_COMMITS = 100
 """Number of already pushed commits to search for a rejected one. A stalled source is noticed before that."""
+_MANY_COMMITS = 100
+"""A range of this length takes long enough to show its progress."""
 
 
 class _VerifyGroup(DefaultGroup):
@@ -134,7 +139,8 @@ def _verify_range(
     `first_seen`, if given, returns for a commit the time at which its key must have been valid.
     """
     cache = VerdictCache()
-    reports = list(report_history(store, request=request, cache=cache, first_seen=first_seen))
+    total = len(list_first_parents(store, request.tip, stop=request.accepted or request.root.commit))
+    reports = list(_show_progress(report_history(store, request=request, cache=cache, first_seen=first_seen), total))
     revoked = {report.commit: report for report in report_newly_revoked(store, request=request, cache=cache)}
 
     # A revocation counts only if the commit that adds it is accepted.
@@ -147,6 +153,20 @@ def _verify_range(
 
     reports = [revoked.pop(report.commit, report) for report in reports]
     return [*revoked.values(), *reports], is_halted
+
+
+def _show_progress(reports: Iterable[CommitReport], total: int) -> Iterator[CommitReport]:
+    """Yield the reports, and show how many of the `total` first-parent commits are done, if those are many."""
+    if total < _MANY_COMMITS:
+        yield from reports
+        return
+
+    done = 0
+    with open_progress(sys.stderr) as progress:
+        for report in reports:
+            done += report.on_mainline
+            progress.update("verifying commits", done=done, total=total)
+            yield report
 
 
 def _find_rejected_upstream(checkout: Checkout, request: RangeRequest) -> CommitReport | None:

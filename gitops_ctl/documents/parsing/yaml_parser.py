@@ -46,6 +46,9 @@ _FLAT_DEPTH_BOUND: Final = 100
 MAX_PARSE_DIAGNOSTICS: Final = 100
 """Maximum number of diagnostics per document. Each one has to be located."""
 
+VALUE_SIZE: Final = 8
+"""What each value adds to the size of a document, besides its characters."""
+
 _MAX_SHARED_LENGTH: Final = 64
 _share: Final = lru_cache(maxsize=4096)(str)
 """Returns one object for equal keys, which are half of a parsed fleet. Python 3.12 never frees what `intern` keeps."""
@@ -191,11 +194,11 @@ def _run_composer(composer: NodeComposer) -> yaml.Node | None:
         composer.dispose()
 
 
-def parse_yaml(text: bytes, *, limits: ParseLimits, relaxed: bool = False) -> ParsedDocument:
+def parse_yaml(text: bytes, *, limits: ParseLimits, relaxed: bool = False, keeps_nulls: bool = False) -> ParsedDocument:
     """Parse one YAML document. Errors are returned as diagnostics, never raised.
 
     `relaxed` also accepts redefined anchors, decimal integer keys, and duplicate keys with equal values. kubectl
-    accepts these, and they are unambiguous.
+    accepts these, and they are unambiguous. `keeps_nulls` leaves the null fields in the value.
     """
     try:
         node = compose(text, limits=limits, relaxed=relaxed)
@@ -213,7 +216,8 @@ def parse_yaml(text: bytes, *, limits: ParseLimits, relaxed: bool = False) -> Pa
     )
     diagnostics = tuple(diagnostic.locate(pointers) for diagnostic in converter.findings)
     remarks = tuple(diagnostic.locate(pointers) for diagnostic in converter.remarks.values())
-    return ParsedDocument(value, line, diagnostics, tuple(remove_nulls(value)), converter.size, remarks)
+    nulls = () if keeps_nulls else tuple(remove_nulls(value))
+    return ParsedDocument(value, line, diagnostics, nulls, converter.size, remarks)
 
 
 @dataclass(frozen=True, slots=True)
@@ -265,7 +269,7 @@ class _Converter:
             return None
 
     def _convert(self, node: yaml.Node) -> JsonValue:
-        self._left -= 8
+        self._left -= VALUE_SIZE
         if type(node) is yaml.ScalarNode:
             self._left -= len(node.value)
             return node.value if node.tag == _STR else self._convert_scalar(node)

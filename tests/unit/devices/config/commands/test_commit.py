@@ -121,13 +121,13 @@ def test_a_secret_in_free_text_is_refused_unless_git_has_it_already(repo):
 
 def test_each_changed_resolved_file_is_parsed_once(repo, monkeypatch):
     parsed = []
-    parse = loader.parse_yaml
+    parse = loader.parse_in_blocks
 
     def record(text, **options):
         parsed.append(text)
         return parse(text, **options)
 
-    monkeypatch.setattr(loader, "parse_yaml", record)
+    monkeypatch.setattr(loader, "parse_in_blocks", record)
     earlier = repo.checkout.read_files("site")["site/sw2.yaml"].encode()
 
     repo.commit()
