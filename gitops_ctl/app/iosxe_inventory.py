@@ -9,6 +9,7 @@ from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
+from gitops_ctl.core.worker_release import describe_other_release
 from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.cached import CachedDevice, CachedDeviceNode, CachedUpgrade
@@ -118,11 +119,13 @@ class TopologyInventory:
         obj = entry.value.unpack()
         status = get_object(obj, "status")
         session = _parse_session(get_object(status, "maintenanceSession"))
+        report = get_object(status, "workerReport")
         state = DeviceState(
             labels=get_str_map(obj, "metadata", "labels"),
             is_upgrading="topologyLock" in status or session is not None,
             allows_unconfirmed_writes=get_bool(obj, "spec", "allowUnconfirmedWrites"),
             access=digest_device_access(obj),
             former_name=get_str(obj, "metadata", "annotations", ANNOTATION_RENAMED_FROM),
+            other_release=describe_other_release(get_str(report, "release")) if report else "",
         ).with_neighbors(obj)
         return _Device(_get_form(entry.value), state, OwnedObject(entry.uid, parse_owner(obj)), session)

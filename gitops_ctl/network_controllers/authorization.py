@@ -12,6 +12,7 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.worker_release import describe_other_release
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER_CONFIG
@@ -83,6 +84,9 @@ class ConfigGranter:
             grant = await self._compare(name, config, declared[name], before.find(config.name))
             if grant.state == "Granted" and (cause := obstacle or await self._describe_hold(controller, config)):
                 grant = _withhold(grant, cause)
+            is_new = grant.state == "Granted" and grant != before.find(config.name)
+            if is_new and (cause := _describe_worker_release(controller)):
+                grant = _withhold(grant, cause)
             grants.append(grant)
         return ConfigGrants(generation=generation, configs=tuple(grants))
 
@@ -144,6 +148,12 @@ def _compare_controller(live: JsonObject, declared: GitDeclaration) -> str:
         return held.message
     is_same = digest_spec(NetworkControllerSpec, live) == digest_spec(NetworkControllerSpec, document.tree)
     return "" if is_same else f"the NetworkController differs from {document.file}; {_ONLY_GIT}"
+
+
+def _describe_worker_release(controller: JsonObject) -> str:
+    """Say that the worker which last probed the controller runs another release; "" if it does not, or none has."""
+    status = get_object(controller, "status")
+    return describe_other_release(get_str(status, "workerRelease")) if "lastAttemptTime" in status else ""
 
 
 def _withhold(grant: ConfigGrant, message: str, *, state: str = "Waiting") -> ConfigGrant:

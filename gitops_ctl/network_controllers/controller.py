@@ -102,6 +102,7 @@ class NetworkControllerManager(ManagedController):
 
 
 def _get_inputs(obj: JsonObject | None) -> list[JsonValue]:
-    """Return the metadata whose change needs a reconcile. A deletion is covered, since it raises the generation."""
+    """Return the fields whose change needs a reconcile. A deletion is covered, since it raises the generation."""
     metadata = get_object(obj or {}, "metadata")
-    return [metadata.get(name) for name in ("uid", "generation", "finalizers", "annotations")]
+    release = get_str(obj or {}, "status", "workerRelease")
+    return [release, *(metadata.get(name) for name in ("uid", "generation", "finalizers", "annotations"))]

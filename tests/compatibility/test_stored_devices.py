@@ -162,4 +162,3 @@ def test_a_success_of_that_worker_does_not_spend_a_single_use_slot(kind):
     config["status"]["grant"] |= {"reason": "Admitted", "singleUse": True}
     state = trim_config(config).state
     assert (state.is_settled, state.current_grant.single_use, state.has_spent_slot) == (True, True, False)
-    assert not state.obeys_slot_terms

@@ -20,6 +20,7 @@ from typing import Any
 
 from aiohttp import web
 
+from gitops_ctl import __version__
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
@@ -242,6 +243,7 @@ class FakeWorkers:
             return
         self._reports[key] = revision
         report = {"podUID": uid, "observedRevision": revision, "materialValid": True, "loadedAt": now}
+        report["release"] = __version__
         report["journal"] = {"id": _JOURNAL, "sequence": 0, "state": "Ready"}
         self._api.store.put(DEVICES, key, {**device, "status": {**device.get("status", {}), "workerReport": report}})
 

@@ -317,6 +317,8 @@ class WorkerReport(CiscoModel):
 
     pod_uid: Uid
     """UID of the worker Pod."""
+    release: VersionText = ""
+    """Release of gitops-ctl that the worker runs. It gets no new grant unless that is the manager's."""
     observed_revision: Digest
     """Configuration revision that the worker loaded."""
     loaded_at: Timestamp

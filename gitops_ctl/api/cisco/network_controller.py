@@ -331,6 +331,8 @@ class NetworkControllerStatus(Model):
     """Software version that the controller reports."""
     api_version: ReportedVersion = ""
     """API version in use."""
+    worker_release: ReportedVersion = ""
+    """Release of gitops-ctl that the worker runs. It gets no new grant unless that is the manager's."""
     last_attempt_time: Timestamp | None = None
     """Time of the last health probe before the status last changed. An unchanged result is not written."""
     last_successful_connection_time: Timestamp | None = None

@@ -281,6 +281,8 @@ class Observed(Model):
     """Time of the observation."""
     request: RequestId | None = None
     """ID of the latest `observe` request that existed when this observation started, if any."""
+    release: Version = ""
+    """Release of gitops-ctl that the worker runs. It is asked for no new change unless that is the manager's."""
     cilium: CiliumObservation | None = None
     kube_proxy: ProxyObservation | None = None
     machines: Annotated[tuple[OperationMachine, ...], Field(max_length=500), KeyedList("name")] = ()

@@ -1,6 +1,5 @@
 """`gitops-ctl nac resolve`: validates Network as Code data, and prints or writes the configurations that it yields."""
 
-import os
 import re
 import sys
 from collections.abc import Callable, Sequence
@@ -15,6 +14,8 @@ from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
 from gitops_ctl.cli.nac.options import load_project, report_problems, select_device, show_path
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, KIND_BY_PRODUCT, PRODUCTS
 from gitops_ctl.documents.nac.controllers.products import list_products
@@ -157,14 +158,20 @@ def command(request: _ResolveRequest) -> None:
     --write also repairs resolved files that have merge conflicts. During a merge or rebase, it stages them.
 
     --staged needs no PATH and no --write: it then updates all resolved files of the repository. Edits that are not staged
-    and untracked files stay out. --write also reads the index when Git runs it as a hook.
+    and untracked files stay out. A Git hook that writes resolved files must have it.
     """
     if request.given_path is None and not request.staged:
         raise click.UsageError("Missing argument 'PATH'.")
     if request.staged and request.directory is None:
         _resolve_all_staged(request)
-    elif request.staged or _is_hook_for_checkout(request):
+    elif request.staged:
         _resolve_staged(request)
+    elif _is_hook_for_checkout(request):
+        raise Refused(
+            "a hook without --staged would commit edits that are not staged",
+            code=ErrorCode.HOOK_WITHOUT_STAGED,
+            subject="nac resolve --write",
+        )
     else:
         _resolve(request, None)
 
@@ -325,8 +332,6 @@ def _write_and_report(
     else:
         from gitops_ctl.cli.nac.resolve_staged import write_plans  # noqa: PLC0415 - it loads Git
 
-        if not request.staged:
-            staged.require_safe_to_add(plan, os.path.relpath(directory.resolve(), checkout))
         write_plans(staged, [plan], stages=not request.exit_code)
     _report([plan], request, lambda name: str(directory / Path(name).name), secrets, next_step)
 

@@ -250,3 +250,4 @@ class ClusterObservation(Record, frozen=True):
     survey: Annotated[ObservedSurvey | None, _if_present(ObservedSurvey)] = None
     probe_failed_on: str = ""
     host_ports: Annotated[ObservedHostPorts | None, _if_present(ObservedHostPorts)] = None
+    release: str = ""

@@ -129,7 +129,6 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     """Return `state` with all its fields from the status replaced. They are parsed, so that the JSON can be freed."""
     generation = state.generation
     status = config.status
-    outcome = status.outcome
     plan = parse_or_none(PublishedPlan, get_json(status.plan))
     undo = parse_or_none(UndoStatus, get_json(status.undo))
     values = status.secret_values or ()
@@ -172,8 +171,6 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         is_unreachable=any(item.type == "Ready" and item.reason in REFUSALS for item in status.conditions),
         wants_slot=_wants_slot(status, generation),
         wants_held_repair=status.held_repair == generation,
-        # Only a worker that obeys `singleUse` and `harmlessOnly` sets `spentGeneration`.
-        obeys_slot_terms=outcome is not None and 0 < (outcome.spent_generation or 0) == outcome.generation,
         is_checked_since_grant=_is_checked_since_grant(status),
     )
 

@@ -34,6 +34,7 @@ class GrantReason(enum.StrEnum):
     DEVICE_BLOCKED = "DeviceBlocked"
     UPGRADE_IN_PROGRESS = "UpgradeInProgress"
     NOT_STARTED = "NotStarted"
+    WORKER_RELEASE_DIFFERS = "WorkerReleaseDiffers"
     WRITE_INTERRUPTED = "WriteInterrupted"
     SUPERSEDED = "Superseded"
     COMMIT_FAILED = "CommitFailed"
@@ -73,6 +74,7 @@ WARNING_REASONS: Final = frozenset(
         GrantReason.SUSPENDED,
         GrantReason.UNDO,
         GrantReason.UNDO_NOT_STARTED,
+        GrantReason.WORKER_RELEASE_DIFFERS,
         GrantReason.WRITE_INTERRUPTED,
         GrantReason.WRITES_PAUSED,
     }

@@ -84,7 +84,6 @@ class ConfigState:
         is_unreachable: the worker got no usable session at its last try.
         wants_slot: the worker is waiting for a slot, or is about to use one.
         wants_held_repair: the worker asks for a slot to repair drift, while this generation is held.
-        obeys_slot_terms: the last outcome, of whichever generation, is from a worker that obeys `harmlessOnly`.
         is_checked_since_grant: the grant's reason is `NotStarted`, and the worker has read the device since.
     """
 
@@ -119,7 +118,6 @@ class ConfigState:
     is_unreachable: bool = False
     wants_slot: bool = False
     wants_held_repair: bool = False
-    obeys_slot_terms: bool = False
     is_checked_since_grant: bool = False
 
     @property
@@ -184,17 +182,12 @@ class ConfigState:
         grant = self.current_grant
         if grant is None or (grant.single_use and self.is_settled) or not grant.covers_secrets(self.plan):
             return False
-        return not grant.harmless_only or self.is_harmless or self.may_be_harmless
+        return not grant.harmless_only or self.is_harmless or self.is_unplanned
 
     @property
     def is_unplanned(self) -> bool:
         """True if the worker has published neither a plan nor an outcome for this generation."""
         return self.plan is None and self.outcome is None
-
-    @property
-    def may_be_harmless(self) -> bool:
-        """True if this generation has no plan or outcome yet, and its worker is known to obey `harmlessOnly` grants."""
-        return self.is_unplanned and self.obeys_slot_terms
 
     @property
     def may_need_slot(self) -> bool:
@@ -277,6 +270,7 @@ class DeviceState:
         allows_unconfirmed_writes: the device opts in to writes without a confirmed commit.
         access: the digest of its identity, address and credential references.
         former_name: its name before `device rename`, or "".
+        other_release: why its worker gets no new grant; empty if that runs the manager's release.
         neighbors: what it sees by CDP or LLDP, without phones; None unless that was read whole.
         out_of_band: those of them that it sees only on a management port.
         aliases: what it may announce to them.
@@ -291,6 +285,7 @@ class DeviceState:
     allows_unconfirmed_writes: bool = False
     access: str = ""
     former_name: str = ""
+    other_release: str = ""
     neighbors: frozenset[Announcement] | None = None
     out_of_band: frozenset[Announcement] = frozenset()
     aliases: DeviceAliases = field(default_factory=DeviceAliases)

@@ -5,6 +5,7 @@ from typing import Final
 
 import structlog
 
+from gitops_ctl import __version__
 from gitops_ctl.api.cisco.network_controller import ControllerCondition, ControllerReason
 from gitops_ctl.core.conditions import Condition, get_condition, is_true, merge_conditions
 from gitops_ctl.core.duration import to_seconds
@@ -172,6 +173,7 @@ class ControllerMonitor:
             "observedGeneration": generation,
             "controllerVersion": self.health.controller_version or get_str(previous, "controllerVersion"),
             "apiVersion": self.health.api_version or get_str(previous, "apiVersion"),
+            "workerRelease": __version__,
             "capabilities": capabilities,
             "conditions": conditions,
         }

@@ -8,13 +8,10 @@ import os
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.core.repository.tree_entries import GITLINK
-from gitops_ctl.documents.nac.export import HOOK_COMMAND, ExportPlan
+from gitops_ctl.documents.nac.export import ExportPlan
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import write_files
 from gitops_ctl.workflows.projects.hand_edits import record_written
@@ -32,19 +29,6 @@ class StagedFiles:
         tree = run_git("write-tree", directory=checkout.path, hint=hint)
         self.tree = open_tree(checkout.store, tree, submodule_files=_list_submodule_files(checkout, tree))
 
-    def require_safe_to_add(self, plan: ExportPlan, directory: str) -> None:
-        """Raise Refused if `git add` of the directory would commit an edit that is not staged.
-
-        The hook that was taught up to 0.5.0 runs that after it has resolved.
-        """
-        if unstaged := self._list_unstaged(_list_contents([plan]), directory):
-            raise Refused(
-                "these files have edits that are not staged, which this hook would commit",
-                code=ErrorCode.NAC_RESOLVED_STALE,
-                subject=format_list(sorted(unstaged)),
-                hint=f"make `{HOOK_COMMAND}` the only command of the hook; it leaves such edits out of the commit",
-            )
-
     def write(self, plans: Sequence[ExportPlan], *, stages: bool) -> list[str]:
         """Write planned files into the working tree and, if it `stages`, the index.
 
@@ -54,7 +38,7 @@ class StagedFiles:
         if not contents:
             return []
 
-        kept = self._list_unstaged(contents, ".") & contents.keys()
+        kept = self._list_unstaged(contents)
         written = {path: data for path, data in contents.items() if path not in kept}
         write_files(self.checkout.path, written)
         for plan in plans:
@@ -84,12 +68,12 @@ class StagedFiles:
             return ""
         return run(*identity, "commit-tree", "--no-gpg-sign", "-p", "HEAD", "-m", "draft", run("write-tree"))
 
-    def _list_unstaged(self, planned: dict[str, bytes | None], directory: str) -> set[str]:
-        """Return the files below a directory that are, in the working tree, neither as staged nor as planned."""
-        arguments = ("ls-files", "-z", "--modified", "--others", "--exclude-standard", "--", f":(literal){directory}")
+    def _list_unstaged(self, planned: dict[str, bytes | None]) -> set[str]:
+        """Return the planned files that are, in the working tree, neither as staged nor as planned."""
+        arguments = ("ls-files", "-z", "--modified", "--others", "--exclude-standard")
         listed = run_git_on_index(*arguments, directory=self.checkout.path, index=self._index)
         paths = (os.fsdecode(name) for name in listed.split(b"\0") if name)
-        return {path for path in paths if path not in planned or self._read(path) != planned[path]}
+        return {path for path in paths if path in planned and self._read(path) != planned[path]}
 
     def _read(self, path: str) -> bytes | None:
         file = self.checkout.path / path

@@ -245,6 +245,7 @@ def a_full_device() -> dict[str, Any]:
         maintenanceSession=a_session(),
         workerReport={
             "podUID": "pod-uid",
+            "release": "1.0.0",
             "observedRevision": DIGEST,
             "loadedAt": LATER,
             "materialValid": True,

@@ -58,6 +58,7 @@ def a_full_controller() -> dict[str, Any]:
         observedGeneration=1,
         controllerVersion="2.3.7",
         apiVersion="v1",
+        workerRelease="1.0.0",
         lastAttemptTime=MOMENT,
         lastSuccessfulConnectionTime=MOMENT,
         capabilities=[{"name": "health", "supported": True, "message": "ok"}],

@@ -224,6 +224,7 @@ def _observed() -> dict[str, Any]:
             "possibleConflicts": ["istio"],
             "agentValues": ["true"],
         },
+        "release": "1.0.0",
         "survey": {
             "controlPlanesKnown": True,
             "undeclaredControlPlanes": ["cp-3"],

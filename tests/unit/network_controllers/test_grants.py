@@ -5,6 +5,7 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl import __version__
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
 from gitops_ctl.api.names import POLICY_PATH
@@ -158,3 +159,21 @@ async def test_a_pause_or_a_suspended_sync_withholds_the_grant(sites, reason):
         for part, members in patch.items():
             sites.sync[part] |= members
         assert await decide(sites) == expected
+
+
+@pytest.mark.parametrize("reported", [{}, {"workerRelease": "99.0.0"}])
+async def test_a_worker_of_another_release_keeps_its_grant_and_gets_no_new_one(sites, reported):
+    async def decide_for(worker):
+        controller = sites.get("NetworkController", "campus")
+        controller["status"] = {"grants": controller["status"]["grants"], "lastAttemptTime": to_rfc3339(NOW), **worker}
+        return await decide(sites)
+
+    assert await decide(sites) == WRITES
+    assert await decide_for(reported) == WRITES
+
+    stored = sites.get("NetworkController", "campus")["status"]
+    assert sites.commit("adm", {"app/a/intent.yaml": build_intent("South")}) == {}
+    sites.get("NetworkController", "campus")["status"] = stored
+    assert await decide_for(reported) == PENDING
+    assert __version__ in sites.get("NetworkController", "campus")["status"]["grants"]["configs"][0]["message"]
+    assert await decide_for({"workerRelease": __version__}) == WRITES

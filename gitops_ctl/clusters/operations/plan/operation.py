@@ -93,6 +93,7 @@ from gitops_ctl.clusters.operations.plan.step import (
     worker_timeout,
 )
 from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.worker_release import WORKER_RELEASE_DIFFERS, describe_other_release
 
 _WAITING_FOR_OBSERVATION: Final = "waiting for the cluster worker to observe the cluster"
 _MAX_DETAIL_LENGTH: Final = 1700
@@ -407,6 +408,10 @@ def _run_step(inputs: ClusterPlanInputs, operation: ClusterOperation) -> Cluster
     now = inputs.now
     if observed is None:
         return _decide(inputs, operation, _wait_for_worker(inputs, operation))
+    if other_release := describe_other_release(observed.release):
+        return _decide(
+            inputs, operation, replace(operation.state, status=StatusMessage(WORKER_RELEASE_DIFFERS, other_release))
+        )
 
     # Remember the Cilium agents from before the change, to prove later that they have restarted.
     state = operation.state

@@ -175,7 +175,7 @@ class SlotTable:
     def _may_be_harmless(self, config: ConfigState) -> bool:
         """Return True if a configuration has no plan, and the plans of its commit do not suggest a disruptive one."""
         commit = self._fleet.declarations[config.key].commit
-        return config.may_be_harmless and commit not in self._fleet.disruptive_commits
+        return config.is_unplanned and commit not in self._fleet.disruptive_commits
 
     def _describe_pace(self, config: ConfigState, pace: Pace, after: str) -> str:
         """Say why a configuration waits under its Sync's `devicesAtOnce`. `after` names the devices in its way."""

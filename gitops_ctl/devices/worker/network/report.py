@@ -6,6 +6,7 @@ The report is written when one of its fields changes, never on a timer.
 import asyncio
 from typing import Final
 
+from gitops_ctl import __version__
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -88,6 +89,7 @@ class WorkerReporter:
     async def _build_report(self, device: Device, credentials: DeviceCredentials) -> dict[str, JsonValue]:
         report: dict[str, JsonValue] = {
             "podUID": self._deps.identity.pod_uid,
+            "release": __version__,
             "observedRevision": credentials.revision,
             "materialValid": not credentials.problem,
             "journal": await self._build_journal_status(device),

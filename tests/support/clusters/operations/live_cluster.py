@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
+from gitops_ctl import __version__
 from gitops_ctl.core.timestamps import to_rfc3339
 
 Tree = dict[str, Any]
@@ -96,6 +97,7 @@ class Live:
     service_port: str = ""
     cilium_version: str = "1.18.3"
     kubernetes_version: str = "v1.36.3"
+    worker_release: str = __version__
     proxy: bool = True
     proxy_ready: bool = True
     proxy_pods: int = 5
@@ -132,6 +134,7 @@ class Live:
 
     def observed(self, *, request: str, mode: str, probe: str = "") -> Tree:
         obj: Tree = {"at": to_rfc3339(self.now), "kubernetesVersion": self.kubernetes_version}
+        obj["release"] = self.worker_release
         if request:
             obj["request"] = request
         if self.problems:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
 
+from gitops_ctl import __version__
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.operational.model import DeviceReading, HostedApps, InstallState, Platform
@@ -130,6 +131,7 @@ class ScriptedWorkers:
             return
 
         report = {"podUID": pod, "observedRevision": revision, "materialValid": True, "journal": _JOURNAL}
+        report["release"] = __version__
         fields: dict[str, Any] = {"workerReport": {"loadedAt": self._now, **status.get("workerReport", {}), **report}}
         if (health := status.get("healthObservation")) and "network" not in health:
             neighbors = [{"id": other, "source": "cdp"} for other in self._campus.cables[name]]

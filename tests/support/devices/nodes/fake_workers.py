@@ -6,6 +6,7 @@ The node worker writes the status of the Nodes bound to its Pod, and the network
 import contextlib
 from typing import Any
 
+from gitops_ctl import __version__
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
@@ -173,6 +174,7 @@ class FakeDeviceWorkers:
         report = {
             "podUID": pod["metadata"]["uid"],
             "observedRevision": worker_revision(template_digest=self._digest(pod), **versions),
+            "release": __version__,
             "materialValid": True,
             "journal": {"id": "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1", "sequence": 0, "state": "Ready"},
         }

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl import __version__
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.names import service_account_username
@@ -249,11 +250,9 @@ def one_pod(**changes: Any) -> Any:
 DESIRED = desired_revision(device(), digest=DIGEST, versions=VERSIONS)
 
 
-def reporting(revision: str = DESIRED, *, pod_uid: str = "pod-uid-1", material: bool = True) -> Any:
-    return bound(
-        device(),
-        workerReport={"podUID": pod_uid, "observedRevision": revision, "materialValid": material, "message": "key"},
-    )
+def reporting(revision=DESIRED, *, pod_uid="pod-uid-1", material=True, release=__version__) -> Any:
+    report = {"podUID": pod_uid, "release": release, "observedRevision": revision, "materialValid": material}
+    return bound(device(), workerReport={**report, "message": "key"})
 
 
 def proof(obj: Any = None, place: WorkerDeployment | None = None) -> RevisionProof:
@@ -272,6 +271,13 @@ def test_a_report_of_the_sole_ready_pod_of_the_complete_deployment_proves_the_re
     stored = decode_device(bound(device(), networkWorkerRevision=result.revision)).network_worker_revision
     assert stored is not None
     assert stored.is_proven
+
+
+@pytest.mark.parametrize("release", ["", "99.0.0"])
+def test_a_worker_of_another_release_is_not_proven_so_no_upgrade_is_granted_to_it(release) -> None:
+    result = proof(reporting(release=release))
+    assert __version__ in result.problem
+    assert not decode_device(bound(device(), networkWorkerRevision=result.revision)).network_worker_revision.is_proven
 
 
 def test_a_proof_that_holds_is_not_written_again() -> None:

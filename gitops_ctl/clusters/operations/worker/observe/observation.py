@@ -3,6 +3,7 @@
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
+from gitops_ctl import __version__
 from gitops_ctl.api.talos.observed import Observed, ServiceObservation
 from gitops_ctl.clusters.operations.model import ClusterOperation
 from gitops_ctl.clusters.operations.worker.desired import (
@@ -46,6 +47,7 @@ def build_observation(  # noqa: PLR0913 - one parameter per source
     return Observed(
         at=at,
         request=request or None,
+        release=__version__,
         cilium=observe_cilium(target.cilium) if target.cilium is not None else None,
         kube_proxy=target.kube_proxy.to_observation(known) if target.kube_proxy is not None else None,
         machines=tuple(

@@ -16,6 +16,7 @@ from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.worker_release import describe_other_release
 from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
@@ -130,12 +131,12 @@ def prove_network_revision(
     """Check that the network worker has loaded the `desired` revision, by its report in the device's status."""
     report = get_object(device, "status", "workerReport")
     pod = worker.sole_pod
-    observed = ""
+    message = "the worker has not reported for this device yet"
     if pod is not None and get_str(report, "podUID") == get_str(pod, "metadata", "uid"):
-        observed = get_str(report, "observedRevision")
+        message = describe_other_release(get_str(report, "release"))
+    observed = "" if message else get_str(report, "observedRevision")
     ready = get_condition(get_object(pod or {}, "status"), "Ready") or {}
     since = get_str(ready, "lastTransitionTime")
-    message = "the worker has not reported for this device yet" if not observed else ""
     old = get_object(device, "status", "networkWorkerRevision")
     return _build_proof(worker, old, _Evidence(observed, "podReadyTime", since, message), desired=desired, now=now)
 

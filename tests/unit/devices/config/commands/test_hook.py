@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 import yaml
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from tests.support.cli.installed import ROOT
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 
 TAUGHT = re.search(r"printf '#!/bin/sh\\n(.*)\\n' >", (ROOT / "docs/tutorial-kubectl.md").read_text())[1]
-TAUGHT_UP_TO_0_5_0 = "gitops-ctl nac resolve nac --write site && git add site"
 DRAFT = {"nac/data/draft.yaml": "iosxe: {devices: [{name: sw2, configuration: {system: {hostname: tonight}}}]}"}
 
 
@@ -42,16 +42,20 @@ def prepare_tonight(checkout):
     git("add", GROUP)
 
 
-@pytest.mark.parametrize(
-    ("hook", "paths"),
-    [
-        (TAUGHT_UP_TO_0_5_0, ()),
-        pytest.param(TAUGHT, (), marks=pytest.mark.ci),
-        pytest.param(TAUGHT, (GROUP,), marks=pytest.mark.ci),
-    ],
-)
-def test_an_edit_that_is_not_staged_and_an_untracked_draft_reach_no_switch(resolved, hook, paths):
-    install_hook(hook)
+def test_a_hook_without_staged_is_refused_and_writes_nothing(resolved):
+    install_hook("gitops-ctl nac resolve nac --write site && git add site")
+    prepare_tonight(resolved)
+    before = git("status", "-s").stdout
+    refused = git("commit", "-m", "Rename", check=False)
+
+    assert (refused.returncode, git("status", "-s").stdout) == (1, before)
+    assert ErrorCode.HOOK_WITHOUT_STAGED.label in refused.stderr
+    assert f"`{TAUGHT}`" in refused.stderr
+
+
+@pytest.mark.parametrize("paths", [(), pytest.param((GROUP,), marks=pytest.mark.ci)])
+def test_an_edit_that_is_not_staged_and_an_untracked_draft_reach_no_switch(resolved, paths):
+    install_hook(TAUGHT)
     prepare_tonight(resolved)
     git("commit", "-m", "Rename", *paths)
 
@@ -60,14 +64,14 @@ def test_an_edit_that_is_not_staged_and_an_untracked_draft_reach_no_switch(resol
     assert git("status", "-s").stdout.splitlines() == [f" M {DEVICES}", "?? nac/data/draft.yaml"]
 
 
-@pytest.mark.parametrize(("hook", "code"), [pytest.param(TAUGHT, 0, marks=pytest.mark.ci), (TAUGHT_UP_TO_0_5_0, 1)])
-def test_an_unstaged_setting_of_a_resolved_file_is_neither_committed_nor_lost(resolved, hook, code):
-    install_hook(hook)
+@pytest.mark.ci
+def test_an_unstaged_setting_of_a_resolved_file_is_neither_committed_nor_lost(resolved):
+    install_hook(TAUGHT)
     resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
     resolved.edit(GROUP, "users", "staff")
     git("add", GROUP)
 
-    assert git("commit", "-m", "Rename", check=False).returncode == code
+    git("commit", "-m", "Rename")
     assert ("revert" in read_commit("site/sw2.yaml"), "revert" in Path("site/sw2.yaml").read_text()) == (False, True)
     assert find_stale_in_commit(resolved.root, "HEAD") == []
 

@@ -49,3 +49,9 @@ def test_a_slot_that_the_worker_does_not_use_goes_to_another_device():
     fleet.reconcile()
     fleet.now += START_TIMEOUT + timedelta(seconds=1)
     assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]
+
+
+def test_a_worker_of_another_release_gets_no_slot_for_a_repair():
+    fleet = build_held("ab")
+    fleet.set_device("a", other_release="it runs 99.0.0")
+    assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]

@@ -350,12 +350,12 @@ def test_in_any_cabling_no_two_that_must_be_apart_are_written_together_and_every
     assert widest > 4
 
 
-def start_unplanned_change(*, obeys_slot_terms):
+def start_unplanned_change():
     """Return 20 devices with unknown neighbors and without plans, after the canary and one more have succeeded."""
     fleet = Fleet(fleet_policy=a_policy())
     fleet.pace = Pace(key("main"), 8)
     for number in range(20):
-        fleet.add(f"sw{number:02}", plan=None, obeys_slot_terms=obeys_slot_terms)
+        fleet.add(f"sw{number:02}", plan=None)
     for name in ("sw00", "sw01"):
         fleet.reconcile(lost=[other for other in fleet.configs if other > name])
         fleet.finish(name, "Applied")
@@ -363,7 +363,7 @@ def start_unplanned_change(*, obeys_slot_terms):
 
 
 def test_devices_without_plans_get_slots_for_a_harmless_change_and_lose_them_for_another():
-    fleet = start_unplanned_change(obeys_slot_terms=True)
+    fleet = start_unplanned_change()
     assert list_granted(fleet) == list_granted(fleet) == ["sw02", "sw03", "sw04"]
     assert [fleet.grant(name).harmless_only for name in list_granted(fleet)] == [None, True, True]
     assert not permits_plan(fleet.grant("sw03"), a_plan(), TransactionMode.CONFIRMED_COMMIT)
@@ -372,19 +372,15 @@ def test_devices_without_plans_get_slots_for_a_harmless_change_and_lose_them_for
     assert list_granted(fleet) == ["sw02", "sw04"]
 
 
-def test_an_older_worker_gets_no_slot_that_depends_on_its_plan_being_harmless():
-    assert list_granted(start_unplanned_change(obeys_slot_terms=False)) == ["sw02"]
-
-
 @pytest.mark.ci
-def test_slots_before_plans_keep_disruptive_writes_apart_with_old_and_new_workers():
+def test_slots_before_plans_keep_disruptive_writes_apart():
     harmless_slots = 0
     for seed in range(3):
         rng, links = random.Random(seed), build_campus(2, 14)
         fleet, apart = build_fleet(links, 12), {*map(frozenset, links)}
-        harmless, old = ({*rng.sample(list(fleet.configs), 7)} for _ in range(2))
+        harmless = {*rng.sample(list(fleet.configs), 7)}
         for name in fleet.configs:
-            fleet.set(name, plan=None, obeys_slot_terms=name not in old)
+            fleet.set(name, plan=None)
         fleet.reconcile(lost=[name for name in fleet.configs if name != "access-000"])
         fleet.finish("access-000", "Applied")
         # The uplink has a slot, so the next switch below it gets none for a disruptive change.
@@ -395,12 +391,12 @@ def test_slots_before_plans_keep_disruptive_writes_apart_with_old_and_new_worker
             fleet.reconcile(lost=[name for name in waiting if not fleet.grant(name) and rng.random() < 0.8])
             for name in rng.sample(waiting, min(4, len(waiting))):
                 config, grant = fleet.configs[name], fleet.grant(name)
-                plan = a_plan(harmless=name in harmless - old or None)
+                plan = a_plan(harmless=name in harmless or None)
                 if config.is_writing:
-                    fleet.finish(name, "Applied", spends_slot=name not in old)
+                    fleet.finish(name, "Applied", spends_slot=True)
                 elif grant is not None:
                     harmless_slots += bool(grant.harmless_only and config.plan is None)
-                    may_write = grant.state == "Granted" and (name in old or not grant.lacks_slot(plan))
+                    may_write = grant.state == "Granted" and not grant.lacks_slot(plan)
                     fleet.set(name, plan=plan, is_writing=may_write)
             writing = {name for name, item in fleet.configs.items() if item.is_writing} - harmless
             assert apart.isdisjoint(map(frozenset, combinations(writing, 2))), seed

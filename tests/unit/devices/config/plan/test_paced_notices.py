@@ -23,7 +23,7 @@ class Campus(Fleet):
         self.pace = Pace(key("main"), limit)
         self.delay = NoticeDelay()
         for name, neighbors in {"core": ACCESSES, **{name: ["core"] for name in ACCESSES}}.items():
-            self.add(name, plan=None, obeys_slot_terms=True)
+            self.add(name, plan=None)
             self.set_device(name, neighbors=frozenset(map(Announcement, neighbors)))
 
     def wait(self, seconds):

@@ -201,3 +201,14 @@ def test_a_pause_that_the_manager_sees_late_loses_no_undo():
     assert fleet.reconcile()[:3] == ["UndoPending"] * 3
     fleet.windows = {}
     assert fleet.reconcile() == before
+
+
+def test_a_worker_of_another_release_gets_its_undo_only_once_it_is_replaced():
+    fleet = a_harmed_fleet()
+    fleet.set_device("b", other_release="it runs 99.0.0")
+    assert "Undo" not in fleet.reconcile()
+    assert (fleet.grant("b").reason, "99.0.0" in fleet.grant("b").message) == ("UndoPending", True)
+
+    fleet.set_device("b", other_release="")
+    fleet.reconcile()
+    assert fleet.grant("b").reason == "Undo"

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl import __version__
 from gitops_ctl.clusters.operations.messages import ValuesStatus
 from tests.support.clusters.operations.live_cluster import build_clients
 from tests.support.clusters.operations.plan_harness import PlanHarness, make_harness
@@ -36,7 +37,6 @@ FAULTS: dict[str, tuple[Any, str]] = {
     "renamed containers": (lambda harness: harness.live.cilium_fields.update(apiClients=[]), "PreconditionsUnknown"),
     "Istio": (add_conflict, "ReplacementBreaksFeature"),
     "control plane": (forget_control_plane, "ControlPlaneNotDeclared"),
-    "old worker": (lambda harness: setattr(harness.live, "survey", None), "PreconditionsUnknown"),
 }
 
 
@@ -185,3 +185,18 @@ def test_a_migrated_cluster_without_an_address_has_drift() -> None:
     harness.status["observed"] = harness.live.observed(request="", mode="replaced")
     harness.rest()
     assert "k8sServiceHost" in harness.cluster["status"]["cni"]["drift"]["message"]
+
+
+@pytest.mark.parametrize("release", ["", "99.0.0"])
+def test_a_worker_of_another_release_is_asked_for_no_change_until_it_is_replaced(release: str) -> None:
+    harness = make_harness()
+    harness.run()
+    harness.live.worker_release = release
+    harness.live.change_cni("true")
+    wait_out(harness)
+    assert (harness.step.endswith("await-cni"), harness.live.effects) == (True, [])
+    assert "WorkerReleaseDiffers" in [condition["reason"] for condition in harness.status["conditions"]]
+
+    harness.live.worker_release = __version__
+    harness.run()
+    assert harness.phase == "Succeeded"
