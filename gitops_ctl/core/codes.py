@@ -74,6 +74,7 @@ class ErrorCode(enum.Enum):
     RENDER_UNSTABLE = ErrorSpec(1052, "render-unstable", "RenderUnstable", "give the chart a fixed value or an existing Secret")
     DEVICE_HALF_REMOVED = ErrorSpec(1053, "device-half-removed", "DocumentInvalid", "run gitops-ctl device retire with its name, or onboard it again")
     VALUE_CUT = ErrorSpec(1080, "value-cut", "DocumentInvalid", "put the value in quotes")
+    HOOK_WITHOUT_STAGED = ErrorSpec(1090, "hook-without-staged", "DocumentInvalid", "make `gitops-ctl nac resolve --staged` the only command of the hook")
 
     # 11xx: history and authorization
     UNSIGNED = ErrorSpec(1101, "unsigned", "Unsigned", "sign the commit and push again")

@@ -1845,6 +1845,10 @@ spec:
                     maxLength: 128
                     minLength: 1
                     type: string
+                  release:
+                    description: Release of gitops-ctl that the worker runs. It gets no new grant unless that is the manager's.
+                    maxLength: 128
+                    type: string
                   observedRevision:
                     description: Configuration revision that the worker loaded.
                     maxLength: 71

@@ -397,6 +397,10 @@ spec:
                 description: API version in use.
                 maxLength: 128
                 type: string
+              workerRelease:
+                description: Release of gitops-ctl that the worker runs. It gets no new grant unless that is the manager's.
+                maxLength: 128
+                type: string
               lastAttemptTime:
                 format: date-time
                 maxLength: 35

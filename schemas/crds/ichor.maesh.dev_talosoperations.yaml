@@ -491,6 +491,11 @@ spec:
                     pattern: ^(enabled|replaced|config|kubernetes)/[1-9][0-9]?-[a-z]([-a-z]*[a-z])?/[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*#[1-9][0-9]*$
                     type: string
                     description: ID of the latest `observe` request that existed when this observation started, if any.
+                  release:
+                    description: Release of gitops-ctl that the worker runs. It is asked for no new change unless that is
+                      the manager's.
+                    maxLength: 128
+                    type: string
                   cilium:
                     description: Observed state of Cilium.
                     properties:

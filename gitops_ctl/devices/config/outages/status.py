@@ -14,6 +14,7 @@ _PASSING_REASONS: Final = (
     GrantReason.DEVICE_DIFFERS,
     GrantReason.DEVICE_NOT_FOUND,
     GrantReason.NOT_DECLARED,
+    GrantReason.WORKER_RELEASE_DIFFERS,
 )
 """These often end by themselves, as when the Sync has applied the rest of a commit."""
 
