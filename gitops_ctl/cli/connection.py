@@ -3,13 +3,11 @@
 import asyncio
 import functools
 import os
-import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
-from urllib.parse import urlsplit
 
 import click
 from click.core import ParameterSource
@@ -19,7 +17,7 @@ from gitops_ctl.cli.output import echo_before_questions, echo_once
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
-from gitops_ctl.workflows.checkout.cluster import ClusterChoice, choose_cluster
+from gitops_ctl.workflows.checkout.cluster import ClusterChoice, build_unreachable_hint, choose_cluster
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -27,7 +25,6 @@ if TYPE_CHECKING:
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 T = TypeVar("T")
-_LOOPBACK_HOSTS = ("127.0.0.1", "::1", "localhost")
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,22 +127,12 @@ async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["Kub
         try:
             yield client
         except Unavailable as error:
-            hint = "check your network path to the server, or ask its administrator whether it runs"
-            if urlsplit(config.host).hostname in _LOOPBACK_HOSTS:
-                hint = (
-                    "check that the cluster is running (`gitops-ctl up` starts a local one), or use another kubeconfig"
-                )
-            if isinstance(error.__cause__, ssl.SSLCertVerificationError):
-                hint = (
-                    "it answers with a certificate that this kubeconfig does not accept; check the address and the "
-                    "clock, and if the server was installed anew, get a new kubeconfig with `gitops-ctl server grant`"
-                )
             # Unlike a controller, a command does not retry.
             raise BlockedError(
                 f"{config.host}: {error.message}",
                 code=ErrorCode.CLUSTER_UNREACHABLE,
                 subject=error.subject,
-                hint=hint,
+                hint=build_unreachable_hint(error, config.host),
             ) from error
 
 

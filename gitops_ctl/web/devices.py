@@ -6,9 +6,12 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
-from gitops_ctl.core.ids import split_numbers
+from gitops_ctl.api.write_holds import HOLD_REASONS, SyncHolds, WriteHold, get_owning_sync
+from gitops_ctl.core.ids import NamespacedName, split_numbers
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.config.explain.summary import UNKNOWN_REACHABILITY
+from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.jobs.holds import HELD
 from gitops_ctl.jobs.state import Key
 from gitops_ctl.kube import resources
 from gitops_ctl.web.snapshot import Snapshot
@@ -23,7 +26,8 @@ _ENFORCING: Final = {"revert": "enforced", "pause": "paused"}
 class DeviceRow:
     """A row of the device table: the summaries of a CiscoDevice and of its configurations.
 
-    `device` is empty if configurations name the device but no CiscoDevice is visible.
+    `device` is empty if configurations name the device but no CiscoDevice is visible. `hold` is the pause or the
+    suspended Sync that stops its writes.
     """
 
     key: Key
@@ -31,6 +35,7 @@ class DeviceRow:
     configs: tuple[JsonObject, ...]
     can_list_configs: bool = True
     groups: tuple[str, ...] = ()
+    hold: WriteHold | None = None
 
     @cached_property
     def status(self) -> JsonObject:
@@ -39,11 +44,15 @@ class DeviceRow:
         The phase of a CiscoDevice tells whether it can be upgraded or run Pods, so only its errors count here. With
         neither, the result is a neutral placeholder.
         """
-        parts = [*self.configs]
+        parts = [{**config, "state": HELD} if get_str(config, "reason") == HELD else config for config in self.configs]
         if get_str(self.device, "ready") == "False":
             parts.append({**self.device, "state": get_str(self.device, "reason")})
         unmanaged: JsonObject = {"ready": "neutral", "state": "NoConfiguration" if self.can_list_configs else "Unknown"}
-        return min(parts, key=_rank, default=unmanaged)
+        return min(parts, key=_rank_state, default=unmanaged)
+
+    @property
+    def is_in_sync(self) -> bool:
+        return get_str(self.status, "ready") == "True" and not any(config["differenceCount"] for config in self.configs)
 
     @property
     def state(self) -> str:
@@ -51,8 +60,10 @@ class DeviceRow:
 
     @cached_property
     def enforcing(self) -> str:
-        """The configurations' drift policy: `enforced`, `compared` or `paused`; `mixed` if they differ; "" if none."""
+        """Whether the device gets what Git has: `enforced`, `compared`, `paused` or `mixed`; "" without configurations."""
         words = {_ENFORCING.get(get_str(config, "driftPolicy"), "compared") for config in self.configs}
+        if self.hold and "enforced" in words:
+            return "paused"
         return "mixed" if len(words) > 1 else "".join(words)
 
     @cached_property
@@ -108,6 +119,11 @@ def _rank(part: JsonObject) -> int:
     return _RANKS.get(get_str(part, "ready"), 1)
 
 
+def _rank_state(part: JsonObject) -> tuple[int, bool]:
+    """Rank as `_rank` does. Among the ready ones, reported drift and a partial comparison come first."""
+    return _rank(part), get_str(part, "state") == ConfigReason.IN_SYNC and not part.get("differenceCount")
+
+
 def sort_keys(keys: Iterable[Key]) -> list[Key]:
     """Sort (namespace, name) keys by name in natural order, so that sw2 comes before sw10."""
     return sorted(keys, key=lambda key: (split_numbers(key[1]), key))
@@ -119,7 +135,7 @@ def _order_text(text: str) -> tuple[bool, tuple[str | int, ...]]:
 
 _SORT_KEYS: Final[Mapping[str, Callable[[DeviceRow], Any]]] = {
     "name": lambda row: split_numbers(row.key[1]),
-    "state": lambda row: (_rank(row.status), get_str(row.status, "state")),
+    "state": lambda row: (_rank_state(row.status), get_str(row.status, "state")),
     "reachable": lambda row: (_rank(row.reachability), get_str(row.reachability, "text")),
     "pending": lambda row: 1 if row.pending is None else -row.pending,
     "enforcing": lambda row: (not row.enforcing, row.enforcing),
@@ -142,8 +158,25 @@ def build_device_rows(snapshot: Snapshot) -> dict[Key, DeviceRow]:
     configs: dict[Key, list[JsonObject]] = {}
     for config in snapshot.list_summaries(*kinds):
         configs.setdefault((get_str(config, "namespace"), get_str(config, "device")), []).append(config)
-    keys = sort_keys({*devices, *configs})
-    return {key: DeviceRow(key, devices.get(key, EMPTY), tuple(configs.get(key, ())), can_list) for key in keys}
+    holds = _find_holds(snapshot)
+    return {
+        key: DeviceRow(key, devices.get(key, EMPTY), tuple(configs.get(key, ())), can_list, hold=holds.get(key))
+        for key in sort_keys({*devices, *configs})
+    }
+
+
+def _find_holds(snapshot: Snapshot) -> dict[Key, WriteHold]:
+    """Return what stops the writes of each paused device. Its own status tells that only once a write is due."""
+    by_sync = {key: SyncHolds.from_sync(sync) for key, sync in snapshot.get_objects(resources.SYNC).items()}
+    holds: dict[Key, WriteHold] = {}
+    for key, summary in snapshot.config_summaries.items():
+        device = NamespacedName(key[0], get_str(summary, "device"))
+        sync = get_owning_sync(snapshot.configs[key])
+        if sync in by_sync and (hold := by_sync[sync].find(device, snapshot.now)):
+            holds[device] = hold
+        elif get_str(summary, "reason") in HOLD_REASONS:  # the viewer may not see the Sync
+            holds[device] = WriteHold(get_str(summary, "reason"), get_str(summary, "message"))
+    return holds
 
 
 def parse_order(text: str) -> str:

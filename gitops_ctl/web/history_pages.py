@@ -12,13 +12,13 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_DEVICES
-from gitops_ctl.core.errors import GitopsError, NotFound
+from gitops_ctl.core.errors import GitopsError, NotFound, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history.model import (
     HistoryAnswer,
     HistoryEntry,
-    describe_missing_commands,
     group_matches,
+    list_search_notes,
 )
 from gitops_ctl.devices.config.history.queries import DEFAULT_MATCHES
 from gitops_ctl.devices.config.history.reader import HistoryReader
@@ -66,9 +66,10 @@ async def build_search(request: PageRequest) -> Values:
     return {
         "text": text,
         "errors": list({error.message: error for error in errors}.values()),
+        "is_retried": any(isinstance(error, TransientError) for error in errors),
         "results": [(key, format_paths(paths[NamespacedName(*key)])) for key in sort_keys(paths)],
         "shown": sum(map(len, paths.values())),
-        "missing_commands": describe_missing_commands(answers),
+        "notes": list_search_notes(answers),
         "match_count": sum(answer.match_count - answer.merged_count for answer in answers),
         "matching_devices": sum(answer.matching_devices for answer in answers),
         "searched": len(searched),
@@ -138,10 +139,12 @@ async def build_comparison(request: PageRequest) -> Values:
             error = caught
     return {
         "names": list(devices),
-        "sides": {"from": old, "to": new},
+        # With an empty To, another name under From is enough to see that device's last change.
+        "sides": {"from": old, "to": replace(new, name="") if new.name == old.name else new},
         "lines": None if lines is None else lines[:_MAX_DIFF_LINES],
         "line_count": len(lines or ()),
         "error": error,
+        "is_retried": isinstance(error, TransientError),
     }
 
 

@@ -6,8 +6,9 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
-from gitops_ctl.core.errors import Forbidden, Refused
-from gitops_ctl.core.json_value import EMPTY, get_objects, get_str
+from gitops_ctl.api.names import RESOLVED_FILES_STALE
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused
+from gitops_ctl.core.json_value import EMPTY, get_int, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.progress import list_commits
 from gitops_ctl.devices.model.neighbors import DISCOVERY_SOURCES
@@ -60,7 +61,7 @@ async def _build_overview(request: PageRequest) -> Values:
         "readiness": readiness,
         "controllers": _count_ready(state.snapshot, resources.NETWORK_CONTROLLER, resources.NETWORK_CONTROLLER_CONFIG),
         "clusters": _count_ready(state.snapshot, resources.TALOS_CLUSTER),
-        "in_sync": Counter(get_str(row.status, "ready") for row in configured),
+        "in_sync": Counter(row.is_in_sync for row in configured),
         "enforcing": Counter(row.enforcing for row in configured),
         "open_proposals": sum(get_str(item, "phase") == "Open" for item in proposals),
         "activity": await _list_activity(request),
@@ -76,7 +77,8 @@ def _count_ready(snapshot: Snapshot, *kinds: Resource) -> Counter[bool]:
     for item in snapshot.list_summaries(*kinds):
         namespace, name = get_key(item)
         key = (namespace, get_str(item, "controller") or name)
-        is_ready[key] = is_ready.get(key, True) and get_str(item, "ready") == "True"
+        has_drift = get_int(item, "changeCount") > 0  # in report mode, that leaves it ready
+        is_ready[key] = is_ready.get(key, True) and get_str(item, "ready") == "True" and not has_drift
     return Counter(is_ready.values())
 
 
@@ -195,6 +197,8 @@ async def _build_devices(request: PageRequest) -> Values:
     return {
         "page": replace(page, order=order),
         "states": count_states(rows),
+        # A device that has its resolved file is in sync, although it lacks what the data says.
+        "waits": [wait for wait in request.state.waits if wait.reason == RESOLVED_FILES_STALE],
         "notice": notice if rows else "",
         "has_namespaces": len({row.key[0] for row in rows}) > 1,
         "has_sites": any(row.site for row in rows),
@@ -274,6 +278,10 @@ async def _build_cards(title: str, kinds: Sequence[Resource], request: PageReque
     }
 
 
+async def _refuse_address(_request: PageRequest) -> Values:
+    raise NotFound("there is no page at this address", hint="choose one of the tabs above")
+
+
 @dataclass(frozen=True, slots=True)
 class WebPage:
     """One page of the web UI: its path, its template, and the function that collects the template's values.
@@ -299,6 +307,7 @@ _OBJECT: Final = "{namespace}/{name}"
 _DEVICE_KINDS: Final = (resources.DEVICE, *resources.DEVICE_CONFIGS.values())
 _ROLLOUT_KINDS: Final = (resources.ROLLOUT, resources.UPGRADE)
 
+UNKNOWN_PAGE: Final = WebPage("/", "error", _refuse_address, (), is_live=False)
 PAGES: Final = (
     WebPage("/", "overview", _build_overview, LISTED),
     WebPage("/sources", "sources", partial(_build_list, resources.GIT_SOURCE), (resources.GIT_SOURCE,)),

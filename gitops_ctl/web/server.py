@@ -15,22 +15,25 @@ import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import aclosing, asynccontextmanager, closing
 from dataclasses import dataclass
+from datetime import datetime
 from functools import partial
 from typing import Final
 
 from aiohttp import web
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused, TransientError
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused, TransientError, Unavailable
 from gitops_ctl.core.system.ports import LOOPBACK
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.web.commit_progress import explain_reason, get_stage_color
 from gitops_ctl.web.links import Links, list_sections
 from gitops_ctl.web.page_request import PageRequest, Values
-from gitops_ctl.web.pages import PAGES, WebPage
+from gitops_ctl.web.pages import PAGES, UNKNOWN_PAGE, WebPage
 from gitops_ctl.web.reader import ClusterState, ViewOptions, ViewReader
 from gitops_ctl.web.team import TeamSessions
 from gitops_ctl.web.templating import read_asset, render_template
+from gitops_ctl.workflows.checkout.cluster import build_unreachable_hint
 
 _HOST_NAMES: Final = (LOOPBACK, "localhost", "[::1]")
 """With any port, so that `ssh -L` may use another one."""
@@ -49,6 +52,8 @@ _HEADERS: Final = {
 }
 
 _READER: Final = web.RequestKey("reader", ViewReader)
+_OUTAGE: Final = web.RequestKey("outage", Unavailable)
+"""Set in place of the reader if the cluster could not be asked who the viewer is."""
 
 _Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 _Authenticator = Callable[[web.Request], Awaitable[ViewReader]]
@@ -66,6 +71,21 @@ class ListenAddress:
         return f"{'https' if self.tls else 'http'}://{f'[{self.host}]' if ':' in self.host else self.host}:{port}"
 
 
+@dataclass(slots=True)
+class _ClusterContact:
+    """The URL of the API server, and when it last answered any viewer."""
+
+    host: str
+    answered_at: datetime
+
+    def explain_outage(self, error: Unavailable) -> Unavailable:
+        return Unavailable(
+            f"the controller has not answered since {to_rfc3339(self.answered_at)}: {error.message}",
+            code=ErrorCode.CLUSTER_UNREACHABLE,
+            hint=build_unreachable_hint(error, self.host),
+        )
+
+
 @asynccontextmanager
 async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, token: str) -> AsyncIterator[str]:
     """Serve the web UI on loopback with this client's credentials, and yield its URL.
@@ -77,8 +97,8 @@ async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, tok
         GitopsError: the cluster is unreachable, or rejects the credentials.
     """
     with closing(ViewReader(client, options)) as reader:
-        await reader.read_state()
-        application = _build_application(partial(_authorize, reader, token), prefix=f"/{token}")
+        contact = _ClusterContact(client.config.host, (await reader.read_state()).snapshot.now)
+        application = _build_application(partial(_authorize, reader, token), contact, prefix=f"/{token}")
         application.router.add_get(f"/{token}", partial(_redirect, f"/{token}/"))
         async with _run(application, ListenAddress(port=port)) as url:
             yield f"{url}/{token}/"
@@ -91,7 +111,8 @@ async def serve_team_view(sessions: TeamSessions, address: ListenAddress) -> Asy
     Raises:
         Refused: USAGE, the address cannot be used.
     """
-    async with aclosing(sessions), _run(_build_application(sessions.authenticate, prefix=""), address) as url:
+    contact = _ClusterContact(sessions.cluster.host, sessions.clock.wall())
+    async with aclosing(sessions), _run(_build_application(sessions.authenticate, contact, prefix=""), address) as url:
         yield f"{url}/"
 
 
@@ -119,18 +140,22 @@ async def _listen(runner: web.AppRunner, address: ListenAddress) -> None:
         ) from error
 
 
-def _build_application(authenticate: _Authenticator, *, prefix: str) -> web.Application:
+def _build_application(authenticate: _Authenticator, contact: _ClusterContact, *, prefix: str) -> web.Application:
     @web.middleware
     async def guard(request: web.Request, handler: _Handler) -> web.StreamResponse:
-        request[_READER] = await authenticate(request)
+        try:
+            request[_READER] = await authenticate(request)
+        except Unavailable as error:  # the page that says so needs its script, to recover
+            request[_OUTAGE] = error
         return await handler(request)
 
     application = web.Application(middlewares=[guard])
     application.on_response_prepare.append(_add_headers)
     for page in PAGES:
-        application.router.add_get(f"{prefix}{page.path}", partial(_serve_page, Links(prefix), page))
+        application.router.add_get(f"{prefix}{page.path}", partial(_serve_page, Links(prefix), contact, page))
     for name in _ASSETS:
         application.router.add_get(f"{prefix}/{name}", partial(_serve_asset, name))
+    application.router.add_get(f"{prefix}/{{address:.*}}", partial(_serve_page, Links(prefix), contact, UNKNOWN_PAGE))
     return application
 
 
@@ -157,34 +182,38 @@ async def _serve_asset(name: str, _request: web.Request) -> web.Response:
     return web.Response(text=read_asset(name), content_type=_ASSETS[name])
 
 
-async def _serve_page(links: Links, page: WebPage, request: web.Request) -> web.Response:
+async def _serve_page(links: Links, contact: _ClusterContact, page: WebPage, request: web.Request) -> web.Response:
     """Render a page, or an error page if reading its data raises GitopsError.
 
-    The error page of a live page reloads itself, so the view recovers.
+    After an error that can pass, even a page that is not live reloads itself, so the view recovers.
     """
-    reader = request[_READER]
+    reader = request.get(_READER)
     key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))
     state: ClusterState | None = None
     template = page.template
     status = 200
     values: Values
     try:
+        if reader is None:
+            raise request[_OUTAGE]
         state = await reader.read_state()
+        contact.answered_at = max(contact.answered_at, state.snapshot.now)
         values = await page.build(PageRequest(reader, state, key, request.query))
     except GitopsError as error:
         template = "error"
         status = _get_status(error)
-        values = {"error": error}
+        shown = contact.explain_outage(error) if state is None and isinstance(error, Unavailable) else error
+        values = {"error": shown, "is_retried": isinstance(error, TransientError)}
     text = render_template(
         f"ui/{template}.html",
-        **{"subjects": {}, **values},
+        **{"subjects": {}, "is_retried": False, **values},
         view=page,
         state=state,
         links=links,
         sections=list_sections(state.snapshot if state else None, current=page.section),
         explain_reason=explain_reason,
         get_stage_color=get_stage_color,
-        options=reader.options,
+        options=reader.options if reader else None,
         forbidden=[kind for kind in page.kinds if state is not None and kind in state.snapshot.forbidden],
     )
     return web.Response(text=text, status=status, content_type="text/html")

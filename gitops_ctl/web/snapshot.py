@@ -10,18 +10,18 @@ from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.config.explain.summary import summarize_device_config
 from gitops_ctl.devices.config.explain.waves import read_device_place
 from gitops_ctl.devices.config.model import DeviceState, read_hostname
 from gitops_ctl.devices.config.plan.cabling import build_cabling
+from gitops_ctl.jobs.holds import add_hold
 from gitops_ctl.jobs.registry import KINDS, RegisteredKind
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.trust.attribution.declared import parse_owner
-from gitops_ctl.web.summaries import mark_drift, summarize_pull_request, summarize_source, summarize_sync
+from gitops_ctl.web.summaries import summarize_pull_request, summarize_source, summarize_sync
 from gitops_ctl.workflows.status.objects import are_foreign
 
 LISTED: Final = tuple(dict.fromkeys(item for kind in KINDS for item in (kind.resource, *kind.related)))
@@ -96,25 +96,19 @@ class Snapshot(LiveObjects):
         detailed: Mapping[Resource, Callable[[JsonObject], JsonObject]] = {
             resources.GIT_SOURCE: partial(summarize_source, live=self),
             resources.SYNC: summarize_sync,
-            **dict.fromkeys(resources.DEVICE_CONFIGS.values(), self._summarize_device_config),
+            **dict.fromkeys(resources.DEVICE_CONFIGS.values(), partial(summarize_device_config, now=self.now)),
             resources.PROPOSAL: summarize_pull_request,
         }
 
         def summarize(kind: RegisteredKind, obj: JsonObject) -> JsonObject:
-            if kind.resource in detailed:
-                return detailed[kind.resource](obj)
-            return mark_drift(kind.description.summarize(obj, self))
+            is_detailed = kind.resource in detailed
+            row = detailed[kind.resource](obj) if is_detailed else kind.description.summarize(obj, self)
+            return add_hold(row, kind.resource, obj, self)
 
         return {
             kind.resource.gvk.kind: {key: summarize(kind, obj) for key, obj in self.get_objects(kind.resource).items()}
             for kind in KINDS
         }
-
-    def _summarize_device_config(self, obj: JsonObject) -> JsonObject:
-        owner = parse_owner(obj)
-        sources = self.get_objects(resources.GIT_SOURCE)
-        source = sources.get((owner.namespace, owner.source), EMPTY) if owner else EMPTY
-        return summarize_device_config(obj, now=self.now, source=source)
 
 
 async def fetch_snapshot(client: KubeClient, *, namespace: str) -> Snapshot:

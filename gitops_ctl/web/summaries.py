@@ -4,8 +4,7 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import get_json, view_as
-from gitops_ctl.core.json_value import JsonObject, get_int, get_str
-from gitops_ctl.devices.config.explain.verdict import DRIFTED
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.git.proposal.job import summarize_proposal
 from gitops_ctl.jobs.registry import get_description
 from gitops_ctl.jobs.repository import summarize_object
@@ -40,18 +39,6 @@ def summarize_sync(obj: JsonObject) -> JsonObject:
         "lastPrune": get_json(sync.status.last_prune),
         "recreated": [get_json(item) for item in sync.status.recreated],
     }
-
-
-def mark_drift(summary: JsonObject) -> JsonObject:
-    """Return the summary with `ready` set to `Drifted` if it has differences that are reported but not corrected.
-
-    That is the case if it is ready nonetheless, or in report mode and phase `Drifted`. Otherwise it is unchanged.
-    """
-    has_drift = get_int(summary, "differenceCount") or get_int(summary, "changeCount")
-    is_reported = get_str(summary, "ready") == "True" or (
-        get_str(summary, "mode") == "report" and get_str(summary, "phase") == "Drifted"
-    )
-    return {**summary, "ready": DRIFTED} if has_drift and is_reported else summary
 
 
 def summarize_pull_request(obj: JsonObject) -> JsonObject:

@@ -9,7 +9,7 @@ from typing import Final
 from aiohttp import web
 
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig, ClusterCredentials
@@ -35,9 +35,9 @@ class TeamSessions:
 
     def __init__(self, cluster: ClusterConfig, options: ViewOptions, *, clock: Clock) -> None:
         """Start with no sessions. `cluster` must have no client certificate, which would override the tokens."""
-        self._cluster = cluster
+        self.cluster = cluster
         self._options = options
-        self._clock = clock
+        self.clock = clock
         self._sessions: dict[str, _Session] = {}
 
     async def authenticate(self, request: web.Request) -> ViewReader:
@@ -47,7 +47,8 @@ class TeamSessions:
 
         Raises:
             HTTPUnauthorized: there is no token, or the API server rejects it.
-            HTTPBadGateway: the API server cannot be asked.
+            Unavailable: the API server does not answer.
+            HTTPBadGateway: it cannot check the token.
         """
         token = parse_token(request.headers.get("Authorization", ""))
         if not token:
@@ -60,9 +61,11 @@ class TeamSessions:
         except Unauthenticated:
             text = "The cluster rejects this token. It may have expired, or been revoked.\n"
             raise web.HTTPUnauthorized(headers=_CHALLENGE, text=text) from None
+        except Unavailable:
+            raise
         except GitopsError as error:
             raise web.HTTPBadGateway(text=f"The cluster cannot check your token: {error.message}\n") from None
-        session.used_s = self._clock.boot_s()
+        session.used_s = self.clock.boot_s()
         await self._close_unused()
         return session.reader
 
@@ -70,18 +73,18 @@ class TeamSessions:
         await asyncio.gather(*(session.resources.aclose() for session in self._sessions.values()))
 
     async def _open_session(self, token: str) -> _Session:
-        config = replace(self._cluster, credentials=ClusterCredentials(f"Bearer {token}"))
+        config = replace(self.cluster, credentials=ClusterCredentials(f"Bearer {token}"))
         async with AsyncExitStack() as stack:
-            client = await stack.enter_async_context(KubeClient(config, component="ui", clock=self._clock))
+            client = await stack.enter_async_context(KubeClient(config, component="ui", clock=self.clock))
             user = get_str(await fetch_user_info(client), "username")
             if token not in self._sessions:  # another request of the same page may have been faster
                 reader = stack.enter_context(closing(ViewReader(client, replace(self._options, user=user))))
-                self._sessions[token] = _Session(reader, stack.pop_all(), self._clock.boot_s())
+                self._sessions[token] = _Session(reader, stack.pop_all(), self.clock.boot_s())
             return self._sessions[token]
 
     async def _close_unused(self) -> None:
         newest_first = sorted(self._sessions.items(), key=lambda item: -item[1].used_s)
-        oldest_s = self._clock.boot_s() - IDLE_S
+        oldest_s = self.clock.boot_s() - IDLE_S
         unused = [
             self._sessions.pop(token)
             for number, (token, session) in enumerate(newest_first)

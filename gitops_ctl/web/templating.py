@@ -42,6 +42,8 @@ def _build_environment() -> "jinja2.Environment":
     )
     environment.globals.update(get_int=get_int, get_object=get_object, get_objects=get_objects, get_str=get_str)
     environment.filters["age"] = _format_age
+    # A form shows what its viewer has typed. Redacted, it would send another text the next time.
+    environment.filters["as_typed"] = environment.filters["escape"]
     environment.filters["change_line"] = _format_change_line
     environment.policies["json.dumps_kwargs"] = {}  # `tojson` would otherwise sort the keys
     return environment
@@ -60,12 +62,16 @@ def _clean_text(value: object) -> object:
 def _format_change_line(line: str) -> object:
     """Prepare a line of a device diff for a template.
 
-    A line in which the diff has already named or hidden a secret is escaped and returned as markup, because redacting
-    it again would garble it. Any other line is returned unchanged, for the template to redact.
+    A line in which the diff has already named or hidden a secret is only escaped, because redacting
+    it again would garble it. Any other line is redacted around its fingerprints, which show that a secret has changed.
     """
     from markupsafe import escape  # noqa: PLC0415 - only pages need it
 
-    return escape(_spell_out(line)) if any(mark in line for mark in (REDACTED, KEPT_SECRET, "<secret ")) else line
+    from gitops_ctl.devices.yang.secret_mask import split_masked  # noqa: PLC0415 - it loads cryptography
+
+    if not any(mark in line for mark in (REDACTED, KEPT_SECRET, "<secret ")):
+        line = "".join(map(redact_text, split_masked(line)))
+    return escape(_spell_out(line))
 
 
 def _spell_out(text: str) -> str:

@@ -6,6 +6,7 @@ from typing import Self
 
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.config.job import find_undeclared_changes
 from gitops_ctl.jobs.state import Finding, get_key
 from gitops_ctl.jobs.verdict import judge_objects
 from gitops_ctl.kube import resources
@@ -35,13 +36,13 @@ def list_waits(snapshot: Snapshot) -> list[Wait]:
 def _ask_jobs(snapshot: Snapshot) -> Iterator[Wait]:
     for description, obj, verdict in judge_objects(snapshot, with_hidden=True):  # all that has a page
         item = snapshot.get_summaries(description.resource)[get_key(obj)]
-        for finding in verdict.findings:
+        for finding in filter(None, (*verdict.findings, find_undeclared_changes(item))):
             yield Wait(*(getattr(finding, part.name) for part in fields(finding)), item=item)
 
 
 def _is_shown_elsewhere(wait: Wait, snapshot: Snapshot) -> bool:
     """Return True for a device whose steps its Sync shows, as for a pause, or the device whose failure halts it."""
-    if get_str(wait.item, "kind") not in resources.DEVICE_CONFIGS:
+    if get_str(wait.item, "kind") not in resources.DEVICE_CONFIGS or wait.reason != get_str(wait.item, "reason"):
         return False
     halt = get_object(wait.item, "grant", "halt")
     namespace, _, name = get_str(halt, "config").partition("/")

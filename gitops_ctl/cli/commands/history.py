@@ -31,8 +31,8 @@ from gitops_ctl.devices.config.history.model import (
     HistoryAnswer,
     LineMatch,
     clean_text,
-    describe_missing_commands,
     group_matches,
+    list_search_notes,
 )
 from gitops_ctl.devices.config.history.queries import DEFAULT_CHANGES, DEFAULT_MATCHES, require_search_text
 from gitops_ctl.devices.config.history.reader import HistoryReader
@@ -149,9 +149,7 @@ def search(  # noqa: PLR0913 - one parameter per option
     if output.is_table:
         lines = pluralize(answer.match_count - answer.merged_count, "line")
         echo(*([""] if rows else []), f"Found {lines} on {answer.matching_devices} of {len(answer.searched)} devices.")
-        echo(*filter(None, [describe_missing_commands([answer])]))
-        if not answer.match_count:
-            echo("A secret, such as an SNMP community, is never found. Nor is a default that a device does not report.")
+        echo(*list_search_notes([answer]))
     return _report_coverage(answer, cut=f"only the first {limit} lines are listed; add a word, or raise --limit")
 
 

@@ -78,7 +78,7 @@ from gitops_ctl.workflows.changes.forecast import (
 )
 from gitops_ctl.workflows.changes.new_values import require_safe_values
 from gitops_ctl.workflows.changes.preview import ChangePreview, build_preview, list_wanted
-from gitops_ctl.workflows.changes.reverts import list_kept_enforced
+from gitops_ctl.workflows.changes.reverts import describe_revert, list_kept_enforced
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.trees import (
     RepositoryTree,
@@ -97,7 +97,7 @@ _CLUSTER_TIMEOUT_S: Final = 20.0
 
 @dataclass(frozen=True, slots=True)
 class CommitRequest:
-    """The options of a command that commits. Without a message, one is generated that names the devices or files.
+    """The options of a command that commits. Without a message, one is generated that names the change.
 
     With `device`, the command is about that one, and the warnings about the data of others are not shown.
     """
@@ -377,7 +377,8 @@ def _show_draft(checkout: Checkout, previewed: _PreviewedDraft, *, policy_path: 
 
     branches = find_branches(checkout, view.sources)
     show_policy_effects(branches, draft, view.sources, policy_path=policy_path)
-    return _ShownDraft(draft, previewed.updates, view, branches, _build_message(previewed.changed, diffs))
+    message = describe_revert(checkout) or _build_message(previewed.changed, diffs)
+    return _ShownDraft(draft, previewed.updates, view, branches, message)
 
 
 def _check_trust(shown: _ShownDraft, *, message: str, policy_path: str) -> TrustCheck | None:

@@ -23,7 +23,7 @@ from gitops_ctl.core.json_value import (
     get_objects,
     get_str,
 )
-from gitops_ctl.core.next_step import NextStep
+from gitops_ctl.core.next_step import NextStep, build_cluster_step
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
 from gitops_ctl.devices.config.explain.progress import ConfigProgress, DerivedReason, assess_progress
@@ -216,9 +216,20 @@ def _format_outside_git(summary: JsonObject) -> Iterator[str]:
         for step in list_foreign_steps(device):
             yield f"  {step.describe()}"
 
-    if count := get_int(summary, "undeclaredChanges"):
-        changes = pluralize(count, "change")
-        yield from ("", f"{label}: {changes} by hand that Git does not declare; see `gitops-ctl nac history {device}`")
+    if finding := find_undeclared_changes(summary):
+        yield from ("", f"{label}: {finding.message}; see `gitops-ctl nac history {device}`")
+
+
+def find_undeclared_changes(summary: JsonObject) -> Finding | None:
+    """Return the finding for a device's changes by hand that are no drift, such as a new user; None if it has none.
+
+    The device stays ready, and nothing waits for them, so the verdict leaves them out.
+    """
+    if not (count := get_int(summary, "undeclaredChanges")):
+        return None
+    words = ("nac", "history", get_str(summary, "device"))
+    step = build_cluster_step("To see who changed what:", *words, namespace=get_str(summary, "namespace"))
+    return Finding("UndeclaredChanges", f"{pluralize(count, 'change')} by hand that Git does not declare", (step,))
 
 
 def format_config_details(summary: JsonObject) -> Iterator[str]:

@@ -33,6 +33,11 @@ def redact_masked(text: str) -> str:
     return _MASKED.sub(REDACTED, text)
 
 
+def split_masked(text: str) -> list[str]:
+    """Return the stand-ins of secrets in a text, and the parts around them, in their order."""
+    return re.split(f"({_MASKED.pattern})", text)
+
+
 def compile_search(values: Iterable[str]) -> re.Pattern[str]:
     """Return one regular expression that finds any line of these secrets in a text.
 

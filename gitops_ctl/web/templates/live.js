@@ -83,14 +83,15 @@ async function refresh({ isAsked = false } = {}) {
 
 // The address holds the search text and the order, so a refresh, a reload and a bookmark all keep them.
 function applyFilter({ target }) {
-  if (target.form?.id !== "filter") return;
+  if (!target.matches("[data-live] #filter input")) return;
   history.replaceState(null, "", `?${new URLSearchParams(new FormData(target.form))}`);
   clearTimeout(typing);
   typing = setTimeout(() => refresh({ isAsked: true }), TYPING_PAUSE_MS);
 }
 
+// A search is live only while it has an error that can pass.
 async function keepCurrent() {
-  for (;;) {
+  while (document.getElementById("page").hasAttribute("data-live")) {
     await new Promise((resolve) => {
       setTimeout(resolve, INTERVAL_MS);
       document.onvisibilitychange = resolve;
@@ -106,12 +107,13 @@ document.addEventListener("click", async ({ target }) => {
   setTimeout(() => (target.textContent = "Copy"), 1500);
 });
 
-// The versions in the list are those of the device that was named before.
-document.getElementById("compare")?.addEventListener("input", ({ target }) => {
-  if (target.matches("input")) target.nextElementSibling.length = 1;
+// The versions in a list are those of the device that was named before. An empty To stands for the device of From.
+document.addEventListener("input", ({ target }) => {
+  if (!target.matches("#compare input")) return;
+  for (const field of target.form.querySelectorAll("input")) {
+    if (field === target || !field.value) field.nextElementSibling.length = 1;
+  }
 });
 
-if (document.getElementById("page").hasAttribute("data-live")) {
-  document.addEventListener("input", applyFilter);
-  keepCurrent();
-}
+document.addEventListener("input", applyFilter);
+keepCurrent();

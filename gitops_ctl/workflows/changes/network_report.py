@@ -8,9 +8,10 @@ from functools import cached_property
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.explain.next_steps import build_revert
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from gitops_ctl.devices.config.outages.files import NetworkFiles
-from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages, format_revert
+from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages
 from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.order import MutualWrites
 from gitops_ctl.devices.consequences.encoding import encode_consequence
@@ -96,7 +97,8 @@ class NetworkReport:
             subject = commit.message.partition("\n")[0]
             yield f"  {commit.id[:12]} {subject} ({commit.author.name})"
         if commits:
-            yield f"To let this change go first, commit it, and then run `{format_revert(commits)} && gitops-ctl commit`."
+            revert = build_revert("", commits).format_command()
+            yield f"To let this change go first, commit it, and then run `{revert}`."
 
     def describe_order(self) -> Iterator[str]:
         """Say which writes wait for others, and for which no order is without an outage."""

@@ -1,6 +1,7 @@
-"""Keep enforcing on while `git revert` takes back a commit that both edited the data and began to enforce it.
+"""Finish a `git revert --no-commit`: name the commit for what it takes back, and keep enforcing on.
 
-Git would also take back `driftPolicy: revert`. The devices that have the edit would then keep it, and be only compared.
+If a commit both edited the data and began to enforce it, Git would also take back `driftPolicy: revert`. The devices that
+have the edit would then keep it, and be only compared.
 """
 
 from pathlib import Path
@@ -18,7 +19,7 @@ def list_kept_enforced(checkout: Checkout, tree: RepositoryTree, resolved: Resol
 
     It is empty if the revert changes no configuration itself: to stop enforcing is then all that it is for.
     """
-    if not Path(checkout.repository.path, "REVERT_HEAD").exists():
+    if not _is_reverting(checkout):
         return []
 
     changed = run_git("diff", "--name-only", "-z", "HEAD", directory=checkout.path).split("\0")
@@ -34,6 +35,18 @@ def list_kept_enforced(checkout: Checkout, tree: RepositoryTree, resolved: Resol
         for old, new in pairs
         if _get_policy(old) in ("revert", "apply") and _get_policy(new) == "report"
     ]
+
+
+def describe_revert(checkout: Checkout) -> str:
+    """Return the message that Git would give to the uncommitted revert in a checkout; "" if there is none."""
+    if not _is_reverting(checkout):
+        return ""
+    form = '--format=Revert "%s"%n%nThis reverts commit %H.'
+    return run_git("log", "-1", "--no-show-signature", form, "REVERT_HEAD", "--", directory=checkout.path).strip()
+
+
+def _is_reverting(checkout: Checkout) -> bool:
+    return Path(checkout.repository.path, "REVERT_HEAD").exists()
 
 
 def _read(files: ProjectFiles, path: str) -> JsonObject:

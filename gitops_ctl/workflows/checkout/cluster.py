@@ -4,13 +4,15 @@ The record is kept in the section `gitops-ctl` of the checkout's Git configurati
 """
 
 import os
+import ssl
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
+from urllib.parse import urlsplit
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
 from gitops_ctl.core.repository.git_cli import read_local_git_section, run_git
 
 if TYPE_CHECKING:
@@ -183,3 +185,15 @@ def _read_addresses(names: str) -> Mapping[str, "ClusterAddress"]:
 
     files = kubeconfig.list_kubeconfig_files(names or kubeconfig.DEFAULT_KUBECONFIG)
     return kubeconfig.read_cluster_addresses(files)
+
+
+def build_unreachable_hint(error: Unavailable, host: str) -> str:
+    """Return what a person can do if the API server at the URL `host` does not answer."""
+    if isinstance(error.__cause__, ssl.SSLCertVerificationError):
+        return (
+            "it answers with a certificate that this kubeconfig does not accept; check the address and the "
+            "clock, and if the server was installed anew, get a new kubeconfig with `gitops-ctl server grant`"
+        )
+    if urlsplit(host).hostname in ("127.0.0.1", "::1", "localhost"):
+        return "check that the cluster is running (`gitops-ctl up` starts a local one), or use another kubeconfig"
+    return "check your network path to the server, or ask its administrator whether it runs"

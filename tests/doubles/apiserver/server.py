@@ -1,8 +1,8 @@
 """The HTTP front end of the fake: loopback sockets, streams and scripted faults."""
 
 import asyncio
-from collections.abc import Callable, Mapping
-from contextlib import suppress
+from collections.abc import AsyncIterator, Callable, Mapping
+from contextlib import asynccontextmanager, suppress
 from typing import Any
 
 import msgspec
@@ -60,6 +60,13 @@ class FakeApiServer:
         await self._close()
         if not keep:
             self.api.reset()
+        await self._listen()
+
+    @asynccontextmanager
+    async def stay_down(self) -> AsyncIterator[None]:
+        """Refuse connections, and then listen again on the same port."""
+        await self._close()
+        yield
         await self._listen()
 
     def drop_watches(self) -> None:

@@ -49,8 +49,8 @@ CASES = {
         "yes",
         None,
     ),
-    "CLI template": (a_checked_config(cli=[{"name": "banner", "state": "Sent"}]), "Partial PartlyCompared", "yes", 0),
-    "accepted": (a_checked_config(spec={"acceptUnverified": ["/vlan"]}), "Partial PartlyCompared", "yes", 0),
+    "CLI template": (a_checked_config(cli=[{"name": "banner", "state": "Sent"}]), "True PartlyCompared", "yes", 0),
+    "accepted": (a_checked_config(spec={"acceptUnverified": ["/vlan"]}), "True PartlyCompared", "yes", 0),
     "not saved": (a_checked_config(unsaved=True), "Unknown NotSaved", "yes", 0),
     "unverified": (
         a_checked_config(
@@ -64,7 +64,7 @@ CASES = {
         a_checked_config(
             conditions=[a_condition(reason="DriftDetected")], drift={"total": 2}, plan=a_plan(counts={"cli": 1})
         ),
-        "Drifted DriftDetected",
+        "True DriftDetected",
         "yes",
         3,
     ),
@@ -78,7 +78,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("config", "state", "reachable", "pending"), CASES.values(), ids=CASES)
-def test_a_switch_is_green_only_if_all_of_it_was_compared_recently(config, state, reachable, pending):
+def test_a_switch_has_the_state_and_the_readiness_of_status(config, state, reachable, pending):
     device = with_status(a_device(), phase="Provisioning")
     device["metadata"] |= {"namespace": "team-a", "name": "access-1"}
     (row,) = build_device_rows(take_snapshot(config, device)).values()
@@ -89,13 +89,12 @@ def test_a_switch_is_green_only_if_all_of_it_was_compared_recently(config, state
     )
 
 
-def test_no_switch_of_a_source_with_stale_resolved_files_is_green_and_only_the_source_has_a_task():
+def test_only_the_source_has_a_task_for_stale_resolved_files():
     stale = a_condition(type="ResolvedFilesStale", reason="ResolvedFilesStale")
     config = a_checked_config()
     owner = "cluster/team-a/network/fabric:config.cisco.vk/IOSXEConfig:team-a/access-1"
     config["metadata"]["annotations"] = {ANNOTATION_OWNER_ID: owner}
     snapshot = take_snapshot(config, with_status(a_source(), conditions=[a_condition(), stale]))
-    assert [row.status["state"] for row in build_device_rows(snapshot).values()] == ["ResolvedFilesStale"]
     assert [wait.steps[0].format_command() for wait in list_waits(snapshot)] == ["gitops-ctl check"]
 
 

@@ -130,7 +130,7 @@ class DeviceSteps:
     def _list_for_outage(self, commits: Sequence[str]) -> tuple[NextStep, ...]:
         if not commits:  # it needs no consent, only the write of another device
             return (self._build_step("To see what the other device waits for:", "status"),)
-        revert = _build_revert("To take the change back:", commits)
+        revert = build_revert("To take the change back:", commits)
         if self._live.grant.waits_behind:  # whoever made this later commit is not asked to accept the outage
             return (revert,)
         text = "To accept the outage, sign the consent that this writes:"
@@ -142,12 +142,12 @@ class DeviceSteps:
     def _build_revert_step(self, commit: str) -> NextStep:
         """Return the suggestion to run `git revert` for a commit, and then `gitops-ctl commit` to check and sign that.
 
-        `-m 1` is for a merge, and does no harm otherwise. If the write also carried earlier commits, they are reverted
-        too, because the failure does not say which one is wrong.
+        If the write also carried earlier commits, they are reverted too, because the failure does not say which one is
+        wrong.
         """
         earlier = (self._live.grant.earlier_commits or ()) if commit == self.commit else ()
         text = "To take back the commits that were on their way together:" if earlier else "To take the commit back:"
-        return _build_revert(text, (commit, *earlier))
+        return build_revert(text, (commit, *earlier))
 
     def _build_diff_step(self) -> NextStep:
         return self._build_step("To see the differences:", "nac", "diff", "--observed", "--device", self._device)
@@ -163,6 +163,9 @@ class DeviceSteps:
         return build_cluster_step(text, *words, namespace=self._namespace)
 
 
-def _build_revert(text: str, commits: Sequence[str]) -> NextStep:
-    words = ("git", "revert", "-m", "1", "--no-commit", *(commit[:12] for commit in commits))
-    return NextStep(text, words, then=("gitops-ctl", "commit"))
+def build_revert(text: str, commits: Sequence[str]) -> NextStep:
+    """Return the step that takes commits back, and signs that. `-m 1` is for a merge, and does no harm otherwise."""
+    ids = [commit[:12] for commit in commits]
+    # Of several commits, Git remembers only the last, so `commit` could not name them all.
+    message = ("-m", f"Revert {', '.join(ids)}") if len(ids) > 1 else ()
+    return NextStep(text, ("git", "revert", "-m", "1", "--no-commit", *ids), then=("gitops-ctl", "commit", *message))

@@ -4,7 +4,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.view import get_json
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.verdict import (
     DRIFTED,
@@ -73,23 +73,20 @@ def summarize_config_state(obj: JsonObject, verdict: DeviceVerdict) -> JsonObjec
     }
 
 
-def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObject = EMPTY) -> JsonObject:
-    """Summarize a device configuration for the web view, with its plan and last writes. `source` is its GitSource.
+def summarize_device_config(obj: JsonObject, *, now: datetime) -> JsonObject:
+    """Summarize a device configuration for the web view, with its plan and last writes.
 
-    `ready` and `reason` are those of `judge_device`. Beyond the keys of `status -o json`, it has:
+    Beyond the keys of `status -o json`, it has:
     - `reachability`: `ready` and `text` for a badge.
     - `pending`: the number of changes that a write would send; None if that is not known.
     """
     live = LiveConfig(obj)
-    verdict = judge_device(obj, now=now, source=source)
     is_old = is_stale(live, now)
     reachability = UNKNOWN_REACHABILITY if is_old else _assess_reachability(live)
     is_outdated = is_old or get_str(reachability, "ready") == "False"
     return {
         **{name: value for name, value in get_object(obj, "status").items() if name in _SHOWN_FIELDS},
-        **summarize_config_state(obj, verdict),
-        "ready": verdict.ready,
-        "reason": verdict.reason,
+        **summarize_config_state(obj, judge_device(obj, now=now)),
         "reachability": reachability,
         "pending": (_count_pending(live) or None) if is_outdated else _count_pending(live),
     }

@@ -218,6 +218,16 @@ def describe_missing_commands(answers: Sequence[HistoryAnswer]) -> str:
     return f"No IOS command is known for {missing} of {total} lines. They have YANG names, so try a single keyword too."
 
 
+def list_search_notes(answers: Sequence[HistoryAnswer]) -> list[str]:
+    """Return the notes on what a search cannot find."""
+    notes = [describe_missing_commands(answers)]
+    if not any(answer.match_count for answer in answers):
+        notes.append(
+            "A secret, such as an SNMP community, is never found. Nor is a default that a device does not report."
+        )
+    return list(filter(None, notes))
+
+
 def shorten_line(line: str) -> str:
     """Cut off a line that is too long for an answer."""
     return line if len(line) <= _MAX_LINE_LENGTH else f"{line[:_MAX_LINE_LENGTH]}…"
