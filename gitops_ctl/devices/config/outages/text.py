@@ -21,8 +21,3 @@ def describe_outages(outages: Sequence[Consequence]) -> str:
 def describe_obstacle(wait: WriteWait, obstacles: Mapping[str, str]) -> str:
     """Say which of the devices that a write waits for cannot be written now, and why the first one cannot."""
     return f"{format_list(wait.obstructed)} cannot be written now: {obstacles[wait.obstructed[0]]}"
-
-
-def format_revert(commits: Sequence[str]) -> str:
-    """Return the command that takes commits back. `-m 1` is for a merge, and does no harm otherwise."""
-    return f"git revert -m 1 --no-commit {' '.join(commit[:12] for commit in commits)}"
