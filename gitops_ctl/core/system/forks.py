@@ -5,6 +5,7 @@ pickled. It also inherits each lock that another thread holds, and the sockets o
 would multiply the limits. So only a process with one thread, no loop and no such limit forks.
 """
 
+import mmap
 import os
 import pickle
 import resource
@@ -57,6 +58,30 @@ def map_slices(
         for part, wait in zip(others, waits, strict=True):
             results += wait() or function(part)
         return results
+
+
+def map_items(
+    function: Callable[[Item], Result], items: Sequence[Item], report: Callable[[int], None], *, processes: int
+) -> list[Result]:
+    """Apply a function to each item, as `map_slices` does. After each item of this process, report how many are done.
+
+    The first item is done before the fork, so that each child inherits what it has loaded.
+    """
+    if not items:
+        return []
+    parent = os.getpid()
+    with mmap.mmap(-1, len(items)) as done:  # the children share it
+
+        def apply(position: int) -> Result:
+            result = function(items[position])
+            done[position] = 1
+            if os.getpid() == parent:
+                report(done[:].count(1))
+            return result
+
+        report(0)
+        first = apply(0)
+        return [first, *map_slices(lambda part: list(map(apply, part)), range(1, len(items)), processes=processes)]
 
 
 @contextmanager

@@ -43,8 +43,7 @@ def load_twins(path: Path) -> tuple[list[SwitchTwin], TwinCabling, JsonObject]:
     """
     folder = read_backups(path)
     with open_progress(sys.stderr) as progress:
-        progress.update(f"reading {len(folder.backups)} configurations")
-        planned = plan_twins(folder.backups)
+        planned = plan_twins(folder.backups, progress)
     twins = [item for item in planned if isinstance(item, SwitchTwin)]
 
     directory = TwinDirectory([twin.ports for twin in twins])

@@ -3,9 +3,9 @@
 The cache has no secret: the data is imported from a twin, whose secrets are made up, and the import drops even those.
 """
 
-import hashlib
+import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Final
@@ -17,30 +17,27 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.progress import ProgressDisplay
-from gitops_ctl.core.system.forks import count_processes, map_slices
-from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.access.config_text.backups import Backup, BackupFolder, read_backups
-from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.consequences.facts import HiddenFacts, add_facts
 from gitops_ctl.devices.consequences.switch import Switch
-from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
 from gitops_ctl.devices.drivers.iosxe.config.ports import add_hidden_ports
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine
 from gitops_ctl.devices.drivers.iosxe.config.text.hidden import read_facts
-from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
 from gitops_ctl.workflows.twins.cabling.records import TwinPorts
-from gitops_ctl.workflows.twins.reading import plan_twin
+from gitops_ctl.workflows.twins.cache import CacheEntry
+from gitops_ctl.workflows.twins.reading import map_backups, plan_twin
 
-_FILES_PER_PROCESS: Final = 4
-_FILES_PER_STEP: Final = 48
-"""Progress is reported after each step."""
+_TIMESTAMP: Final = re.compile(r"^! ?(?:Last configuration change|NVRAM config last updated) .*", re.MULTILINE)
 
 
 class TextSummary(msgspec.Struct, frozen=True):
-    """What one text says. The two large parts stay JSON, since most runs need those of only one switch."""
+    """What one text says. The two large parts stay JSON, since most runs need those of only one switch.
+
+    `origins` counts the lines from the start of the configuration. So does `left_out` while it is in the cache.
+    """
 
     release: str
     platform: str
@@ -50,12 +47,6 @@ class TextSummary(msgspec.Struct, frozen=True):
     facts: HiddenFacts
     configuration: msgspec.Raw
     origins: msgspec.Raw
-
-
-@dataclass(slots=True)
-class _StoredSummaries:
-    program: str = ""
-    by_digest: dict[str, TextSummary] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -76,7 +67,9 @@ class BackupSwitch:
 
     @cached_property
     def origins(self) -> Sequence[KeyOrigin]:
-        return msgspec.json.decode(self.summary.origins, type=list[KeyOrigin])
+        skipped = _count_skipped_lines(self.backup)
+        origins = msgspec.json.decode(self.summary.origins, type=list[KeyOrigin])
+        return [KeyOrigin(key, line + skipped) for key, line in origins]
 
     def replace_configuration(self, configuration: JsonObject) -> "BackupSwitch":
         """Return the same switch with other data."""
@@ -101,54 +94,58 @@ class FolderReader:
 
     def __init__(self, progress: ProgressDisplay) -> None:
         self._progress = progress
-        self._program = compute_program_key()
-        self._known: dict[str, TextSummary] = {}
 
     def read(self, path: Path) -> SwitchFolder:
         """Return the switches of a folder or a file. Raises Refused if it has none."""
         files = read_backups(path)
-        digests = {backup.name: _digest_backup(backup) for backup in files.backups}
-        cache = CheckCache(path.resolve(), scope="\0try")
-        stored = cache.load_as(_StoredSummaries)
-        cached = stored.by_digest if stored and stored.program == self._program else {}
-        self._known |= cached
-
-        unknown = [backup for backup in files.backups if digests[backup.name] not in self._known]
+        summaries = {backup.name: _find_entry(backup).load(TextSummary) for backup in files.backups}
+        unknown = [backup for backup in files.backups if summaries[backup.name] is None]
         unread = {}
-        for backup, result in zip(unknown, self._summarize_all(unknown), strict=True):
+        for backup, result in zip(unknown, map_backups(_read_and_save, unknown, self._progress), strict=True):
             if isinstance(result, str):
                 unread[backup.file] = result
             else:
-                self._known[digests[backup.name]] = result
+                summaries[backup.name] = result
 
-        current = {digest: self._known[digest] for digest in digests.values() if digest in self._known}
-        if not current:
+        switches = {
+            backup.name: _place_summary(backup, summary)
+            for backup in files.backups
+            if (summary := summaries[backup.name]) is not None
+        }
+        if not switches:
             message = "\n".join(("no file gave a switch", *(f"{file}: {cause}" for file, cause in unread.items())))
             raise Refused(message, code=ErrorCode.USAGE, subject=str(path), hint="name other backups")
-        if current.keys() != cached.keys():
-            cache.save(_StoredSummaries(self._program, current))
-
-        backups = (backup for backup in files.backups if backup.file not in unread)
-        switches = {backup.name: BackupSwitch(backup, current[digests[backup.name]]) for backup in backups}
         return SwitchFolder(path, files, switches, unread)
 
-    def _summarize_all(self, backups: Sequence[Backup]) -> list[TextSummary | str]:
-        results: list[TextSummary | str] = []
-        for start in range(0, len(backups), _FILES_PER_STEP):
-            self._progress.update("reading the configurations", done=start, total=len(backups))
-            step = backups[start : start + _FILES_PER_STEP]
-            processes = count_processes(len(step) // _FILES_PER_PROCESS)
-            results += map_slices(lambda part: list(map(_summarize_backup, part)), step, processes=processes)
-        return results
+
+def _trim_text(backup: Backup) -> str:
+    """Return a text without what a backup tool rewrites each night: the lines before it, and the time of the last change."""
+    head, separator, tail = backup.configuration.text.partition("hostname ")  # a banner comes later
+    return f"{_TIMESTAMP.sub('', head)}{separator}{tail}".lstrip("\n")
 
 
-def _digest_backup(backup: Backup) -> str:
-    """Return a digest of a backup. It covers the whole text, so it is of no use for guessing one password."""
-    saved = backup.configuration
-    return hashlib.sha256(f"{backup.name}\0{saved.platform}\0{saved.text}".encode(errors="replace")).hexdigest()
+def _count_skipped_lines(backup: Backup) -> int:
+    return backup.configuration.text.count("\n") - _trim_text(backup).count("\n")
 
 
-@pause_gc()
+def _find_entry(backup: Backup) -> CacheEntry:
+    """Return the place of a summary in the cache. Its key covers the whole text, so it is of no use for guessing one password."""
+    return CacheEntry(backup.name, backup.configuration.platform, _trim_text(backup))
+
+
+def _place_summary(backup: Backup, summary: TextSummary) -> BackupSwitch:
+    skipped = _count_skipped_lines(backup)
+    left_out = tuple(replace(line, number=line.number + skipped) for line in summary.left_out)
+    return BackupSwitch(backup, msgspec.structs.replace(summary, left_out=left_out))
+
+
+def _read_and_save(backup: Backup) -> TextSummary | str:
+    result = _summarize_backup(replace(backup, configuration=replace(backup.configuration, text=_trim_text(backup))))
+    if isinstance(result, TextSummary):
+        _find_entry(backup).save(result)
+    return result
+
+
 def _summarize_backup(backup: Backup) -> TextSummary | str:
     """Return what a text says, or why it cannot be read."""
     try:
@@ -158,9 +155,8 @@ def _summarize_backup(backup: Backup) -> TextSummary | str:
 
     profile = twin.profile
     native = etree.fromstring(twin.native)
-    imported = import_resolvable(IMPORTER.parse(native, profile), profile).configuration
-    facts, read_lines = read_facts(native, profile, imported, [line.path for line in twin.left_out])
-    configuration = add_hidden_ports(imported, facts.ports)
+    facts, read_lines = read_facts(native, profile, twin.imported, [line.path for line in twin.left_out])
+    configuration = add_hidden_ports(twin.imported, facts.ports)
     return TextSummary(
         release=profile.release,
         platform=profile.platform,

@@ -8,14 +8,22 @@ from lxml import etree
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.documents.nac.secrets import find_secret_key
 
 _PREFIXES_BY_TYPE: Final = {"5": "$1$lab$", "7": "00", "8": "$8$lab$", "9": "$9$lab$"}
 _SHORT_LENGTH: Final = 6
 """A key of OSPF or VRRP has at most 8 characters, with the two that start type 7."""
 _TO_LETTERS: Final = str.maketrans("0123456789", "GHIJKLMNOP")
+
+
+def find_secrets(configuration: JsonObject) -> dict[str, str]:
+    """Return the key of each `!env` reference, by its JSON pointer."""
+    keys = {leaf.pointer: find_secret_key(str(leaf.value)) for leaf in walk_leaves(configuration)}
+    return {pointer: key for pointer, key in keys.items() if key}
 
 
 def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: Profile) -> dict[str, str]:

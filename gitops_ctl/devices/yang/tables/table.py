@@ -6,7 +6,7 @@ variants of a `$first` are forms: the same setting in different releases, of whi
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache, cached_property, lru_cache
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any, Final, Literal, TypeAlias
 
@@ -138,7 +138,11 @@ class TableSet:
     def __init__(self, directory: Path, words: Vocabulary) -> None:
         self._directory = directory
         self._words = words
-        self.load = cache(self._read)
+        self._tables: dict[str, MappingTable] = {}
+
+    def load(self, key: str) -> MappingTable:
+        """Return the table of a key. Threads that ask at once get the same one, since its shapes are keys of caches."""
+        return self._tables.get(key) or self._tables.setdefault(key, self._read(key))
 
     @cached_property
     def keys(self) -> tuple[str, ...]:

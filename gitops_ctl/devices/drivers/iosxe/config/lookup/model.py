@@ -69,6 +69,8 @@ class CommandLookup:
     Attributes:
         commands: what `configuration` renders to, indented.
         secrets: the keys of its `!env` references.
+        headers: each global command that was read, written in full, and once for each member of its range.
+        open_modes: after the last line, each after its parent lines.
     """
 
     lines: tuple[LineAnswer, ...]
@@ -77,3 +79,5 @@ class CommandLookup:
     secrets: tuple[str, ...]
     notes: tuple[str, ...]
     origins: tuple[KeyOrigin, ...]
+    headers: tuple[str, ...]
+    open_modes: tuple[tuple[str, ...], ...]

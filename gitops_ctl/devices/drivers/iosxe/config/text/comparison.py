@@ -17,7 +17,7 @@ from gitops_ctl.devices.drivers.iosxe.config.listing.builder import build_listin
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import LineAnswer, LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine, split_commands
 from gitops_ctl.devices.drivers.iosxe.config.text.masking import mask_command
-from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_commands
+from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_lines
 from gitops_ctl.devices.drivers.iosxe.config.tickets.habits import is_default
 from gitops_ctl.devices.yang.encoding.masking import format_masked
 from gitops_ctl.devices.yang.listing import LinePath, ListedLine
@@ -51,24 +51,32 @@ class TextOnlyLine:
     path: LinePath
 
 
-def list_text_only(
-    text: str, native: etree._Element, profile: DeviceProfile, read: Sequence[LineAnswer] | None = None
-) -> list[TextOnlyLine]:
-    """Return the lines of a configuration's text that its XML does not show. The text is that of `find_configuration`.
+def list_text_only(text: str, native: etree._Element, profile: DeviceProfile) -> list[TextOnlyLine]:
+    """Return the lines of a configuration's text that its XML does not show. The text is that of `find_configuration`."""
+    return compare_lines(split_commands(text), native, profile, None, list_public_words(native, profile))
 
-    `read` has the answers for all lines of the text, if the caller has them.
+
+def compare_lines(
+    lines: Sequence[TypedLine],
+    native: etree._Element,
+    profile: DeviceProfile,
+    read: Sequence[LineAnswer] | None,
+    names: frozenset[str],
+) -> list[TextOnlyLine]:
+    """Return the lines that the XML does not show.
+
+    `read` has the answers for all lines, if the caller has them. `names` are words that are known to be no secret.
     """
     shown = _ShownSettings(build_listing(native, profile))
-    candidates = [path for path in _list_paths(text) if not shown.has_command([line.text for line in path])]
+    candidates = [path for path in _list_paths(lines) if not shown.has_command([line.text for line in path])]
     if not candidates:
         return []
 
     # Reading a command is slow, so only these are read.
     answers: dict[int, list[LineAnswer]] = {}
-    for answer in _look_up(text, candidates) if read is None else read:
+    for answer in _look_up(lines, candidates) if read is None else read:
         answers.setdefault(answer.number, []).append(answer)
 
-    names = _list_public_words(native, profile)
     missing = []
     for path in candidates:
         own = answers.get(path[-1].number, ())
@@ -98,28 +106,20 @@ def _repeats_default(answer: LineAnswer) -> bool:
     return is_default(place.command, place.parents)
 
 
-def _list_paths(text: str) -> Iterator[_TypedPath]:
+def _list_paths(lines: Sequence[TypedLine]) -> Iterator[_TypedPath]:
     """Yield each line that sets something, after its parent lines."""
     path: _TypedPath = ()
-    for line in split_commands(text):
+    for line in lines:
         path = (*(parent for parent in path if parent.indent < line.indent), line)
         is_certificate = len(path) > 1 and path[0].text.startswith(_CERTIFICATES)
         if not line.is_exit and line.text not in _ALWAYS_PRINTED and not is_certificate:
             yield path
 
 
-def _look_up(text: str, paths: Iterable[_TypedPath]) -> Sequence[LineAnswer]:
+def _look_up(lines: Sequence[TypedLine], paths: Iterable[_TypedPath]) -> Sequence[LineAnswer]:
     """Return the answers for these lines of a text and for their parents."""
     wanted = {line.number for path in paths for line in path}
-    starts = {line.number for line in split_commands(text)}
-    kept = []
-    is_kept = False
-    for number, line in enumerate(text.split("\n"), start=1):
-        # A banner goes on until the next command starts.
-        is_kept = number in wanted if number in starts else is_kept
-        kept.append(line if is_kept else "")
-
-    return look_up_commands("\n".join(kept), guesses_parents=False).lines
+    return look_up_lines([line for line in lines if line.number in wanted], guesses_parents=False).lines
 
 
 def _list_spellings(answers: Sequence[LineAnswer]) -> Iterator[LinePath]:
@@ -134,7 +134,7 @@ def _mask_line(line: TypedLine, answers: Sequence[LineAnswer], names: frozenset[
     return mask_command(line.text, names)
 
 
-def _list_public_words(native: etree._Element, profile: DeviceProfile) -> frozenset[str]:
+def list_public_words(native: etree._Element, profile: DeviceProfile) -> frozenset[str]:
     """Return the values of a configuration that the history would show, such as the names of its lists."""
     masked = etree.fromstring(format_masked(native, profile.schema, SecretMask(os.urandom(32))))
     return frozenset(str(text).strip() for text in masked.itertext())

@@ -27,12 +27,17 @@ def mask_command(text: str, names: Collection[str]) -> str:
     shown: list[str] = []
     words = text.split()
     for word in words[:_MAX_WORDS]:
-        if word not in names and not _PLAIN.fullmatch(word):
+        if word not in names and not is_plain_word(word):
             break
         shown.append(word)
         if _may_precede_secret(shown):
             break
     return " ".join(shown if len(shown) == len(words) else (*shown, REDACTED))
+
+
+def is_plain_word(word: str) -> bool:
+    """Return True for a keyword, a number, an address or an interface."""
+    return _PLAIN.fullmatch(word) is not None
 
 
 def _may_precede_secret(words: list[str]) -> bool:

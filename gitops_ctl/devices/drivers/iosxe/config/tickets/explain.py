@@ -30,7 +30,14 @@ def look_up_commands(text: str, *, guesses_parents: bool = True, profile: Device
     Raises:
         Refused: the text is too large.
     """
-    walk, secrets, warnings = _walk_valid_lines(split_commands(text), profile, guesses_parents=guesses_parents)
+    return look_up_lines(split_commands(text), guesses_parents=guesses_parents, profile=profile)
+
+
+def look_up_lines(
+    lines: Sequence[TypedLine], *, guesses_parents: bool, profile: DeviceProfile | None = None
+) -> CommandLookup:
+    """Do what `look_up_commands` does, for the commands of a text."""
+    walk, secrets, warnings = _walk_valid_lines(lines, profile, guesses_parents=guesses_parents)
     commands = tuple(format_commands(walk.configuration))
     parents = {step.parents[:depth] for step in walk.steps if step.changed for depth in range(len(step.parents) + 1)}
     answers = [_build_answer(step, secrets, parents) for step in walk.steps]
@@ -51,6 +58,8 @@ def look_up_commands(text: str, *, guesses_parents: bool = True, profile: Device
         tuple(dict.fromkeys(filter(None, keys))),
         tuple(dict.fromkeys(notes)),
         tuple(list_origins(walk.steps)),
+        tuple(_list_headers(walk.steps)),
+        walk.open_modes,
     )
 
 
@@ -82,6 +91,12 @@ def _walk_valid_lines(
                 )
         if len(refused) == before:
             return walk, secrets, found
+
+
+def _list_headers(steps: Sequence[Step]) -> Iterator[str]:
+    for step in steps:
+        if step.search and step.search.candidates and not step.parents:
+            yield step.search.candidates[0].line[-1]
 
 
 def _list_notes(steps: Sequence[Step]) -> Iterator[str]:

@@ -39,10 +39,11 @@ _NO_RULES: Final[Mapping[int, str]] = {}
 
 @dataclass(frozen=True, slots=True)
 class WalkResult:
-    """The data after all lines that could be applied, and what each line has done."""
+    """The data after all lines that could be applied, what each line has done, and the modes that stay open."""
 
     configuration: JsonObject
     steps: Sequence[Step]
+    open_modes: tuple[PlacedLine, ...]
 
 
 def walk_commands(
@@ -72,7 +73,22 @@ def walk_commands(
     for line, following in zip(lines, [*lines[1:], None], strict=False):
         walk.enter(line, following)
     console.finish(walk.steps)
-    return WalkResult(console.configuration, walk.steps)
+    return WalkResult(console.configuration, walk.steps, walk.list_open_modes())
+
+
+def leaves_modes(line: TypedLine, modes: Sequence[PlacedLine]) -> bool:
+    """Return True if a line is `end`, or a global command that none of these modes knows."""
+    console = DataConsole({}, None, None)
+    text = _negate_default(line.text)
+    if line.is_exit or habits.is_action(text):
+        return line.text == "end"
+    return _is_known(console, text, ()) and not any(_is_known(console, text, mode) for mode in modes)
+
+
+def _is_known(console: DataConsole, text: str, place: PlacedLine) -> bool:
+    if habits.is_default(text, place) or habits.find_rule(habits.LOCAL_COMMANDS, text, place):
+        return True
+    return console.accepts(text if place else expand_members(text)[0], place)
 
 
 def _count_commands(console: DataConsole, lines: Sequence[TypedLine]) -> Iterator[int]:
@@ -178,6 +194,9 @@ class _Walk:
 
     # Modes
 
+    def list_open_modes(self) -> tuple[PlacedLine, ...]:
+        return tuple(place for mode in self._modes for place in mode.places)
+
     def _leave_mode(self, line: TypedLine) -> None:
         word = line.text.lower()
         if word == "end":
@@ -214,15 +233,10 @@ class _Walk:
             if _is_indented_below(unread.line, line) and not re.match("int", text, re.IGNORECASE):
                 return None
             depths = depths if _LIKE_PARENT.match(text) else [0]
-        return next((depth for depth in depths if self._is_known(text, self._list_places(depth)[0])), None)
+        return next((depth for depth in depths if _is_known(self._console, text, self._list_places(depth)[0])), None)
 
     def _list_places(self, depth: int) -> Sequence[PlacedLine]:
         return self._modes[depth - 1].places if depth else [()]
-
-    def _is_known(self, text: str, place: PlacedLine) -> bool:
-        if habits.is_default(text, place) or habits.find_rule(habits.LOCAL_COMMANDS, text, place):
-            return True
-        return self._console.accepts(text if place else expand_members(text)[0], place)
 
     def _apply_at(self, depth: int, line: TypedLine, text: str) -> Sequence[PlacedLine]:
         del self._modes[depth:]
@@ -242,14 +256,14 @@ class _Walk:
     def _guess(self, text: str) -> LineSearch | None:
         """Return the readings of a line in any place, or None if it is to be read as a global command."""
         search = self._console.search(expand_members(text)[0], None)[1]
-        return search if search.readings or not self._is_known(text, ()) else None
+        return search if search.readings or not _is_known(self._console, text, ()) else None
 
     def _apply_guess(self, line: TypedLine, text: str, guess: LineSearch) -> Sequence[PlacedLine]:
         # Lines that were pasted without their parent probably had the same one.
         guesses = sorted(guess.readings, key=lambda reading: reading.line[:-1] != self._example)
         if guesses:
             place = guesses[0].line[:-1]
-        elif self._example and self._is_known(text, self._example):
+        elif self._example and _is_known(self._console, text, self._example):
             place = self._example
         else:
             spelling = self._console.search(text, None)[0]
