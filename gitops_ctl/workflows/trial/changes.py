@@ -36,7 +36,7 @@ from gitops_ctl.devices.yang.data.tree import build_data_tree
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.workflows.tickets.sections import GLOBAL
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
-from gitops_ctl.workflows.twins.reading import find_secrets
+from gitops_ctl.workflows.twins.seed import find_secrets
 
 _OUTPUT_SUFFIXES: Final = (".cdp", ".lldp", ".mac", ".csv", ".xlsx")
 """A file such as `dist-1.cdp` belongs to a switch, and is not meant as its configuration."""
