@@ -139,7 +139,10 @@ def _escape_line(line: str) -> str:
 
 
 def format_table(table: Table, *, wide: bool, width: int | None) -> str:
-    """Format a table. It is fitted to `width` unless `wide` is set or `width` is None."""
+    """Format a table. It is fitted to `width` unless `wide` is set or `width` is None.
+
+    rich is not used for this: to import it and lay out the rows would slow `status` by more than 5 %.
+    """
     shown = len(table.columns) if wide or not table.wide_from else table.wide_from
     lines = [tuple(sanitize(cell) for cell in row[:shown]) for row in (table.columns, *table.rows)]
     limit = None if wide else width

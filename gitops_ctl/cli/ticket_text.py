@@ -1,6 +1,5 @@
 """Reads the text of a ticket from arguments, a file or stdin."""
 
-import codecs
 import sys
 from collections.abc import Sequence
 from typing import BinaryIO
@@ -9,6 +8,7 @@ import click
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.text_encoding import decode_text
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import MAX_TEXT_BYTES, require_small_text
 
 
@@ -23,10 +23,8 @@ def read_ticket_text(lines: Sequence[str], file: BinaryIO | None = None, *, erro
 
     data = (file or sys.stdin.buffer).read(MAX_TEXT_BYTES + 1)
     require_small_text(len(data))
-    # PowerShell and Notepad can write UTF-16.
-    encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8"
     try:
-        return data.decode(encoding, errors)
+        return decode_text(data, errors=errors)
     except UnicodeDecodeError as error:
-        number = data[: error.start].decode(encoding, errors="replace").count("\n") + 1
+        number = decode_text(data[: error.start], errors="replace").count("\n") + 1
         raise Refused(f"line {number} is not UTF-8", code=ErrorCode.USAGE, hint="save the text as UTF-8") from None

@@ -2,13 +2,17 @@
 
 import math
 import re
+from datetime import timedelta
 from typing import Final
+
+import durationpy
 
 DURATION_PATTERN = r"^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$"
 """Matches a duration. It is in RE2 syntax, so a CRD can use it."""
 
-_PART = re.compile(r"([0-9]+(?:\.[0-9]+)?)(ms|s|m|h)")
-_SECONDS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
+_GO_DURATION: Final = re.compile(r"[+-]?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)")
+"""What Go accepts. durationpy also takes days, weeks and years."""
+_MAX_NANOSECONDS: Final = 2**63 - 1
 _SECONDS_SHOWN: Final = 90
 _MINUTES_SHOWN: Final = 120
 
@@ -21,7 +25,22 @@ def to_seconds(text: str) -> float:
     """
     if not re.fullmatch(DURATION_PATTERN, text):
         raise ValueError(f"{text!r} is not a valid duration such as 90s, 1m30s or 24h")
-    return sum(float(number) * _SECONDS[unit] for number, unit in _PART.findall(text))
+    seconds: float = durationpy.from_str(text).total_seconds()
+    return seconds
+
+
+def parse_nanoseconds(text: str) -> int:
+    """Parse a duration of Go, such as `1h30m`, `1.5h` or `-10s`, into nanoseconds. It is rounded to microseconds.
+
+    Raises:
+        ValueError: the string is not a valid duration, or does not fit in 64 bits.
+    """
+    if not _GO_DURATION.fullmatch(text):
+        raise ValueError("must be a duration such as 30s, 10m or 1h30m")
+    nanoseconds: int = durationpy.from_str(text) // timedelta(microseconds=1) * 1000
+    if abs(nanoseconds) > _MAX_NANOSECONDS:
+        raise ValueError("is too long: 64 bits of nanoseconds are about 292 years")
+    return nanoseconds
 
 
 def format_duration(seconds: float) -> str:

@@ -19,7 +19,7 @@ from gitops_ctl.api.base import RULES_KEY, Model, rule
 from gitops_ctl.api.custom_kind import CATEGORY, Column, CustomKind
 from gitops_ctl.api.fields import Conditions, Count, Digest, Generation, ObjectMeta, Timestamp, ValueRule
 from gitops_ctl.api.names import WORKER_GROUP
-from gitops_ctl.core.go_duration import parse_nanoseconds
+from gitops_ctl.core.duration import parse_nanoseconds
 
 REVISION_LIMIT: Final = 1024
 """Maximum length of the revision in the status."""

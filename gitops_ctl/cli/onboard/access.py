@@ -296,10 +296,10 @@ def _ask_login(devices: Sequence[OnboardedDevice], options: AccessOptions, store
 
 
 def read_password_file(name: str) -> str:
-    """Return the one line of a file, or of stdin for `-`."""
+    """Return the one line of a UTF-8 file, or of stdin for `-`."""
     data = sys.stdin.buffer.readline() if name == "-" else Path(name).read_bytes()
     try:
-        password = data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig").rstrip("\r\n")
+        password = data.decode("utf-8-sig").rstrip("\r\n")
     except UnicodeDecodeError:
         password = ""
     if not password or "\n" in password:

@@ -2,6 +2,9 @@
 
 A document is exactly one object. Duplicate or unknown fields, trailing data, fractions, NaN, oversized numbers,
 excessive nesting and lone surrogates are rejected, each with a JSON pointer.
+
+msgspec cannot do that: of a duplicate field it silently keeps the last, so a reviewer could read another limit than the
+one that counts.
 """
 
 import json

@@ -1,6 +1,5 @@
 """The file of a recording: JSON, with each XML message as a list of lines. See docs/reference/recordings.md."""
 
-import codecs
 import os
 from pathlib import Path
 from typing import Annotated, Any, Final, Literal
@@ -12,6 +11,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused, describe_os_error
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.core.text_encoding import decode_text
 from gitops_ctl.devices.access.netconf.reply import UnusableResponse, parse_xml
 
 FORMAT: Final = "gitops-ctl recording"
@@ -144,7 +144,7 @@ def read_recording(path: Path) -> Recording:
     if data.startswith((b"PK\3\4", b"\x1f\x8b")):
         raise refuse("the file is compressed", "unpack it first")
     try:
-        text = data.decode("utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig")
+        text = decode_text(data)
         header = msgspec.json.decode(text, type=_Header)
         if header.format != FORMAT:
             raise refuse("the file is not a recording of a device")

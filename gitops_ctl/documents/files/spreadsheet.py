@@ -1,10 +1,9 @@
 """Reads text files and CSV rows as editors and spreadsheets write them. The caller chooses the code of the errors."""
 
-import codecs
 import csv
 import io
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -12,9 +11,12 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.text_encoding import decode_text
 
 _MAX_BYTES: Final = 16 * 2**20
 _WORKBOOK_STARTS: Final = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
+_DECLARED_SEPARATOR: Final = re.compile(r'\A"?sep=(.).*', re.IGNORECASE)
+"""The first line with which Excel is told the separator."""
 _INVISIBLE: Final = str.maketrans({"\ufeff": "", "\u200b": "", "\x1a": "", "\xa0": " ", "\u202f": " "})
 
 
@@ -34,26 +36,13 @@ def read_text_file(path: Path, *, code: ErrorCode) -> str:
         raise build_refusal("this is a workbook or an archive, not a text file", hint=hint)
     if len(data) > _MAX_BYTES:
         raise build_refusal(f"the file is larger than {_MAX_BYTES // 2**20} MiB", hint="split the list")
-    text = _decode(data)
+    try:
+        text = decode_text(data)
+    except UnicodeDecodeError:
+        text = None
     if text is None or "\0" in text:
         raise build_refusal("this is not a text file", hint="save the list as text in UTF-8")
     return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace("\r", "\n").translate(_INVISIBLE)
-
-
-def _decode(data: bytes) -> str | None:
-    encodings = ["utf-8", "cp1252"]
-    if data.startswith((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE)):
-        encodings = ["utf-32"]
-    elif data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        encodings = ["utf-16"]
-    elif b"\0" in data[:2]:
-        encodings = ["utf-16-le" if data[0] else "utf-16-be"]
-    for encoding in encodings:
-        try:
-            return data.decode(encoding)
-        except UnicodeDecodeError:
-            continue
-    return None
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,9 +64,19 @@ class CsvRow:
         return self.cells[column] if column is not None and column < len(self.cells) else ""
 
 
+def choose_separator(text: str, rate: Callable[[str], tuple[int, ...]]) -> str:
+    """Return the separator that a `sep=` line declares, or else the first of those that `rate` rates highest.
+
+    Each reader rates by what it expects in the cells. `csv.Sniffer` needs as many separators in nearly every line, so
+    it gives up on a short table below a title or a comment, and on rows that leave out their last cell.
+    """
+    declared = _DECLARED_SEPARATOR.match(text)
+    return declared[1] if declared else max(",;\t| ", key=rate)
+
+
 def split_rows(text: str, separator: str, path: Path, *, code: ErrorCode) -> Iterator[CsvRow]:
     """Yield the rows of the file `path`, whose content is `text`, without the empty cells at their ends."""
-    reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
+    reader = csv.reader(io.StringIO(_DECLARED_SEPARATOR.sub("", text)), delimiter=separator, skipinitialspace=True)
     line = 1
     try:
         for cells in reader:

@@ -113,7 +113,11 @@ def _check_cycles(nodes: list[ReferenceNode]) -> Iterator[tuple[ObjectId, Object
 
 
 def _find_strongly_connected(edges: Mapping[ObjectId, list[ObjectId]]) -> list[tuple[ObjectId, ...]]:
-    """Return the strongly connected components of a graph that contain a cycle, sorted. Uses Kosaraju's algorithm."""
+    """Return the strongly connected components of a graph that contain a cycle, sorted. Uses Kosaraju's algorithm.
+
+    Every object of a cycle must be reported. `graphlib` names one cycle in a run, so it would take quadratic time to
+    find them all, and still miss members of cycles that overlap.
+    """
     forward = {name: [target for target in targets if target in edges] for name, targets in edges.items()}
     backward: dict[ObjectId, list[ObjectId]] = {}
     for name, targets in forward.items():

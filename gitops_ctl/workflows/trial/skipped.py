@@ -1,11 +1,11 @@
 """Tells a backup that could not be read from the other files of a folder, such as notes and diagrams."""
 
-import codecs
 import re
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.text_encoding import decode_text
 from gitops_ctl.devices.access.config_text.backups import read_saved_text
 from gitops_ctl.devices.access.config_text.saved import split_saved_lines
 
@@ -40,6 +40,4 @@ def _may_be_text(file: Path) -> bool:
             head = stream.read(_HEAD_BYTES)
     except OSError:
         return True
-    if head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return True
-    return b"\0" not in head and not head.lstrip().startswith(_OTHER_FORMATS)
+    return "\0" not in decode_text(head, errors="replace") and not head.lstrip().startswith(_OTHER_FORMATS)

@@ -9,7 +9,7 @@ import msgspec
 from cel_expr_python import cel
 from cel_expr_python.ext import ext_optional, ext_strings
 
-from gitops_ctl.core.go_duration import parse_nanoseconds
+from gitops_ctl.core.duration import parse_nanoseconds
 from tests.doubles.apiserver.answers import not_implemented
 from tests.doubles.apiserver.schema_facts import ANY, Fact, Schema
 

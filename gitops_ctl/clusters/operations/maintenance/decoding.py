@@ -24,21 +24,12 @@ from gitops_ctl.clusters.operations.maintenance.config_tree import (
     is_null,
     join_path,
 )
+from gitops_ctl.core.duration import parse_nanoseconds
 from gitops_ctl.core.json_value import JsonScalar, JsonValue
 from gitops_ctl.documents.parsing.scalars import parse_plain_scalar
 
 TYPES_FILE: Final = Path(__file__).with_name("field_types.json")
 
-_SECONDS: Final = {
-    "h": Fraction(3600),
-    "m": Fraction(60),
-    "s": Fraction(1),
-    "ms": Fraction(1, 10**3),
-    "us": Fraction(1, 10**6),
-    "µs": Fraction(1, 10**6),
-    "ns": Fraction(1, 10**9),
-}
-_DURATION_PART: Final = re.compile(r"([\d.]{1,30})(h|ms|m|s|us|µs|ns)")
 _SIZE: Final = re.compile(r"([\d.]{1,30}) *([kmgtpe]?)(i?)b?")
 _READ_WHEN_EMPTY: Final = ("ResolverConfig.searchDomains", "EthernetConfig.wakeOnLan")
 """Talos 1.14 acts on an empty list there, but drops it when it writes. So it is no change, and is sent with any other."""
@@ -141,12 +132,6 @@ def _decode_untyped(text: str) -> JsonScalar:
     return text if isinstance(value, bool) and text.lower() not in ("true", "false") else value
 
 
-def _decode_duration(text: str) -> JsonScalar:
-    if _DURATION_PART.sub("", text) not in ("", "0"):
-        raise ValueError("not a duration")
-    return int(sum(Fraction(number) * _SECONDS[unit] for number, unit in _DURATION_PART.findall(text)) * 10**9)
-
-
 def _decode_size(text: str) -> JsonScalar:
     match = _SIZE.fullmatch(text.lower().replace(",", ""))
     if match is None:
@@ -168,7 +153,7 @@ def _decode_address(text: str) -> JsonScalar:
 _SCALAR_DECODERS: Final[Mapping[FieldType, Callable[[str], JsonScalar]]] = {
     FieldType.BOOLEAN: parse_plain_scalar,
     FieldType.NUMBER: _decode_untyped,
-    FieldType.DURATION: _decode_duration,
+    FieldType.DURATION: parse_nanoseconds,
     FieldType.SIZE: _decode_size,
     FieldType.PORTS: _decode_ports,
     FieldType.ADDRESS: _decode_address,

@@ -2,13 +2,15 @@
 
 import re
 from collections.abc import Mapping, Sequence
+from functools import partial
+from itertools import islice
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.importing.hostlist import NameCounter, expand_hostlist, format_hostlist
 from gitops_ctl.clusters.scheduling.importing.model import ListedHost, Location, RackList, build_refusal
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
+from gitops_ctl.documents.files.spreadsheet import CsvRow, choose_separator, read_text_file, split_rows
 
 _NODE_HEADINGS: Final = (
     "node",
@@ -46,7 +48,7 @@ _BLANKS: Final = frozenset(
     {"", "-", "--", "\u2014", "?", "n/a", "#n/a", "#ref!", "#value!", "none", "null", "nan", "tbd", "unknown"}
 )
 _SYNONYMS: Final = {"dc": "datacenter", "datacentre": "datacenter", "az": "zone", "aisle": "row"}
-_SEPARATORS: Final = ",;\t| "
+_MAX_TITLE_ROWS: Final = 100
 
 
 def read_rack_csv(path: Path, chosen: Sequence[str] = ()) -> RackList:
@@ -90,15 +92,23 @@ def read_rack_csv(path: Path, chosen: Sequence[str] = ()) -> RackList:
 def _read_table(path: Path, chosen: Sequence[str]) -> list[CsvRow]:
     """Return the header and the rows after it. The separator is the one with which a header is found."""
     text = read_text_file(path, code=ErrorCode.RACK_LIST_INVALID)
-    line = 1
-    for separator in _SEPARATORS:
-        rows = list(split_rows(text, separator, path, code=ErrorCode.RACK_LIST_INVALID))
+    split = partial(split_rows, text, path=path, code=ErrorCode.RACK_LIST_INVALID)
+
+    def list_headers(separator: str) -> list[CsvRow]:
         # With spaces, a title such as "Node and rack list" would pass for a header.
-        for position, row in enumerate(rows[:1] if separator == " " else rows):
-            if _choose_heading(row, _NODE_HEADINGS) and len(row.cells) > 1:
-                line = row.line
-                if _choose_levels(row, chosen):
-                    return rows[position:]
+        first = islice(split(separator), 1 if separator == " " else 1 + _MAX_TITLE_ROWS)
+        return [row for row in first if len(row.cells) > 1 and _choose_heading(row, _NODE_HEADINGS)]
+
+    def rate(separator: str) -> tuple[int, ...]:
+        headers = list_headers(separator)
+        return any(_choose_levels(row, chosen) for row in headers), bool(headers)
+
+    separator = choose_separator(text, rate)
+    line = 1
+    for header in list_headers(separator):
+        line = header.line
+        if _choose_levels(header, chosen):
+            return [row for row in split(separator) if row.line >= line]
     hint = "start with a header row such as node,block,rack, or name the columns of the levels with --level"
     raise build_refusal("no row has both a heading for the Nodes and one for a level", f"{path}:{line}", hint)
 

@@ -12,8 +12,8 @@ from typing import Final
 from gitops_ctl.clusters.scheduling.sources.spec_rules import CREDENTIALS
 from gitops_ctl.clusters.scheduling.sources.status import FailureReason, SnapshotFailure
 from gitops_ctl.clusters.scheduling.sources.webhook import ClientCertificate, WebhookRequest
+from gitops_ctl.core.duration import parse_nanoseconds
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
-from gitops_ctl.core.go_duration import parse_nanoseconds
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
 

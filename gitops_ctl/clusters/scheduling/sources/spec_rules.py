@@ -20,7 +20,7 @@ from gitops_ctl.clusters.scheduling.names import (
 )
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import is_list, selector_problems
-from gitops_ctl.core.go_duration import parse_nanoseconds
+from gitops_ctl.core.duration import parse_nanoseconds
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object
 from gitops_ctl.core.name_formats import is_subdomain
 

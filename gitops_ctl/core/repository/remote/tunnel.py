@@ -3,6 +3,10 @@
 libgit2 has no proxy for SSH and no SOCKS. It sends an HTTP proxy's login only after a 407, and on the same connection,
 so it fails with every proxy that closes the connection then. It therefore talks to a relay on loopback, which opens the
 real tunnel. The relay leads to the one Git server only, and ends with the fetch or push child.
+
+The handshakes are not those of python-socks. Version 3.2 reads an HTTP proxy's response with one `recv`, and so drops the
+greeting of an SSH server that arrives with it. For SOCKS, it takes only ASCII passwords, and tells a rejected login
+from other failures only by the text of its error.
 """
 
 import http.client

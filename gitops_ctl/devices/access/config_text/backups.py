@@ -1,6 +1,5 @@
 """Reads the backups of configurations in a file or a folder, as Oxidized, RANCID or a person has saved them."""
 
-import codecs
 import os
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -12,6 +11,7 @@ from typing import Final
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.text_encoding import decode_text
 from gitops_ctl.devices.access.config_text.saved import MAX_TEXT_BYTES, SavedConfiguration, find_configuration
 
 MAX_FILES: Final = 2000
@@ -102,12 +102,7 @@ def read_saved_text(file: Path) -> str:
         raise Refused(f"it is larger than {MAX_TEXT_BYTES >> 20} MiB", code=ErrorCode.USAGE, hint=hint)
     if data.startswith((b"PK\3\4", b"\x1f\x8b")):
         raise Refused("it is compressed", code=ErrorCode.USAGE, hint="unpack it first")
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return data.decode("utf-16", errors="replace")
-    try:
-        return data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        return data.decode("cp1252", errors="replace")
+    return decode_text(data, errors="replace")
 
 
 def _name_backups(found: dict[Path, SavedConfiguration]) -> Iterator[Backup]:

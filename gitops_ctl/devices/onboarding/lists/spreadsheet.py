@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 from dataclasses import replace
-from functools import partial
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -20,7 +20,7 @@ from gitops_ctl.devices.onboarding.lists.model import (
     require_within_limit,
 )
 from gitops_ctl.devices.onboarding.lists.text import read_list_text
-from gitops_ctl.documents.files.spreadsheet import CsvRow, split_rows
+from gitops_ctl.documents.files.spreadsheet import CsvRow, choose_separator, split_rows
 
 # Headings in lower case and without punctuation. Of several columns for one field, the earlier pattern wins.
 _HOST_NAME: Final = ("host", "hostname", "fqdn", "dnsname")
@@ -43,7 +43,6 @@ _HEADINGS: Final = {
 _GROUP_HEADING: Final = re.compile(r"(device)?(groups?|role)|site")
 _PASSWORD_HEADING: Final = re.compile(r"pass|pwd|secret|kennwort|community|^enable$|^pw$")
 _HEADER_HINT: Final = "start the file with a header row such as name,address,port"
-_split_rows = partial(split_rows, code=ErrorCode.DEVICE_LIST_INVALID)
 
 
 def read_csv(path: Path) -> DeviceList:
@@ -57,17 +56,17 @@ def read_csv(path: Path) -> DeviceList:
 
 
 def _read_rows(text: str, path: Path) -> list[CsvRow]:
-    if declared := re.match(r'"?sep=(.).*', text, re.IGNORECASE):
-        return list(_split_rows(text[declared.end() :], declared[1], path))
-    tables = [list(_split_rows(text, separator, path)) for separator in ",;\t|"]
-    rows = max(tables, key=lambda rows: (_find_header(rows) is not None, _count_split_rows(rows)))
-    if _count_split_rows(rows) or _find_header(rows) is not None:
-        return rows
-    return list(_split_rows(text, " ", path))
+    @cache
+    def split(separator: str) -> list[CsvRow]:
+        return list(split_rows(text, separator, path, code=ErrorCode.DEVICE_LIST_INVALID))
 
+    def rate(separator: str) -> tuple[int, ...]:
+        if separator == " ":
+            return False, 0, 1  # it wins only if no other gives a header or a second cell
+        rows = split(separator)
+        return _find_header(rows) is not None, sum(len(row.cells) > 1 and not row.is_comment for row in rows), 0
 
-def _count_split_rows(rows: list[CsvRow]) -> int:
-    return sum(len(row.cells) > 1 and not row.is_comment for row in rows)
+    return split(choose_separator(text, rate))
 
 
 def _find_header(rows: list[CsvRow]) -> int | None:

@@ -3,6 +3,7 @@
 import re
 import unicodedata
 from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -11,7 +12,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.config_text.saved import split_saved_lines
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
-from gitops_ctl.documents.files.spreadsheet import CsvRow, read_text_file, split_rows
+from gitops_ctl.documents.files.spreadsheet import CsvRow, choose_separator, read_text_file, split_rows
 from gitops_ctl.documents.files.workbook import WORKBOOK_SUFFIXES, read_workbook
 from gitops_ctl.workflows.twins.cabling.columns import PORT_HEADING, CableColumns, find_columns
 from gitops_ctl.workflows.twins.cabling.directory import TwinDirectory
@@ -71,14 +72,17 @@ def _split_text(file: Path, twins: TwinDirectory) -> list[CsvRow]:
     """Return the rows of a text, split at the separator with which the most cells start with the name of a twin."""
     text = read_text_file(file, code=ErrorCode.USAGE)
 
-    def count_twins(rows: list[CsvRow]) -> int:
-        cells = (cell for row in rows if row.cells[1:] for cell in row.cells)
-        return sum(bool(twins.find(re.split("[ :]", cell)[0])) for cell in cells)
+    @cache
+    def split(separator: str) -> list[CsvRow]:
+        rows = split_rows(text, separator, file, code=ErrorCode.USAGE)
+        # A sentence has spaces too, so only lines of exactly four words count.
+        return [row for row in rows if separator != " " or len(row.cells) == 4]
 
-    tables = [list(split_rows(text, separator, file, code=ErrorCode.USAGE)) for separator in ",;\t|"]
-    # A sentence has spaces too, so only lines of exactly four words count.
-    tables.append([row for row in split_rows(text, " ", file, code=ErrorCode.USAGE) if len(row.cells) == 4])
-    return max(tables, key=count_twins)
+    def count_twins(separator: str) -> tuple[int]:
+        cells = (cell for row in split(separator) if row.cells[1:] for cell in row.cells)
+        return (sum(bool(twins.find(re.split("[ :]", cell)[0])) for cell in cells),)
+
+    return split(choose_separator(text, count_twins))
 
 
 def _add_sheets(file: Path, sheets: Sequence[Sequence[CsvRow]], twins: TwinDirectory, sources: CableSources) -> None:

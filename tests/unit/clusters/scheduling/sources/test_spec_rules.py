@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems, source_warnings
-from gitops_ctl.core.go_duration import parse_nanoseconds
+from gitops_ctl.core.duration import parse_nanoseconds
 
 REGION, ZONE = "topology.kubernetes.io/region", "topology.kubernetes.io/zone"
 BASE = {"nodeSelector": {}, "levels": [REGION, ZONE], "nodeLabels": {}}
