@@ -2,16 +2,14 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime
 
 import msgspec
 import pygit2
 
-from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
 from gitops_ctl.app.checks.live_state import LiveState
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.edited_lines import EditedLines, list_hunk_lines
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange
@@ -53,7 +51,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
     unknown = list(_describe_new_secrets(changed))
     if change.live_state:
         state = msgspec.json.decode(change.live_state, type=LiveState)
-        view = _build_view(state, wanted, change.now)
+        view = _build_view(state, wanted)
         unknown += _describe_gaps(view)
 
     previewer = NetworkPreviewer(
@@ -127,28 +125,18 @@ def _select_applied(specs: Iterable[DeclaredSpec], documents: DocumentSet) -> tu
     return tuple(spec for spec in specs if spec.file in files)
 
 
-def _build_view(state: LiveState, wanted: Mapping[NamespacedName, str], now: datetime) -> ClusterView:
+def _build_view(state: LiveState, wanted: Mapping[NamespacedName, str]) -> ClusterView:
     devices = _decode(state.devices)
     fleet = PacedFleet(*state.pace, dict(map(read_device_place, devices.values()))) if state.pace else None
-    view = ClusterView(
+    keys = {key: NamespacedName(key.namespace, name) for key, name in wanted.items()}
+    return ClusterView(
         configs=_decode(state.configs),
+        devices={key: devices[device] for key, device in keys.items() if device in devices},
         syncs=_decode(state.syncs),
         fleet=fleet,
         samples={**state.samples},
         statuses={**state.statuses},
     )
-    holds = {key: SyncHolds.from_sync(sync) for key, sync in view.syncs.items()}
-
-    for key, name in wanted.items():
-        device = NamespacedName(key.namespace, name)
-        if device in devices:
-            view.devices[key] = devices[device]
-        for obj in (view.devices.get(key, EMPTY), view.configs.get(key, EMPTY)):
-            if (sync := get_owning_sync(obj)) and sync in holds:
-                view.owners[key] = sync
-                if hold := holds[sync].find(device, now):
-                    view.holds[device] = hold
-    return view
 
 
 def _decode(encoded: Iterable[msgspec.Raw]) -> dict[NamespacedName, JsonObject]:

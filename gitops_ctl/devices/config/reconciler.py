@@ -21,7 +21,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import AddVerdict, ConfigDependencies
-from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, SLOT_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeviceState
 from gitops_ctl.devices.config.objects import OVERDUE_AFTER_S, view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
@@ -30,6 +30,7 @@ from gitops_ctl.devices.config.plan.notices import NoticeDelay
 from gitops_ctl.devices.config.plan.seen_plans import SeenPlans
 from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
 from gitops_ctl.devices.config.revert import RevertProposer
+from gitops_ctl.devices.config.wait_reasons import needs_attention
 from gitops_ctl.devices.config.windows import WindowReader
 from gitops_ctl.kube.errors import ServerRefused
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -305,7 +306,7 @@ class GrantReconciler:
             return False
         if after.reason == GrantReason.ADMITTED and self._notices.until_s is not None:
             return False  # the worker announces each write too, which is enough for a large change
-        return after.reason in WARNING_REASONS or after.reason in SLOT_REASONS
+        return needs_attention(after.reason) or after.reason in SLOT_REASONS
 
 
 def _split_by_effect(grants: _Grants, entries: _Entries) -> tuple[_Grants, _Grants, _Grants]:
@@ -328,7 +329,7 @@ def _split_by_effect(grants: _Grants, entries: _Entries) -> tuple[_Grants, _Gran
 
 
 def _emit_grant_event(emit: Emit, config: JsonObject, grant: Grant) -> None:
-    if grant.reason in WARNING_REASONS:
+    if needs_attention(grant.reason):
         emit(config, "Warning", grant.reason, grant.message)
     else:
         signer = f" by {grant.signer}" if grant.signer else ""

@@ -87,7 +87,7 @@ WAITS: Final[dict[str, WaitRow]] = {
     GrantReason.WRITE_INTERRUPTED: WaitRow(_SOMETIMES, Ender.OPERATOR, _WRITE, "the device to come back"),
     # The objects of the device. The Sync often ends these, when it has applied the rest of a commit.
     GrantReason.DEVICE_DIFFERS: WaitRow(_ALWAYS, Ender.SYNC, _DEVICE, "the Sync to apply the CiscoDevice from Git"),
-    GrantReason.DEVICE_NOT_FOUND: WaitRow(_SOMETIMES, Ender.AUTHOR, _DEVICE, "a CiscoDevice"),
+    GrantReason.DEVICE_NOT_FOUND: WaitRow(_SOMETIMES, Ender.AUTHOR, _DEVICE, "a CiscoDevice, which `onboard` adds"),
     GrantReason.NOT_DECLARED: WaitRow(_SOMETIMES, Ender.AUTHOR, _DEVICE, "a signed commit that declares it"),
     GrantReason.DEVICE_NOT_MANAGED: WaitRow(_NEVER, Ender.AUTHOR, _DEVICE, "labels that the fleet policy selects"),
     GrantReason.CONFLICT: WaitRow(_NEVER, Ender.AUTHOR, _DEVICE, "another configuration to give up the same keys"),
@@ -133,14 +133,10 @@ def needs_attention(reason: str) -> bool:
 
 
 def is_ended_by(reason: str, ender: Ender) -> bool:
+    """Return True for a wait that `ender` ends."""
     return reason in WAITS and WAITS[reason].ender is ender
 
 
 def is_about_device(reason: str) -> bool:
     """Return True for a wait that holds the next commit too."""
     return reason in WAITS and WAITS[reason].scope is Scope.DEVICE
-
-
-def describe_wait(reason: str) -> str:
-    """Return "waits for" with the words of a reason; empty if it is no wait."""
-    return f"waits for {WAITS[reason].words}" if reason in WAITS else ""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.api.view import view_as
-from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
@@ -18,7 +18,6 @@ from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.kube.resources import DEVICE, SECRET, SYNC
-from gitops_ctl.kube.write_holds import fetch_holds
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.review_branches import ReviewBranches
 from gitops_ctl.workflows.changes.statuses import fetch_statuses
@@ -36,12 +35,10 @@ class ClusterView:
 
     Attributes:
         configs, devices: the live configuration and its CiscoDevice, both by the key of the configuration.
-        holds: by CiscoDevice, the pause or suspension that keeps it from being written.
         secret_keys: the stored keys of each Secret that was asked for, and that the user may read.
         fleet: the inputs for forecasting the waves of writes, if several devices were asked for.
         error: why nothing is known; empty if the cluster was read.
-        owners: by configuration, the key of its Sync.
-        syncs: those Syncs, as far as the user may read them.
+        syncs: those that own these objects, as far as the user may read them.
         rendering: the Syncs of `sources` that render, as far as the user may list them.
         samples: by namespace and name, the neighbors of each CiscoDevice. Only namespaces whose cabling matters have any.
         statuses: for the same namespaces, how far the controller got with each configuration.
@@ -50,11 +47,9 @@ class ClusterView:
     sources: tuple[JsonObject, ...] = ()
     configs: dict[NamespacedName, JsonObject] = field(default_factory=dict)
     devices: dict[NamespacedName, JsonObject] = field(default_factory=dict)
-    holds: dict[NamespacedName, WriteHold] = field(default_factory=dict)
     secret_keys: dict[NamespacedName, frozenset[str]] = field(default_factory=dict)
     fleet: PacedFleet | None = None
     error: str = ""
-    owners: dict[NamespacedName, NamespacedName] = field(default_factory=dict)
     syncs: dict[NamespacedName, JsonObject] = field(default_factory=dict)
     rendering: list[JsonObject] = field(default_factory=list)
     samples: dict[str, Mapping[str, DeviceSample]] = field(default_factory=dict)
@@ -83,13 +78,6 @@ async def fetch_cluster_view(
     if not view.sources:
         return ClusterView(error="the controller does not follow this repository")
     view = await _read_devices(client, view, [item for item in wanted if item[0].namespace], warn)
-    owners = {
-        NamespacedName(key.namespace, device): [
-            get_owning_sync(found.get(key, EMPTY)) for found in (view.configs, view.devices)
-        ]
-        for key, device in wanted
-    }
-    view.holds.update(await fetch_holds(client, owners))
     await _read_syncs(client, view, warn)
     await _read_rendering(client, view, warn)
     for secret in secrets:
@@ -130,16 +118,12 @@ async def fetch_samples(client: "KubeClient", namespace: str) -> dict[str, Devic
 
 
 async def _read_syncs(client: "KubeClient", view: ClusterView, warn: Callable[[str], None]) -> None:
-    """Add the Sync of each configuration to the view. A new configuration is taken to get that of its device."""
-    for key, obj in (*view.devices.items(), *view.configs.items()):
-        if sync := get_owning_sync(obj):
-            view.owners[key] = sync
-
-    for sync in sorted(set(view.owners.values())):
+    owners = map(get_owning_sync, (*view.devices.values(), *view.configs.values()))
+    for sync in sorted(set(filter(None, owners))):
         try:
             view.syncs[sync] = await client.find(SYNC.path(*sync)) or EMPTY
         except Forbidden as error:
-            warn(f"Not known: whether a maintenance window is closed ({error.message}).")
+            warn(f"Not known: whether writes are paused, or a maintenance window is closed ({error.message}).")
 
 
 async def _read_rendering(client: "KubeClient", view: ClusterView, warn: Callable[[str], None]) -> None:

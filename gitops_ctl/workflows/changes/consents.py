@@ -5,16 +5,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
 from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.next_plan import predict_plan
-from gitops_ctl.workflows.changes.waits import CONSENT_ANNOTATIONS
 
+_ANNOTATIONS: Final = {str(kind): annotation for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items()}
 _RISKS: Final = {
-    CONSENT_ANNOTATIONS["ManagementChange"]: "changes a login, or management access without a rollback",
-    CONSENT_ANNOTATIONS["MassRemoval"]: "removes much of the configuration",
+    _ANNOTATIONS["ManagementChange"]: "changes a login, or management access without a rollback",
+    _ANNOTATIONS["MassRemoval"]: "removes much of the configuration",
     ANNOTATION_ALLOW_HALTED_CHANGE: "was halted, or held after a restore",
 }
 
@@ -32,7 +33,7 @@ def apply_consents(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> t
         consent = f"the consent {_get_command(annotation)}"
         if predicted and digest == predicted.digest:
             note = f"{consent} is for exactly the write listed here, which {_RISKS[annotation]}"
-            obstacles = [item for item in obstacles if CONSENT_ANNOTATIONS.get(item.reason) != annotation]
+            obstacles = [item for item in obstacles if _ANNOTATIONS.get(item.reason) != annotation]
             if not diff.changes:  # they are in an earlier commit of the branch
                 diff = replace(diff, pending=predicted.diff)
         elif digest in _list_waiting_digests(write):
@@ -45,9 +46,10 @@ def apply_consents(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> t
     return replace(write, diff=diff), list(obstacles)
 
 
-def list_consent_commands(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> Iterator[str]:
+def list_consent_commands(write: PlannedWrite) -> Iterator[str]:
     """Yield the command for each consent among the obstacles, if the plan is known beforehand."""
-    needed = [CONSENT_ANNOTATIONS[item.reason] for item in obstacles if item.reason in CONSENT_ANNOTATIONS]
+    reasons = {item.reason for item in write.obstacles}
+    needed = [annotation for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items() if kind in reasons]
     if needed and (predicted := predict_plan(write.config, write.new)):
         for annotation in needed:
             arguments = (_get_command(annotation), predicted.digest, write.new.file, "--name", write.new.name)

@@ -4,24 +4,27 @@ The forecast combines the unsigned commit (the draft) with a `ClusterView`. If t
 only what Git shows.
 """
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, fields, replace
-from typing import Final, NamedTuple
+from typing import Final
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
 from gitops_ctl.api.cisco.network_checks import is_undoing
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.api.view import view_as
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.access.operational.compare import LINK_SETTLE_S
 from gitops_ctl.devices.config.driver import load_driver
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_configs, load_syncs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
@@ -38,7 +41,9 @@ from gitops_ctl.devices.config.explain.partial_entries import judge_partial_entr
 from gitops_ctl.devices.config.explain.removals import judge_removals, mark_unenforced
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.model import read_hostname
+from gitops_ctl.devices.config.model import WriteWindow, read_hostname
+from gitops_ctl.devices.config.outages.consent import has_window_consent
+from gitops_ctl.devices.config.plan.order import WriteWait
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved
@@ -46,15 +51,10 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consents import apply_consents, list_consent_commands
 from gitops_ctl.workflows.changes.groups import list_group_members, list_group_obstacles
+from gitops_ctl.workflows.changes.network import DraftJudgement
 from gitops_ctl.workflows.changes.spec_history import load_histories
-from gitops_ctl.workflows.changes.waits import (
-    CONSENT_ANNOTATIONS,
-    find_closed_windows,
-    find_drafted,
-    ignores_window,
-    list_status_waits,
-    load_changed_syncs,
-)
+from gitops_ctl.workflows.changes.statuses import SyncLimits
+from gitops_ctl.workflows.changes.waits import DraftWrite, plan_waits
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
 CANCELLED_NOTE: Final = "the device had this data at its last comparison, so no step of this change is expected"
@@ -76,24 +76,21 @@ class WaveForecast:
 
     Attributes:
         changes: of the devices that will be written.
-        blocked: by device, the reason why it will probably not be written.
+        waits: by device, what its next grant will say, unless it only waits for its turn.
+        blocked: the same once the windows are open.
         closed: by device, when the closed window opens. These devices are in `changes` only if no other is.
+        paused: by device, its pause or suspension, with the command that ends it.
         fleet: None if there are no waves to show.
     """
 
     changes: Sequence[PendingChange]
+    waits: Mapping[NamespacedName, str]
     blocked: Mapping[NamespacedName, str]
     closed: Mapping[NamespacedName, str]
+    paused: Mapping[NamespacedName, str]
     fleet: PacedFleet | None = None
     waves: Sequence[Sequence[NamespacedName]] = ()
     total_s: int = 0
-
-
-class NetworkWait(NamedTuple):
-    """What the judge of outages says of one device: the reason why it is not written, or the devices that go first."""
-
-    reason: str = ""
-    first: frozenset[NamespacedName] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,12 +99,6 @@ class _BlockedDiff(DeviceDiff):
 
     _: KW_ONLY
     write: PlannedWrite
-    obstacles: Sequence[WriteObstacle]
-
-    @property
-    def reason(self) -> str:
-        reason = self.obstacles[0].reason
-        return GrantReason.CONSENT_REQUIRED if reason in CONSENT_ANNOTATIONS else reason
 
 
 def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeclaredSpec]:
@@ -170,7 +161,7 @@ def build_diffs(
         obstacles = [
             item for item in forecast_obstacles(write) if key not in replaced or item.reason != "ManagementChange"
         ]
-        obstacles += _list_outside_obstacles(key, write, view)
+        obstacles += _list_missing_secrets(key, spec, view)
         obstacles += list_group_obstacles(store, changed, spec)
         write, incomplete = judge_partial_entries(write)
         write, obstacles = apply_consents(write, obstacles)
@@ -186,14 +177,14 @@ def _add_obstacles(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> D
         return diff
 
     values = {item.name: getattr(diff, item.name) for item in fields(diff)}
-    return _BlockedDiff(**values, write=write, obstacles=obstacles)
+    return _BlockedDiff(**values, write=replace(write, obstacles=tuple(obstacles)))
 
 
 def list_early_consents(diffs: Sequence[DeviceDiff]) -> Iterator[str]:
     """Yield the command for each needed consent that can be given before the controller has the change."""
     for diff in diffs:
         if isinstance(diff, _BlockedDiff):
-            yield from list_consent_commands(diff.write, diff.obstacles)
+            yield from list_consent_commands(diff.write)
 
 
 def list_secret_keys(namespace: str, spec: DeclaredSpec) -> list[tuple[NamespacedName, str]]:
@@ -202,20 +193,12 @@ def list_secret_keys(namespace: str, spec: DeclaredSpec) -> list[tuple[Namespace
     return [(NamespacedName(namespace, name), key) for name, _, key in pairs]
 
 
-def _list_outside_obstacles(key: NamespacedName, write: PlannedWrite, view: ClusterView) -> Iterator[WriteObstacle]:
-    """Yield each cause outside the data that blocks a write: a hold, a missing secret value, or a missing device."""
-    if hold := view.holds.get(NamespacedName(key.namespace, write.new.device)):
-        yield WriteObstacle(hold.reason, f"nothing will be written ({hold.reason}): {hold.message}")
-
-    for secret, name in list_secret_keys(key.namespace, write.new):
+def _list_missing_secrets(key: NamespacedName, spec: DeclaredSpec, view: ClusterView) -> Iterator[WriteObstacle]:
+    for secret, name in list_secret_keys(key.namespace, spec):
         if secret in view.secret_keys and name not in view.secret_keys[secret]:
             command = f"gitops-ctl secret {name} --secret {secret.name} -n {secret.namespace}"
             message = f"nothing will be written until {name} has a value; after this commit, run `{command}`"
             yield WriteObstacle(ConfigReason.SECRET_MISSING, message)
-
-    if not view.error and not write.device:
-        message = "nothing will be written (DeviceNotFound): add the device with `gitops-ctl onboard`"
-        yield WriteObstacle(ConfigReason.DEVICE_NOT_FOUND, message)
 
 
 def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
@@ -305,7 +288,7 @@ def forecast_waves(
     enforced: Mapping[NamespacedName, DeclaredSpec],
     diffs: Sequence[DeviceDiff],
     view: ClusterView,
-    network_waits: Mapping[NamespacedName, NetworkWait] | None = None,
+    judged: Sequence[DraftJudgement] = (),
 ) -> WaveForecast | None:
     """Forecast which of a commit's enforced devices will be written, in which waves, and the total time.
 
@@ -313,33 +296,59 @@ def forecast_waves(
     """
     if view.error:
         return None
+    now = SystemClock().wall()
     devices = _index_devices(changed.devices_after, "")
-    syncs = load_changed_syncs(store, changed)
-    windows = find_closed_windows(view, syncs, SystemClock().wall())
+    syncs = {
+        NamespacedName(document.id.namespace, document.id.name): document.tree
+        for file in changed.files
+        for document in load_syncs(store, file.path, file.new)
+    }
+    limits = SyncLimits({key: _apply_windows(sync, _find_drafted(syncs, key)) for key, sync in view.syncs.items()}, now)
+    order = {NamespacedName(item.namespace, name): wait for item in judged for name, wait in item.waits.items()}
+    outages: dict[NamespacedName, str] = {device: wait.reason for device, wait in order.items() if wait.is_blocked}
+    for item in judged:
+        outages |= {NamespacedName(item.namespace, name): GrantReason.CONSENT_REQUIRED for name in item.held_devices}
 
-    changes = []
-    seconds = {}
-    blocked = {}
+    writes = []
     closed = {}
+    edits = Counter(spec.device for spec in changed.after)
     for key, write in _list_writes(changed, enforced, diffs, view, devices):
-        if (change := _build_change(key.namespace, write)) is None:
-            continue
-        wait = (network_waits or {}).get(change.device, NetworkWait())
-        changes.append(replace(change, after=wait.first))
-        seconds[change.device] = _estimate_write_s(change, write.new, write.config)
-        keeps_spec = key not in enforced or write.new.id in changed.kept
-        if reason := _find_wait(key, write, view, keeps_spec=keeps_spec) or wait.reason:
-            blocked[change.device] = reason
-        if key in windows and not ignores_window(store, changed, write.new, write.config):
-            closed[change.device] = windows[key]
-    if not changes:
+        device = NamespacedName(key.namespace, write.new.device)
+        live_device = view.devices.get(key, EMPTY)
+        sync = get_owning_sync(write.config) or get_owning_sync(live_device)  # a new one gets that of its device
+        is_kept = key not in enforced or write.new.id in changed.kept
+        drafted = DraftWrite(
+            key=key,
+            write=write,
+            change=_build_change(device, write, order.get(device)),
+            window=limits.find(device, sync, live_device),
+            has_window_consent=_has_window_consent(store, changed, write),
+            keeps_spec=is_kept and read_device_spec(write.config).content_digest == write.new.content_digest,
+            edits_device=_find_drafted(devices, device) is not None or edits[device.name] > 1,
+        )
+        writes.append(drafted)
+        if drafted.change and limits.closed.get(sync) and not drafted.has_window_consent:
+            closed[device] = limits.closed[sync]
+    changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
+    paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
+    if not changes and not paused:
         return None
 
-    forecast = _select_written(changes, blocked, closed)
+    # Ask what waits now, and what still does once the windows are open.
+    unenforced = {NamespacedName(spec.namespace, spec.name) for spec in changed.after} - enforced.keys()
+    waits = plan_waits(writes, outages, unenforced=unenforced, now=now)
+    opened = [item if item.window.hold_reason else replace(item, window=WriteWindow()) for item in writes]
+    blocked = plan_waits(opened, outages, unenforced=unenforced, now=now) if closed else waits
+    due = [change for change in changes if change.device not in waits]
+    forecast = WaveForecast(
+        due or [change for change in changes if change.device not in blocked], waits, blocked, closed, paused
+    )
     if view.fleet is None or len(forecast.changes) <= 1:
         return forecast
+
     fleet = _apply_draft(view.fleet, syncs, devices)
     waves = fleet.forecast(forecast.changes)
+    seconds = {item.device: _estimate_write_s(item.change, item.write) for item in writes if item.change}
     total_s = sum(max(seconds[device] for device in wave) for wave in waves)
     return replace(forecast, fleet=fleet, waves=waves, total_s=total_s)
 
@@ -367,57 +376,52 @@ def _list_writes(
             old = spec
         else:
             continue
-        device = find_drafted(devices, NamespacedName(key.namespace, spec.device)) or view.devices.get(key, EMPTY)
-        yield key, PlannedWrite(old, spec, diff, live, device)
+        live_device = view.devices.get(key, EMPTY)
+        device = {**live_device, **(_find_drafted(devices, NamespacedName(key.namespace, spec.device)) or EMPTY)}
+        obstacles = diff.write.obstacles if isinstance(diff, _BlockedDiff) else ()
+        yield key, PlannedWrite(old, spec, diff, live, device, obstacles)
 
 
-def _find_wait(key: NamespacedName, write: PlannedWrite, view: ClusterView, *, keeps_spec: bool) -> str:
-    """Return the first reason why a write will probably wait, apart from a window; empty if there is none."""
-    if isinstance(write.diff, _BlockedDiff):
-        return write.diff.reason
-    if obstacle := next(_list_outside_obstacles(key, write, view), None):
-        return obstacle.reason
-    return next(list_status_waits(write, keeps_spec=keeps_spec), "")
+def _find_drafted(documents: Mapping[NamespacedName, JsonObject], key: NamespacedName) -> JsonObject | None:
+    """Return the document with this key, or the one of this name that names no namespace."""
+    return documents.get(key) or documents.get(NamespacedName("", key.name))
 
 
-def _select_written(
-    changes: Sequence[PendingChange], blocked: Mapping[NamespacedName, str], closed: Mapping[NamespacedName, str]
-) -> WaveForecast:
-    """Return a forecast with the changes that are written now or, if there are none, when the window opens."""
-    # The members of a group are written together, or not at all.
-    held_groups = {change.group for change in changes if change.group and change.device in blocked}
-    held = {change.device: GrantReason.GROUP_PENDING for change in changes if change.group in held_groups}
-    blocked = {**held, **blocked}
-    for change in changes:
-        if change.device not in blocked and not change.after.isdisjoint(blocked):
-            blocked[change.device] = GrantReason.OTHER_WRITE_BLOCKED
-
-    free = sorted((change for change in changes if change.device not in blocked), key=lambda change: change.device)
-    due = [change for change in free if closed.keys().isdisjoint({change.device, *change.after})]
-    return WaveForecast(due or free, blocked, closed)
+def _apply_windows(live: JsonObject, drafted: JsonObject | None) -> JsonObject:
+    """Return a live Sync with the windows of the draft, because a Sync applies its own document at any time."""
+    return {**live, "spec": {**get_object(live, "spec"), "windows": get_list(drafted or live, "spec", "windows")}}
 
 
-def _build_change(namespace: str, write: PlannedWrite) -> PendingChange | None:
+def _has_window_consent(store: ObjectStore, changed: ChangedSpecs, write: PlannedWrite) -> bool:
+    spec = write.new
+    if ANNOTATION_ALLOW_OUTSIDE_WINDOW not in spec.settings:
+        return False
+    files = (file for file in changed.files if file.path == spec.file)
+    trees = (item.tree for file in files for item in load_configs(store, file.path, file.new) if item.id == spec.id)
+    return has_window_consent(next(trees, write.config))
+
+
+def _build_change(device: NamespacedName, write: PlannedWrite, wait: WriteWait | None) -> PendingChange | None:
     spec = write.new
     has_cli = spec.cli != (write.old.cli if write.old else {})
     changes = (*write.diff.changes, *(write.diff.pending.changes if write.diff.pending else ()))
     if not changes and not has_cli:
         return None
     is_harmless = not has_cli and load_driver(spec.driver).assess_impact(changes).is_harmless
-    group = list_group_members(spec)
-    return PendingChange(NamespacedName(namespace, spec.device), is_harmless, read_hostname(spec.configuration), group)
+    after = frozenset(NamespacedName(device.namespace, name) for name in wait.first) if wait else frozenset()
+    return PendingChange(device, is_harmless, read_hostname(spec.configuration), list_group_members(spec), after)
 
 
-def _estimate_write_s(change: PendingChange, spec: DeclaredSpec, live: JsonObject) -> int:
+def _estimate_write_s(change: PendingChange, write: PlannedWrite) -> int:
     """Return about how many seconds a write to a device takes, with the network check after it if there is one.
 
-    The check waits for the timers of the device's protocols. That time comes from `spec`, or else from the last check
-    in the status of `live`, or else is a default.
+    The check waits for the timers of the device's protocols. That time comes from the spec, or else from the last check
+    in the status, or else is a default.
     """
-    if change.is_harmless or not is_undoing(spec.settings.get("checks.mode")):
+    if change.is_harmless or not is_undoing(write.new.settings.get("checks.mode")):
         return _WRITE_S
-    declared = int(spec.settings.get("checks.settleSeconds", 0))
-    last_check = view_as(IOSXEConfig, live).status.network_check
+    declared = int(write.new.settings.get("checks.settleSeconds", 0))
+    last_check = view_as(IOSXEConfig, write.config).status.network_check
     return _WRITE_S + (declared or (last_check.settle_seconds if last_check else 0) or LINK_SETTLE_S)
 
 
@@ -425,11 +429,11 @@ def _apply_draft(
     fleet: PacedFleet, syncs: Mapping[NamespacedName, JsonObject], devices: Mapping[NamespacedName, JsonObject]
 ) -> PacedFleet:
     """Return the fleet with the `devicesAtOnce` and the labels of the Syncs and devices that the commit changes."""
-    if sync := find_drafted(syncs, fleet.sync):
+    if sync := _find_drafted(syncs, fleet.sync):
         fleet = replace(fleet, setting=read_devices_at_once(sync))
 
     states = dict(fleet.devices)
     for key, state in fleet.devices.items():
-        if device := find_drafted(devices, key):
+        if device := _find_drafted(devices, key):
             states[key] = replace(state, labels=get_str_map(device, "metadata", "labels"))
     return replace(fleet, devices=states)

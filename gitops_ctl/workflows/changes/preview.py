@@ -12,12 +12,10 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
 from gitops_ctl.workflows.changes.forecast import (
-    NetworkWait,
     add_released_writes,
     build_diffs,
     forecast_waves,
@@ -26,7 +24,6 @@ from gitops_ctl.workflows.changes.forecast import (
     list_opt_ins,
     list_replaced,
 )
-from gitops_ctl.workflows.changes.network import DraftJudgement
 from gitops_ctl.workflows.changes.network_report import NetworkReport
 from gitops_ctl.workflows.changes.wave_text import describe_waves
 
@@ -72,10 +69,12 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     diffs = build_diffs(store, changed, view, namespace, change.updates)
     diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view, released)
 
-    waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view, _list_network_waits(judged))
+    waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view, judged)
     network = change.build_report(judged, diffs, waves.waves if waves else ())
 
-    schedule = list(describe_waves(waves)) if waves else []
+    # The report has said which writes an outage holds.
+    held = {NamespacedName(draft.namespace, device) for draft in judged for device in draft.held_devices}
+    schedule = list(describe_waves(waves, held)) if waves else []
     schedule += network.describe_order() if network else ()
     schedule += _describe_ended_halts(changed, namespace, view)
     schedule += _describe_consents(diffs)
@@ -99,18 +98,6 @@ def _describe_ended_halts(changed: ChangedSpecs, namespace: str, view: ClusterVi
                 halted.add(name)
     if halted:
         yield f"If this write succeeds, the halt ends, and {format_list(sort_names(halted))} will be written too."
-
-
-def _list_network_waits(judged: Sequence[DraftJudgement]) -> dict[NamespacedName, NetworkWait]:
-    waits = {}
-    for draft in judged:
-        for device in draft.held_devices:
-            waits[NamespacedName(draft.namespace, device)] = NetworkWait(GrantReason.CONSENT_REQUIRED)
-        for device, wait in draft.waits.items():
-            first = frozenset(NamespacedName(draft.namespace, name) for name in wait.first)
-            reason = GrantReason.OTHER_WRITE_BLOCKED if wait.is_blocked else ""
-            waits[NamespacedName(draft.namespace, device)] = NetworkWait(reason, first)
-    return waits
 
 
 def list_unsafe_edits(changed: ChangedSpecs) -> Iterator[Diagnostic]:

@@ -2,15 +2,17 @@
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
+from datetime import datetime
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec import structs
 
+from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
 from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
 from gitops_ctl.devices.config.cached import read_state
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import WriteWindow
@@ -34,6 +36,25 @@ class _LiveSwitch(NamedTuple):
     device: str
     sync: NamespacedName | None
     status: SwitchStatus
+
+
+class SyncLimits:
+    """The pauses, suspensions and closed windows of some Syncs at one time."""
+
+    def __init__(self, syncs: Mapping[NamespacedName, JsonObject], now: datetime) -> None:
+        self._now = now
+        self.holds = {key: SyncHolds.from_sync(sync) for key, sync in syncs.items()}
+        self.closed: dict[NamespacedName | None, str] = {
+            key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()
+        }
+
+    def find(self, key: NamespacedName, sync: NamespacedName | None, device: JsonObject) -> WriteWindow:
+        """Return whether the configuration's `sync` and that of its CiscoDevice let the device `key` be written."""
+        former_name = get_str(device, "metadata", "annotations", ANNOTATION_RENAMED_FROM)
+        for owner in (sync, get_owning_sync(device)):
+            if owner in self.holds and (hold := self.holds[owner].find(key, self._now, former_name)):
+                return WriteWindow(hold.message, hold_reason=hold.reason)
+        return WriteWindow(self.closed.get(sync, ""))
 
 
 def read_live_status(config: JsonObject) -> SwitchStatus:
@@ -98,27 +119,18 @@ async def _list_switches(
 async def _add_limits(client: "KubeClient", namespace: str, switches: list[_LiveSwitch]) -> dict[str, SwitchStatus]:
     """Return the statuses with the pauses and windows of their Syncs."""
     syncs = await _fetch_syncs(client, {switch.sync.namespace for switch in switches if switch.sync})
-    now = client.clock.wall()
-    holds = {key: SyncHolds.from_sync(sync) for key, sync in syncs.items()}
-    closed = {
-        key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()
-    }
+    limits = SyncLimits(syncs, client.clock.wall())
 
     # The Sync of a CiscoDevice seldom matters, and a fleet has many.
     devices: dict[str, JsonObject] = {}
-    if any(hold != SyncHolds() for hold in holds.values()):
+    if any(hold != SyncHolds() for hold in limits.holds.values()):
         listed = await client.collect(DEVICE.path(namespace), keep=lambda device: device, metadata_only=True)
         devices = {get_str(device, "metadata", "name"): device for device in listed.items}
 
-    statuses = {}
-    for name, device_name, sync, status in switches:
-        device = devices.get(device_name, {})
-        window = WriteWindow(closed.get(sync, "") if sync else "")
-        for owner in (get_owning_sync(device), sync):
-            if owner in holds and (hold := holds[owner].find(NamespacedName(namespace, device_name), now)):
-                window = WriteWindow(hold.message, hold_reason=hold.reason)
-        statuses[name] = add_window(status, window)
-    return statuses
+    return {
+        name: add_window(status, limits.find(NamespacedName(namespace, device), sync, devices.get(device, EMPTY)))
+        for name, device, sync, status in switches
+    }
 
 
 async def _fetch_syncs(client: "KubeClient", namespaces: Iterable[str]) -> Mapping[NamespacedName, JsonObject]:

@@ -1,121 +1,206 @@
-"""Predict from the last status what the write of a commit will wait for: a blocker, a consent, a halt or a window."""
+"""Ask the manager's planner what the writes of a draft will wait for. No I/O.
 
-from collections.abc import Iterator, Mapping
+The draft is put into a `FleetState` as the Sync and the worker would leave it, and `plan_grants` decides. Only the worker
+can read a device, so its plan is a forecast from Git and the last status. The state has only the configurations that
+the draft touches, so the writes of other commits are not counted.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.base import digest_spec
-from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
-from gitops_ctl.api.cisco.device import CiscoDevice
-from gitops_ctl.api.names import (
-    ANNOTATION_ALLOW_HALTED_CHANGE,
-    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
-    ANNOTATION_ALLOW_MASS_REMOVAL,
-    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
-)
-from gitops_ctl.api.view import view_as
-from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
+from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, GrantedConsent, Outcome, PlanBlocker, PublishedPlan
+from gitops_ctl.api.cisco.network_checks import ChangeGroup
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
-from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_configs, load_syncs
-from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
+from gitops_ctl.core.json_value import get_bool, get_object
+from gitops_ctl.devices.config.cached import read_state
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.waves import PendingChange
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
-from gitops_ctl.documents.rules.windows import evaluate_windows
-from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, OutageHold, WriteWindow
+from gitops_ctl.devices.config.plan.fleet import plan_grants
+from gitops_ctl.devices.config.plan.messages import find_blocker
+from gitops_ctl.devices.config.plan.state import FleetState
+from gitops_ctl.devices.config.wait_reasons import WAITS, Ender, is_about_device, is_ended_by, needs_attention
+from gitops_ctl.workflows.changes.groups import list_group_members
 
-CONSENT_ANNOTATIONS: Final = {
-    "ManagementChange": ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
-    "MassRemoval": ANNOTATION_ALLOW_MASS_REMOVAL,
-}
-_DEVICE_REASONS: Final = frozenset(
-    {
-        ConfigReason.ATTEMPT_UNREADABLE,
-        ConfigReason.CREDENTIALS_UNUSABLE,
-        ConfigReason.DRIVER_NOT_ENABLED,
-        ConfigReason.PHYSICAL_IDENTITY_INVALID,
-        ConfigReason.VOLUME_UNUSABLE,
-        ConfigReason.WORKER_READ_ONLY,
-        GrantReason.DEVICE_DIFFERS,
-        GrantReason.DEVICE_NOT_MANAGED,
-        TransactionReason.NOT_WRITABLE,
-        TransactionReason.UNREACHABLE,
-        ErrorCode.DEVICE_CREDENTIAL_REFUSED.reason,
-    }
-)
-"""Causes that no change of the configuration ends."""
+_DRAFT: Final = "0" * 40
+"""Stands for the commit, which is not made yet."""
+_NEW_PLAN: Final = "sha256:" + "0" * 64
+"""Stands for the digest of a plan that the worker has not made yet."""
 
 
-def list_status_waits(write: PlannedWrite, *, keeps_spec: bool) -> Iterator[str]:
-    """Yield the reasons in the last status that will probably hold this write too.
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DraftWrite:
+    """An enforced configuration that a draft touches.
 
-    `keeps_spec` says that the commit changes only a consent or the CiscoDevice. A new spec ends a halt.
+    Attributes:
+        change: None if its device needs no write.
+        window: what its live Syncs and the draft's say, apart from a consent to ignore the window.
+        keeps_spec: the draft changes only a consent or the CiscoDevice, so the object keeps its generation.
+        edits_device: the draft changes its CiscoDevice, or another configuration of that device.
     """
-    live = LiveConfig(write.config)
-    grant = live.last_grant
-    yield from (reason for reason in (live.last_ready.reason, grant.reason) if reason in _DEVICE_REASONS)
-    if get_object(write.device, "status", "topologyLock"):
-        yield GrantReason.UPGRADE_IN_PROGRESS
 
-    consent = write.new.settings.get(ANNOTATION_ALLOW_HALTED_CHANGE)
-    if keeps_spec and grant.state == "Halted" and (grant.halt is None or consent != grant.halt.digest):
-        yield GrantReason.COMMIT_FAILED
-    if grant.reason == GrantReason.RESTORED and not (keeps_spec and consent == live.last_plan.digest):
-        yield GrantReason.RESTORED
+    key: NamespacedName
+    write: PlannedWrite
+    change: PendingChange | None
+    window: WriteWindow
+    has_window_consent: bool
+    keeps_spec: bool
+    edits_device: bool
+
+    @property
+    def device(self) -> NamespacedName:
+        return NamespacedName(self.key.namespace, self.write.new.device)
+
+
+def plan_waits(
+    writes: Sequence[DraftWrite],
+    outages: Mapping[NamespacedName, str],
+    *,
+    unenforced: Collection[NamespacedName],
+    now: datetime,
+) -> dict[NamespacedName, str]:
+    """Return by device the reason for which its write will wait. Those that wait only for their turn are left out.
+
+    `outages` has the reason for each device that the judge of outages holds. `unenforced` are the other configurations
+    that the draft changes.
+    """
+    touched = {*(item.key for item in writes), *unenforced}
+    drafted = [_apply_draft(item, touched) for item in writes]
+    fleet = FleetState(
+        configs=[config for config, _ in drafted],
+        declarations={config.key: declaration for config, declaration in drafted},
+        devices={item.device: _read_device(item.write) for item in writes if item.write.device},
+        windows={item.key: item.window for item in writes},
+        outages={item.key: OutageHold("", reason=outages[item.device]) for item in writes if item.device in outages},
+        policy=None,
+        now=now,
+    )
+
+    # The manager asks the judge again once the plans are known. A write that relies on one that waits is then held too.
+    while True:
+        waits = dict(_list_waits(fleet))
+        behind = {}
+        for item in writes:
+            reasons = [waits[device] for device in item.change.after if device in waits] if item.change else []
+            if reasons and item.key not in fleet.outages:
+                is_blocked = any(map(needs_attention, reasons))
+                reason = GrantReason.OTHER_WRITE_BLOCKED if is_blocked else GrantReason.OTHER_WRITE_FIRST
+                behind[item.key] = OutageHold("", reason=reason)
+        if not behind:
+            return {item.device: waits[item.device] for item in writes if item.change and item.device in waits}
+        fleet = replace(fleet, outages={**fleet.outages, **behind})
+
+
+def _list_waits(fleet: FleetState) -> Iterator[tuple[NamespacedName, str]]:
+    changed = plan_grants(fleet)
+    for config in fleet.configs:
+        grant = changed.get(config.key, config.grant)
+        assert grant is not None
+        reason = grant.wait_reason or grant.reason
+        is_queued = is_ended_by(reason, Ender.QUEUE) and config.key not in fleet.outages
+        if config.outcome is not None and reason in (GrantReason.DEVICE_BLOCKED, GrantReason.RETRY_ALLOWED):
+            yield config.device, config.outcome.reason
+        elif reason == GrantReason.DEVICE_BLOCKED and (blocker := find_blocker(config, fleet.get_device(config))):
+            yield config.device, blocker.reason
+        elif reason in WAITS and not is_queued:
+            yield config.device, reason
+
+
+def _read_device(write: PlannedWrite) -> DeviceState:
+    return DeviceState(
+        is_upgrading=bool(get_object(write.device, "status", "topologyLock")),
+        allows_unconfirmed_writes=get_bool(write.device, "spec", "allowUnconfirmedWrites"),
+    )
+
+
+def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple[ConfigState, DeclaredConfig]:
+    """Return the state of a configuration once its worker has read the draft, and what Git then declares for it."""
+    spec = item.write.new
+    live = read_state({"kind": spec.id.kind, **item.write.config})
+    grant = live.current_grant
+    live_commit = grant.commit if grant else None
+
+    # Outside its window, a Sync does not apply a new spec.
+    is_closed = bool(item.window.closed) and not item.window.hold_reason and not item.has_window_consent
+    is_outdated = is_closed and live_commit is not None and not item.keeps_spec
+    generation = live.generation if item.keeps_spec or is_outdated else live.generation + 1
+
+    config = replace(
+        live,
+        key=item.key,
+        device=item.device,
+        generation=generation,
+        drift_policy="revert",
+        keys=frozenset(spec.configuration),
+        group=_select_group(item, touched),
+        plan=_forecast_plan(item, live, generation),
+        outcome=live.outcome if item.keeps_spec and live.has_failed else None,
+        is_writing=live.is_lost,  # any other write ends before this one
+    )
+    if reason := _find_lasting_reason(item, live):
+        blocked = Outcome(generation=generation, result="Blocked", reason=reason, at="1970-01-01T00:00:00Z")
+        config = replace(config, plan=None, outcome=blocked)
+
+    consents = ((kind, spec.settings.get(annotation)) for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items())
+    digest = config.plan.digest if config.plan else ""
+    return config, DeclaredConfig(
+        problem="the Sync has not applied it" if is_outdated else "",
+        is_outdated=is_outdated,
+        file=spec.file or spec.name,
+        commit=(item.keeps_spec and live_commit) or _DRAFT,
+        device=spec.device,
+        drift_policy="revert",
+        keys=config.keys,
+        consents=tuple(GrantedConsent(type=kind, digest=digest) for kind, given in consents if given == digest != ""),
+        allowed_halt=spec.settings.get(ANNOTATION_ALLOW_HALTED_CHANGE, ""),
+        has_window_consent=item.has_window_consent,
+        ignores_window=item.has_window_consent and not (item.keeps_spec and live.is_settled),
+    )
+
+
+def _select_group(item: DraftWrite, touched: Collection[NamespacedName]) -> ChangeGroup | None:
+    """Return the group of a configuration without the members that were not read, which are taken to be ready."""
+    names = list_group_members(item.write.new)
+    members = tuple(name for name in names if NamespacedName(item.key.namespace, name) in touched)
+    return ChangeGroup.model_construct(name=item.write.new.settings["checks.group"], members=members) if names else None
+
+
+def _forecast_plan(item: DraftWrite, live: ConfigState, generation: int) -> PublishedPlan:
+    """Return the plan that the worker will probably publish."""
+    diff = item.write.diff
+    reasons = [obstacle.reason for obstacle in item.write.obstacles]
 
     # The write that is waiting goes along with this one, unless the commit takes it back.
-    if write.diff.pending and (write.diff.data_changes or not write.diff.changes):
-        yield from _list_plan_waits(write, live)
+    if live.plan is not None and diff.pending and (diff.data_changes or not diff.changes):
+        reasons += (blocker.reason for blocker in live.plan.blockers or ())
+        reasons += live.plan.consents_needed
+
+    return PublishedPlan.model_construct(
+        generation=generation,
+        digest=live.plan.digest if live.plan and item.keeps_spec else _NEW_PLAN,
+        counts=ChangeCounts(update=1 if item.change else 0),
+        consents_needed=tuple(kind for kind in CONSENT_ANNOTATION_BY_TYPE if kind in reasons),
+        blockers=tuple(PlanBlocker(reason=reason) for reason in reasons if reason not in CONSENT_ANNOTATION_BY_TYPE),
+    )
 
 
-def _list_plan_waits(write: PlannedWrite, live: LiveConfig) -> Iterator[str]:
-    plan = live.last_plan
-    is_opted_in = view_as(CiscoDevice, write.device).spec.allow_unconfirmed_writes
-    for blocker in plan.blockers or ():
-        if not (is_opted_in and blocker.reason == ConfigReason.OPT_IN_MISSING):
-            yield blocker.reason
+def _find_lasting_reason(item: DraftWrite, live: ConfigState) -> str:
+    """Return the reason in the last status that the draft does not end, and that the planner cannot find again here."""
+    status = LiveConfig(item.write.config)
+    grant = status.last_grant.reason
 
-    # A consent names one plan, and a further change makes another.
-    for needed in plan.consents_needed:
-        if write.diff.changes or write.new.settings.get(CONSENT_ANNOTATIONS[needed]) != plan.digest:
-            yield GrantReason.CONSENT_REQUIRED
+    # These depend on the fleet policy, or on objects that were not read.
+    has_same_conflict = grant == GrantReason.CONFLICT and live.keys.issubset(item.write.new.configuration)
+    is_lasting = has_same_conflict or grant in (GrantReason.DEVICE_NOT_MANAGED, GrantReason.DEVICE_DIFFERS)
+    if is_lasting and not item.edits_device:
+        return grant
 
-
-def load_changed_syncs(store: ObjectStore, changed: ChangedSpecs) -> dict[NamespacedName, JsonObject]:
-    """Return the Syncs in the files that a commit changes. The namespace is empty if the document names none."""
-    return {
-        NamespacedName(document.id.namespace, document.id.name): document.tree
-        for file in changed.files
-        for document in load_syncs(store, file.path, file.new)
-    }
-
-
-def find_drafted(documents: Mapping[NamespacedName, JsonObject], key: NamespacedName) -> JsonObject | None:
-    """Return the document with this key, or the one of this name that names no namespace."""
-    return documents.get(key) or documents.get(NamespacedName("", key.name))
-
-
-def find_closed_windows(
-    view: ClusterView, drafted: Mapping[NamespacedName, JsonObject], now: datetime
-) -> dict[NamespacedName, str]:
-    """Say for each configuration whose Sync allows no write now when its window opens.
-
-    The Syncs in `drafted` replace the live ones, because a Sync applies its own document at any time.
-    """
-    closed = {}
-    for key, live in view.syncs.items():
-        windows = get_objects(find_drafted(drafted, key) or live, "spec", "windows")
-        closed[key] = evaluate_windows(windows, now=now).closed
-    return {config: closed[sync] for config, sync in view.owners.items() if closed.get(sync)}
-
-
-def ignores_window(store: ObjectStore, changed: ChangedSpecs, spec: DeclaredSpec, live: JsonObject) -> bool:
-    """Return True if a configuration has a consent to write exactly this spec outside the window."""
-    if not (consent := spec.settings.get(ANNOTATION_ALLOW_OUTSIDE_WINDOW)):
-        return False
-    files = (file for file in changed.files if file.path == spec.file)
-    trees = (item.tree for file in files for item in load_configs(store, file.path, file.new) if item.id == spec.id)
-    return consent == digest_spec(CONFIG_SPECS[spec.id.kind], next(trees, live))
+    # The worker also repeats the reason of its grant.
+    ready = status.last_ready.reason
+    return ready if is_about_device(ready) and ready not in set(GrantReason) else ""

@@ -1,15 +1,18 @@
 """Describe a forecast in words: which devices wait, and in which waves the others are written."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Final
 
+from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.duration import format_estimate
 from gitops_ctl.core.ids import NamespacedName, sort_names, split_numbers
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.plan.cabling import INDEPENDENT_SITE
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
 from gitops_ctl.devices.config.plan.pairs import PairCause
+from gitops_ctl.devices.config.wait_reasons import WAITS
 from gitops_ctl.workflows.changes.forecast import WaveForecast
 
 _SHOWN_WAVES: Final = 20
@@ -21,12 +24,23 @@ _PAIR_CAUSES: Final = {
 _IN_SYNC_FILE: Final = "(in sync.yaml, if `onboard` wrote the repository)"
 
 
-def describe_waves(forecast: WaveForecast) -> Iterator[str]:
-    """Yield lines that name the devices that have to wait, and list the waves (devices written at once) of the rest."""
-    if forecast.blocked or forecast.closed or forecast.fleet:
+def describe_waves(forecast: WaveForecast, held: Collection[NamespacedName] = ()) -> Iterator[str]:
+    """Yield lines that name the devices that have to wait, and list the waves (devices written at once) of the rest.
+
+    The consent for which the devices in `held` wait is not named again.
+    """
+    blocked = {
+        device: reason
+        for device, reason in forecast.blocked.items()
+        if device not in held or reason != GrantReason.CONSENT_REQUIRED
+    }
+    if blocked or forecast.closed or forecast.paused or (forecast.changes and (forecast.blocked or forecast.fleet)):
         yield ""
-    for reason, names in _group_devices(forecast.blocked).items():
-        yield f"Not counted as written: {format_list(names)} ({reason}; see `gitops-ctl explain {reason}`)."
+    for reason, names in _group_devices(blocked).items():
+        words = f" The write waits for {WAITS[reason].words}." if reason in WAITS.keys() - HOLD_REASONS else ""
+        yield f"Not counted as written: {format_list(names)} ({reason}; see `gitops-ctl explain {reason}`).{words}"
+    for pause, names in _group_devices(forecast.paused).items():
+        yield f"For {format_list(names)}, {pause}."
     for opening, names in _group_devices(forecast.closed).items():
         yield f"The window is closed for {format_list(names)}: {opening}."
 

@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -11,11 +11,12 @@ from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.api.names import REQUEST_NOT_COMPARED, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.view import view_as
-from gitops_ctl.api.write_holds import get_owning_sync
+from gitops_ctl.api.write_holds import HOLD_REASONS, get_owning_sync
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason, format_consent_command
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by
 
 
 class LoginResult(StrEnum):
@@ -45,17 +46,6 @@ class LoginState(NamedTuple):
 
     result: LoginResult
     detail: str = ""
-
-
-_HOLD_REASONS: Final = (GrantReason.WRITES_PAUSED, GrantReason.SUSPENDED)
-_PASSING_BLOCKS: Final = (
-    ConfigReason.SECRET_FORBIDDEN,
-    ConfigReason.CONSENT_REQUIRED,
-    TransactionReason.INTERRUPTED,
-    TransactionReason.LOCK_HELD,
-    TransactionReason.SYNCING,
-)
-"""The worker gets over these by itself, within seconds."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,7 +153,7 @@ def _find_obstacle(config: RotationConfigSummary, *, is_opted_in: bool) -> Login
     grant = config.status.grant
     outcome = config.status.outcome
     assert grant is not None
-    if grant.reason in _HOLD_REASONS:
+    if grant.reason in HOLD_REASONS:
         return LoginState(LoginResult.PAUSED, grant.message)
     if outcome is not None and outcome.generation == config.generation:
         if status.phase == "Failed":
@@ -171,7 +161,9 @@ def _find_obstacle(config: RotationConfigSummary, *, is_opted_in: bool) -> Login
         if outcome.reason == ConfigReason.OPT_IN_MISSING:
             result = LoginResult.PLANNING if is_opted_in else LoginResult.NO_ROLLBACK
             return LoginState(result, "it cannot roll back a change that cuts it off")
-        if outcome.result == "Blocked" and outcome.reason not in _PASSING_BLOCKS:
+        # The rotation gives the consent itself.
+        is_passing = is_ended_by(outcome.reason, Ender.WORKER) or outcome.reason == ConfigReason.CONSENT_REQUIRED
+        if outcome.result == "Blocked" and not is_passing:
             result = LoginResult.UNREACHABLE if outcome.reason == TransactionReason.UNREACHABLE else LoginResult.BLOCKED
             return LoginState(result, outcome.message)
     if grant.reason in (GrantReason.COMMIT_FAILED, GrantReason.RESTORED):

@@ -19,7 +19,7 @@ from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.drivers.base import LockoutFinder
 from gitops_ctl.devices.drivers.lockouts import describe_lockout
 from gitops_ctl.devices.drivers.model import TransactionMode
-from gitops_ctl.devices.yang.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
+from gitops_ctl.devices.yang.plan.model import Change, is_mass_removal
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
 
@@ -45,6 +45,7 @@ class PlannedWrite:
     diff: DeviceDiff
     config: JsonObject
     device: JsonObject
+    obstacles: tuple[WriteObstacle, ...] = ()
 
 
 def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
@@ -111,7 +112,7 @@ def _forecast_mass_removal(
     if old.settings["driftPolicy"] != "revert" and not chosen:
         return
     # Each removed entry is at least one change, so a small diff needs no rendering.
-    if sum(change.operation == "remove" for change in changes) <= MASS_REMOVAL_ENTRIES:
+    if not is_mass_removal(sum(change.operation == "remove" for change in changes), owned=0):
         return
 
     before = _list_entries(_render(old))
@@ -119,8 +120,8 @@ def _forecast_mass_removal(
         before |= _list_entries(_render(replace(new, configuration=data, secrets={})))
     removed = len(before - _list_entries(_render(new)))
 
-    # The limit of `ConfigPlan.is_mass_removal`, with the entries in Git in place of those that the worker owns.
-    if removed > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
+    # The entries in Git stand for those that the worker owns.
+    if is_mass_removal(removed, owned=len(before)):
         yield _build_consent("MassRemoval", f"this removes {removed} of {len(before)} entries")
 
 

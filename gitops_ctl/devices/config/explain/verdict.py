@@ -22,10 +22,11 @@ from gitops_ctl.core.next_step import NextStep, build_checkout_step
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.next_steps import DeviceSteps
-from gitops_ctl.devices.config.explain.progress import PASSING_REASONS, WRITING_PHASES, DerivedReason
-from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.explain.progress import WRITING_PHASES, DerivedReason
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, OVERDUE_AFTER_S
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
+from gitops_ctl.devices.config.wait_reasons import ends_by_itself, needs_attention
 
 DRIFTED: Final = "Drifted"
 """A value of `ready`: the device differs from Git, and is not enforced."""
@@ -41,13 +42,6 @@ REFUSALS: Final[dict[str, str]] = {
 }
 """The reasons for which the worker gets no usable session, each with a short answer to "is it reachable?"."""
 
-_UNDER_WAY: Final = PASSING_REASONS | {
-    DerivedReason.SECRET_PENDING,
-    ConfigReason.PROGRESSING,
-    ConfigReason.SLOT_PENDING,
-    ConfigReason.GRANT_PENDING,
-}
-"""The device is not ready, and gets there without a person."""
 _AWAITS_WORKER: Final = (GrantReason.PLAN_PENDING, DerivedReason.PENDING, "LatestGenerationNotObserved")
 _GRANT_WAITS: Final = frozenset({ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING, *GrantReason})
 _BEING_WRITTEN: Final = "the device is being written"
@@ -172,9 +166,9 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     reason = grant.reason
     is_reconciling = is_true(get_json(live.status), "Reconciling")
     if grant.wait_reason:
-        readiness = "False" if grant.wait_reason in WARNING_REASONS else "Unknown"
+        readiness = "False" if needs_attention(grant.wait_reason) else "Unknown"
         return DeviceVerdict(readiness, grant.wait_reason, grant.message, grant.since or "")
-    if reason in WARNING_REASONS:
+    if needs_attention(reason):
         return DeviceVerdict("False", _name_obstacle(live), grant.message, grant.since or "")
     readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
     by_worker = DeviceVerdict(readiness, ready.reason, ready.message, ready.last_transition_time)
@@ -265,7 +259,8 @@ def _add_steps(live: LiveConfig, verdict: DeviceVerdict) -> DeviceVerdict:
 
     # Reported drift, a decision that is due and work under way are not failures.
     due = steps.list_for_drift() if verdict.ready == DRIFTED else steps.list_for_decision(verdict.reason)
-    if due or verdict.ready != "False" or verdict.reason in _UNDER_WAY or phase in WRITING_PHASES:
+    is_under_way = verdict.reason in (DerivedReason.SECRET_PENDING, ConfigReason.PROGRESSING) or phase in WRITING_PHASES
+    if due or verdict.ready != "False" or is_under_way or ends_by_itself(verdict.reason):
         return replace(verdict, steps=due)
 
     # After a failed write the revert comes first, because a retry would send the harmful change again.

@@ -234,9 +234,8 @@ def _list_holds(
             yield version.name, OutageHold(message, commits, consents.get(version, ""), is_behind=is_later)
 
     for device, wait in judgement.order.waits.items():
-        reason = GrantReason.OTHER_WRITE_BLOCKED if wait.is_blocked else GrantReason.OTHER_WRITE_FIRST
         for version in due[device]:
-            yield version.name, OutageHold(_describe_wait(wait, judgement.obstacles), reason=reason)
+            yield version.name, OutageHold(_describe_wait(wait, judgement.obstacles), reason=wait.reason)
 
 
 def _describe_hold(outage: str, void_reason: str) -> str:

@@ -1,22 +1,10 @@
 """What the judge of outages needs to know of a live device configuration. No I/O."""
 
-from typing import Final
-
 from msgspec import Struct, structs
 
-from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, WriteWindow
 from gitops_ctl.devices.config.reasons import ConfigReason
-
-_LASTING_REASONS: Final = (GrantReason.CONFLICT, GrantReason.DEVICE_NOT_MANAGED, GrantReason.RESTORED)
-_PASSING_REASONS: Final = (
-    GrantReason.DEVICE_BLOCKED,
-    GrantReason.DEVICE_DIFFERS,
-    GrantReason.DEVICE_NOT_FOUND,
-    GrantReason.NOT_DECLARED,
-    GrantReason.WORKER_RELEASE_DIFFERS,
-)
-"""These often end by themselves, as when the Sync has applied the rest of a commit."""
+from gitops_ctl.devices.config.wait_reasons import WAITS, Ending, is_about_device
 
 
 class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
@@ -46,12 +34,17 @@ def read_status(config: ConfigState) -> SwitchStatus:
     grant = config.current_grant
     live_commit = (grant.commit if grant else None) or ""
     has_live_spec = config.is_settled or config.is_in_sync
+
+    # A wait that is about the device holds whichever commit is judged.
+    reason = grant.reason if grant and is_about_device(grant.reason) else ""
+    wait = f"it waits with {reason}" if reason else ""
+    is_lasting = bool(reason) and WAITS[reason].ending is Ending.NEVER
     return SwitchStatus(
         base=live_commit if has_live_spec and live_commit else config.base_commit,
         written=config.written_commits,
         failed_commit=live_commit if config.has_failed or config.is_halted else "",
-        obstacle=_describe_obstacle(config),
-        delay=f"it waits with {grant.reason}" if grant and grant.reason in _PASSING_REASONS else "",
+        obstacle=_describe_obstacle(config, wait if is_lasting else ""),
+        delay="" if is_lasting else wait,
     )
 
 
@@ -62,15 +55,13 @@ def add_window(status: SwitchStatus, window: WriteWindow) -> SwitchStatus:
     return structs.replace(status, closed_window=window.closed)
 
 
-def _describe_obstacle(config: ConfigState) -> str:
+def _describe_obstacle(config: ConfigState, lasting_wait: str) -> str:
     if config.is_unreachable or config.is_lost:
         return "it is not reachable"
 
     grant = config.current_grant
-    if grant is None:
-        return ""
-    if grant.reason in _LASTING_REASONS:
-        return f"it waits with {grant.reason}"
+    if grant is None or lasting_wait:
+        return lasting_wait
 
     # The reason of the grant would hide these while the device itself waits for another.
     plan = config.plan

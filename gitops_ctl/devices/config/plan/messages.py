@@ -3,7 +3,7 @@
 import shlex
 from collections.abc import Collection
 
-from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Halt, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Halt, PlanBlocker, PublishedPlan
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import format_consent_command
@@ -51,19 +51,18 @@ def _describe_void(consent: str, declaration: DeclaredConfig) -> str:
     return f" (the consent in Git does not count: {void})" if void else ""
 
 
-def describe_blocker(config: ConfigState, device: DeviceState) -> str:
-    """Return the first blocker in a configuration's plan as `reason: message`, or "" if there is none.
+def find_blocker(config: ConfigState, device: DeviceState) -> PlanBlocker | None:
+    """Return the first blocker in a configuration's plan. A missing opt-in is skipped if `device` now has it."""
+    for blocker in (config.plan and config.plan.blockers) or ():
+        if not (device.allows_unconfirmed_writes and blocker.reason == ConfigReason.OPT_IN_MISSING):
+            return blocker
+    return None
 
-    A missing opt-in to unconfirmed writes is skipped if `device` now has that opt-in.
-    """
-    if not config.plan or not config.plan.blockers:
-        return ""
-    found = (
-        item
-        for item in config.plan.blockers
-        if not (device.allows_unconfirmed_writes and item.reason == ConfigReason.OPT_IN_MISSING)
-    )
-    return next((f"{item.reason}: {item.message}" for item in found), "")
+
+def describe_blocker(config: ConfigState, device: DeviceState) -> str:
+    """Return that blocker as `reason: message`, or "" if there is none."""
+    blocker = find_blocker(config, device)
+    return f"{blocker.reason}: {blocker.message}" if blocker else ""
 
 
 def describe_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig, retried: ConfigState | None) -> str:

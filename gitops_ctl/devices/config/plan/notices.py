@@ -17,6 +17,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.model import LARGE_CHANGE, ConfigState
 from gitops_ctl.devices.config.plan.state import SLOW_WRITE, FleetState, has_expired, holds_slot
+from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by
 
 PERIOD_S: Final = 10.0
 MAX_DELAY_S: Final = 300.0
@@ -25,15 +26,6 @@ BATCH: Final = 64
 """The most notices in one reconcile. No slot is granted meanwhile, and a change that only paused need not pay for all."""
 _FAST_STEPS: Final = 24
 """With this many new specs and other grants in one period, the notices wait for another."""
-_WAITS: Final = frozenset(
-    {
-        GrantReason.PLAN_PENDING,
-        GrantReason.CANARY_PENDING,
-        GrantReason.BUDGET_EXHAUSTED,
-        GrantReason.SUPERSEDED,
-        GrantReason.OTHER_WRITE_FIRST,
-    }
-)
 _NO_GRANT: Final = Grant(generation=0, state="Waiting")
 
 _Grants = Mapping[NamespacedName, Grant]
@@ -153,9 +145,9 @@ def _is_notice(config: ConfigState, grant: Grant) -> bool:
         is_wait = grant.reason == GrantReason.COMPLETED and grant.halt is None and not grant.message
     elif current is None:
         # Without a grant, the planner cannot tell a spec that Git has replaced from one that it never had.
-        is_wait = grant.reason in _WAITS or grant.reason == GrantReason.NOT_DECLARED
+        is_wait = is_ended_by(grant.reason, Ender.QUEUE) or grant.reason == GrantReason.NOT_DECLARED
     else:
-        is_wait = grant.reason in _WAITS and current.reason not in SLOT_REASONS
+        is_wait = is_ended_by(grant.reason, Ender.QUEUE) and current.reason not in SLOT_REASONS
     return is_wait and _get_terms(config.grant or _NO_GRANT) == _get_terms(grant)
 
 

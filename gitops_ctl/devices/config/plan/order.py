@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.core.ids import sort_names
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.plan.outages import DueWrites
 from gitops_ctl.devices.consequences.model import Consequence, Effect
 
@@ -33,6 +34,10 @@ class WriteWait(NamedTuple):
     obstructed: Sequence[str]
     is_blocked: bool
     outage: Consequence
+
+    @property
+    def reason(self) -> GrantReason:
+        return GrantReason.OTHER_WRITE_BLOCKED if self.is_blocked else GrantReason.OTHER_WRITE_FIRST
 
 
 class MutualWrites(NamedTuple):

@@ -271,7 +271,7 @@ class ConfigPlan:
 
     @property
     def is_mass_removal(self) -> bool:
-        return self.removed_entries > max(MASS_REMOVAL_ENTRIES, self.owned_entries * MASS_REMOVAL_SHARE)
+        return is_mass_removal(self.removed_entries, owned=self.owned_entries)
 
     @cached_property
     def digest(self) -> str:
@@ -289,3 +289,8 @@ def digest_changes(changes: Iterable[Change], losses: Iterable[WordLoss] = ()) -
     for loss in losses:
         rows.append(((loss.path,), "remove", "", loss.words, ""))
     return f"sha256:{hashlib.sha256(msgspec.json.encode(rows)).hexdigest()}"
+
+
+def is_mass_removal(removed: int, *, owned: int) -> bool:
+    """Return True if removing this many of the owned entries needs a consent."""
+    return removed > max(MASS_REMOVAL_ENTRIES, owned * MASS_REMOVAL_SHARE)

@@ -11,8 +11,10 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
     ANNOTATION_ALLOW_OUTSIDE_WINDOW,
+    ANNOTATION_OWNER_ID,
+    ANNOTATION_PAUSES,
 )
-from gitops_ctl.api.write_holds import WriteHold
+from gitops_ctl.api.write_holds import Pause, encode_pauses
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.waves import PacedFleet
@@ -34,6 +36,7 @@ from tests.support.devices.config.nac_checkout import build_config
 A, B, C, SYNC = (NamespacedName("net", name) for name in ("a", "b", "c", "main"))
 DIGEST = "sha256:" + "a" * 64
 LEAP_DAY = {"spec": {"windows": [{"kind": "Allow", "schedule": "0 3 29 2 *", "duration": "1m"}]}}
+PAUSE_OF_A = {"metadata": {"annotations": {ANNOTATION_PAUSES: encode_pauses([Pause(by="ann", names=frozenset("a"))])}}}
 
 
 def a_config(name, mode="mst", annotations=None, **spec):
@@ -57,11 +60,12 @@ def a_waiting_write(**plan):
 
 def build_view(status_of_a=None, **fields):
     configs = {key: a_config(key.name, "pvst") for key in (A, B, C)}
-    configs[A]["metadata"]["generation"] = 1
+    for config in configs.values():
+        config["metadata"] |= {"generation": 1, "annotations": {ANNOTATION_OWNER_ID: "gitops/net/main/main:x"}}
     configs[A]["status"] = status_of_a or {}
     states = dict.fromkeys(configs, DeviceState(neighbors=frozenset({Announcement("core")})))
     devices = {key: a_device(key.name) for key in configs}
-    view = ClusterView(configs=configs, devices=devices, owners=dict.fromkeys(configs, SYNC))
+    view = ClusterView(configs=configs, devices=devices)
     return replace(view, **{"fleet": PacedFleet(SYNC, 4, 3, 0, states), **fields})
 
 
@@ -100,7 +104,7 @@ def show(result):
 @pytest.mark.parametrize(
     ("view", "reason"),
     [
-        (build_view(holds={A: WriteHold("WritesPaused", "paused")}), "WritesPaused"),
+        (build_view(syncs={SYNC: PAUSE_OF_A}), "WritesPaused"),
         (build_view({"transactionMode": "WritableRunning"}), "UnconfirmedWritesNotAllowed"),
         (
             build_view({"conditions": [{"type": "Ready", "status": "False", "reason": "DeviceUnreachable"}]}),
@@ -112,16 +116,34 @@ def show(result):
         ),
         (build_view(a_waiting_write(consentsNeeded=["MassRemoval"])), "ConsentRequired"),
         (build_view(devices={B: a_device("b"), C: a_device("c")}), "DeviceNotFound"),
+        (build_view({"grant": {"generation": 1, "state": "Waiting", "reason": "DeviceDiffers"}}), "DeviceDiffers"),
+        (build_view({"grant": {"generation": 1, "state": "Waiting", "reason": "Conflict"}}), "Conflict"),
+        (build_view({"grant": {"generation": 1, "state": "Waiting", "restore": "Held"}}), "Restored"),
     ],
 )
 @pytest.mark.slow
 def test_a_blocked_device_is_named_and_in_no_wave(forecast, checkout, view, reason):
     result = forecast(view)
 
-    assert result.blocked == {A: reason}
+    assert result.waits == {A: reason}
     assert result.waves == [[B], [C]]
     assert f"gitops-ctl explain {reason}" in show(result)
     assert checkout.run("explain", reason).code == 0
+
+
+def test_a_commit_that_edits_the_device_is_not_taken_to_differ_from_it(forecast):
+    view = build_view({"grant": {"generation": 1, "state": "Waiting", "reason": "DeviceDiffers"}})
+    assert forecast(view, a_device("a", address="192.0.2.9"), a_config("a")).waits == {}
+
+
+def test_a_pause_is_named_once_with_its_command(forecast):
+    assert show(forecast(build_view(syncs={SYNC: PAUSE_OF_A}))).count("gitops-ctl resume a -n net") == 1
+
+
+def test_a_member_that_is_not_enforced_holds_its_group(forecast):
+    checks = {"group": {"members": ["a", "b"]}}
+    result = forecast(build_view(), a_config("a", checks=checks, driftPolicy="report"), a_config("b", checks=checks))
+    assert result.waits == {B: "GroupPending"}
 
 
 def test_a_device_that_is_not_enforced_is_in_no_wave(forecast):
@@ -131,9 +153,9 @@ def test_a_device_that_is_not_enforced_is_in_no_wave(forecast):
 
 def test_a_blocked_member_holds_its_group(forecast):
     members = (a_config(name, checks={"group": {"members": ["a", "b"]}}) for name in "ab")
-    result = forecast(build_view(holds={A: WriteHold("WritesPaused", "paused")}), *members, a_config("c"))
+    result = forecast(build_view(syncs={SYNC: PAUSE_OF_A}), *members, a_config("c"))
 
-    assert result.blocked == {A: "WritesPaused", B: "GroupPending"}
+    assert result.waits == {A: "WritesPaused", B: "GroupPending"}
     assert [change.device for change in result.changes] == [C]
 
 
@@ -155,10 +177,10 @@ def test_a_halted_write_counts_once_it_has_all_its_consents(forecast, consents, 
         "reason": "EditRefused",
         "at": "2026-11-30T00:00:00Z",
     }
-    grant = {"generation": 1, "state": "Halted", "reason": "CommitFailed", "halt": halt}
+    grant = {"generation": 1, "state": "Halted", "reason": "CommitFailed", "commit": "c" * 40, "halt": halt}
     view = build_view({**a_waiting_write(consentsNeeded=["MassRemoval"]), "grant": grant})
 
-    assert forecast(view, a_config("a", "pvst", dict.fromkeys(consents, DIGEST))).blocked == blocked
+    assert forecast(view, a_config("a", "pvst", dict.fromkeys(consents, DIGEST))).waits == blocked
 
 
 def test_a_write_that_an_opt_in_releases_is_counted(forecast):
