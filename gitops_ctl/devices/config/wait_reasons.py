@@ -92,6 +92,7 @@ WAITS: Final[dict[str, WaitRow]] = {
     GrantReason.DEVICE_NOT_MANAGED: WaitRow(_NEVER, Ender.AUTHOR, _DEVICE, "labels that the fleet policy selects"),
     GrantReason.CONFLICT: WaitRow(_NEVER, Ender.AUTHOR, _DEVICE, "another configuration to give up the same keys"),
     GrantReason.DEVICE_BLOCKED: WaitRow(_SOMETIMES, Ender.OPERATOR, _DEVICE, "the end of an obstacle on the device"),
+    GrantReason.WORKER_RELEASE_DIFFERS: WaitRow(_SOMETIMES, Ender.OPERATOR, _DEVICE, "a worker of the same release"),
     # What only the worker sees, and gets over by trying again.
     ConfigReason.LEASE_UNAVAILABLE: WaitRow(_ALWAYS, Ender.WORKER, _WRITE, "the end of another change of the device"),
     ConfigReason.SECRET_FORBIDDEN: WaitRow(_ALWAYS, Ender.WORKER, _WRITE, "the worker's access to a Secret"),

@@ -113,7 +113,10 @@ def _list_waits(fleet: FleetState) -> Iterator[tuple[NamespacedName, str]]:
 
 
 def _read_device(write: PlannedWrite) -> DeviceState:
+    grant = LiveConfig(write.config).last_grant
     return DeviceState(
+        # This program need not have the manager's release.
+        other_release=grant.reason if grant.reason == GrantReason.WORKER_RELEASE_DIFFERS else "",
         is_upgrading=bool(get_object(write.device, "status", "topologyLock")),
         allows_unconfirmed_writes=get_bool(write.device, "spec", "allowUnconfirmedWrites"),
     )

@@ -118,6 +118,10 @@ def show(result):
         (build_view(devices={B: a_device("b"), C: a_device("c")}), "DeviceNotFound"),
         (build_view({"grant": {"generation": 1, "state": "Waiting", "reason": "DeviceDiffers"}}), "DeviceDiffers"),
         (build_view({"grant": {"generation": 1, "state": "Waiting", "reason": "Conflict"}}), "Conflict"),
+        (
+            build_view({"grant": {"generation": 1, "state": "Waiting", "reason": "WorkerReleaseDiffers"}}),
+            "WorkerReleaseDiffers",
+        ),
         (build_view({"grant": {"generation": 1, "state": "Waiting", "restore": "Held"}}), "Restored"),
     ],
 )
