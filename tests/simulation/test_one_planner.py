@@ -52,5 +52,7 @@ def test_the_waits_of_the_preview_are_those_of_the_next_grants(tmp_path, monkeyp
             seen |= compare_waits(site, step)
             if step.event == "budget":
                 seen |= compare_waves(step)
+            if step.event == "hold":  # the hold is told once, with the outage
+                assert (step.text.count("consent waiting"), step.text.count("ConsentRequired")) == (1, 0)
 
     assert seen >= {"WindowClosed", "WritesPaused", "ConsentRequired", "CommitFailed", "BudgetExhausted", ""}

@@ -10,7 +10,7 @@ setting in a second node. A driver supplies such knowledge in two places: `NodeR
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, ClassVar, Final, Self
+from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple, Self
 
 from lxml import etree
 
@@ -35,6 +35,14 @@ if TYPE_CHECKING:
 
 
 _RELEASE: Final = re.compile(r"(\d{1,3})\.(\d{1,3})(?!\d)")
+
+
+class StoppedVlans(NamedTuple):
+    """A note on VLANs that an edit deletes or shuts down. `ports` are those that use them, if they are known."""
+
+    note: str
+    vlans: Sequence[int] = ()
+    ports: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,6 +206,10 @@ class Dialect:
 
     def describe_effects(self, before: JsonObject, after: JsonObject) -> Iterable[str]:
         """Hook for notes on what an edit of valid data does beyond the keys that it changes. Default: none."""
+        return ()
+
+    def list_stopped_vlans(self, before: JsonObject, after: JsonObject) -> Iterable[StoppedVlans]:
+        """Hook for those of these notes that are about VLANs, so that a preview can say each once. Default: none."""
         return ()
 
     def read_switch(self, configuration: JsonObject) -> "Switch | None":

@@ -2,12 +2,18 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from itertools import starmap
+from typing import Any
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.repository.tree import find_entry
+from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.validation.project import ProjectFinding, select_new_findings
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import ResolvedDevice
+from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.documents.tree_documents import load_documents
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.trust.checkout import Checkout
@@ -21,18 +27,39 @@ def split_warnings(checkout: Checkout, update: DirectoryUpdate) -> tuple[list[Di
 
     unchanged = set()
     earlier = {}
+    stopped = {}
     for device, old in _list_earlier(checkout, update):
         if old.configuration == device.configuration:
             unchanged.add(device.name)
         else:
             earlier[device.name] = old
+            dialect = read_profile(device.driver, device.declared_profile).dialect
+            notes = dialect.list_stopped_vlans(old.configuration, device.configuration)
+            stopped[device.name] = {str(vlan) for note in notes for vlan in note.vlans}
 
     findings = [
         item._replace(by_device={name: own for name, own in item.by_device.items() if name not in unchanged})
         for item in update.findings
     ]
     new = select_new_findings(findings, earlier)
-    return list(sort_diagnostics([*others, *(item.describe() for item in _fold(new))])), len(findings) - len(new)
+
+    # The preview names each VLAN that the change deletes while ports use it.
+    def is_told(name: str, own: ObjectDiagnostic) -> bool:
+        is_reference = own.code is ErrorCode.REFERENCE and name in earlier
+        return is_reference and _read_value(earlier[name].configuration, own.pointer) in stopped[name]
+
+    untold = [item for item in new if not all(starmap(is_told, item.by_device.items()))]
+    return list(sort_diagnostics([*others, *(item.describe() for item in _fold(untold))])), len(findings) - len(new)
+
+
+def _read_value(data: Any, pointer: str) -> str:
+    """Return the value at a pointer as text; empty if there is none."""
+    try:
+        for step in parse_pointer(pointer):
+            data = data[int(step) if isinstance(data, list | tuple) else step]
+    except (LookupError, TypeError, ValueError):
+        return ""
+    return str(data)
 
 
 def _fold(findings: Iterable[ProjectFinding]) -> list[ProjectFinding]:

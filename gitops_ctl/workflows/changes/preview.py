@@ -1,5 +1,6 @@
 """Build the preview of a change. `commit` prints it for the author, and the pull request shows it to the reviewer."""
 
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import islice
@@ -12,6 +13,8 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.consequences.model import Fault, Level
+from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
@@ -78,7 +81,26 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     schedule += network.describe_order() if network else ()
     schedule += _describe_ended_halts(changed, namespace, view)
     schedule += _describe_consents(diffs)
+    diffs = _shorten_vlan_notes(diffs, changed, network) if network else diffs
     return ChangePreview(diffs, list(_list_caveats(changed, diffs, view)), schedule, network, released)
+
+
+def _shorten_vlan_notes(diffs: list[DeviceDiff], changed: ChangedSpecs, network: NetworkReport) -> list[DeviceDiff]:
+    """Leave only the ports in the note on a deleted VLAN, if the outage that the preview starts with is about it."""
+    lost: dict[str, VlanSet] = defaultdict(int)
+    for item in network.consequences:
+        if item.level is Level.OUTAGE and any(cause.fault == Fault.VLAN_DELETED for cause in item.causes):
+            lost[item.device] |= item.vlans
+
+    before = {spec.id: spec for spec in changed.before}
+    shorter = {}
+    for spec in changed.after:
+        if spec.device not in lost or spec.id not in before:
+            continue
+        for stopped in spec.profile.dialect.list_stopped_vlans(before[spec.id].configuration, spec.configuration):
+            if build_vlan_set(stopped.vlans) == lost[spec.device]:
+                shorter[spec.device, stopped.note] = f"the outage is on {stopped.ports}"
+    return [replace(diff, notes=tuple(shorter.get((diff.device, note), note) for note in diff.notes)) for diff in diffs]
 
 
 def _describe_ended_halts(changed: ChangedSpecs, namespace: str, view: ClusterView) -> Iterator[str]:

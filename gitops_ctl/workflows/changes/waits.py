@@ -146,7 +146,7 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
         outcome=live.outcome if item.keeps_spec and live.has_failed else None,
         is_writing=live.is_lost,  # any other write ends before this one
     )
-    if reason := _find_lasting_reason(item, live):
+    if not live.is_lost and (reason := _find_lasting_reason(item, live)):
         blocked = Outcome(generation=generation, result="Blocked", reason=reason, at="1970-01-01T00:00:00Z")
         config = replace(config, plan=None, outcome=blocked)
 

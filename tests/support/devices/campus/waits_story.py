@@ -30,11 +30,13 @@ class StoryStep:
 
     Attributes:
         event: what the commit meets or does.
+        text: what `commit` printed.
         rounds: for each decision of the manager since the commit, the reasons of that commit's grants by device.
     """
 
     event: str
     commit: str
+    text: str
     forecast: WaveForecast | None
     rounds: list[dict[str, str]]
 
@@ -145,7 +147,7 @@ class WaitsStory:
         for name in sorted(set(names)):
             self.site.edit(name, f"ntp server 198.19.0.{self._servers}")
         self._plans.clear()
-        self.site.run("commit", "--yes", *options)
+        text = self.site.run("commit", "--yes", *options)
         self.site.system.wait(_SETTLE_S)
 
         commit = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=self.site.system.checkout, text=True).strip()
@@ -153,4 +155,4 @@ class WaitsStory:
             {name: grant.reason for name, grant in grants.items() if grant and grant.commit == commit}
             for grants in self._plans
         ]
-        return StoryStep(event, commit, self._forecast, rounds)
+        return StoryStep(event, commit, text, self._forecast, rounds)

@@ -36,7 +36,7 @@ from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import (
 )
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
-from gitops_ctl.devices.drivers.iosxe.config.stopped_vlans import describe_stopped_vlans
+from gitops_ctl.devices.drivers.iosxe.config.stopped_vlans import list_stopped_vlans
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged import list_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.unknown_trunks import (
@@ -59,7 +59,7 @@ from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
+from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect, StoppedVlans
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_types import SecretSetting, list_secret_trails
 from gitops_ctl.devices.yang.tables.diagnostics import SEVERAL_VALUES
@@ -123,13 +123,16 @@ class _IosXeDialect(Dialect):
         return check_member_edits(before, after)
 
     def describe_effects(self, before: JsonObject, after: JsonObject) -> Iterator[str]:
-        yield from describe_stopped_vlans(before, after)
+        yield from (stopped.note for stopped in list_stopped_vlans(before, after))
         yield from describe_deleted_in_use(before, after, DELETABLE, self.tables)
         yield from describe_trunk_edits(before, after)
         yield from describe_member_effects(before, after)
         yield from describe_new_destinations(before, after)
         yield from describe_passive_defaults(before, after)
         yield from describe_moves(before, after, Profile())
+
+    def list_stopped_vlans(self, before: JsonObject, after: JsonObject) -> Iterator[StoppedVlans]:
+        return list_stopped_vlans(before, after)
 
     def read_switch(self, configuration: JsonObject) -> Switch:
         return read_switch(configuration)

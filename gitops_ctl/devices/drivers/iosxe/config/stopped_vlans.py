@@ -6,13 +6,14 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.drivers.iosxe.config.converters import format_vlans
 from gitops_ctl.devices.drivers.iosxe.config.ports import list_ports, read_allowed_vlans
+from gitops_ctl.devices.yang.profile import StoppedVlans
 
 _PERMANENT: Final = frozenset({1, 1002, 1003, 1004, 1005})
 _LISTED_PORTS: Final = 8
 """More ports than this are written as ranges."""
 
 
-def describe_stopped_vlans(before: JsonObject, after: JsonObject) -> Iterator[str]:
+def list_stopped_vlans(before: JsonObject, after: JsonObject) -> Iterator[StoppedVlans]:
     """Yield a note for the VLANs that stop while ports use them. VLANs with the same ports share a note."""
     if before.get("vlan") == after.get("vlan"):
         return
@@ -32,16 +33,19 @@ def describe_stopped_vlans(before: JsonObject, after: JsonObject) -> Iterator[st
         for vlan in vlans.intersection(stopped):
             users.setdefault(vlan, {}).setdefault(role, []).append(name)
 
-    notes: dict[str, list[int]] = {}
+    notes: dict[tuple[str, str], list[int]] = {}
     for vlan, roles in sorted(users.items()):
         ports = "; ".join(f"{_format_ports(names)} ({role})" for role, names in roles.items())
-        notes.setdefault(f"is {stopped[vlan]}, so its traffic will stop on {ports}", []).append(vlan)
-    yield from (f"VLAN {format_vlans(list(ids))} {note}" for note, ids in notes.items())
+        notes.setdefault((stopped[vlan], ports), []).append(vlan)
+    for (cause, ports), ids in notes.items():
+        yield StoppedVlans(
+            f"VLAN {format_vlans(list(ids))} is {cause}, so its traffic will stop on {ports}", ids, ports
+        )
 
     # An import takes no access VLAN from a port without a mode. Such ports cannot be named, so they are counted.
     declared = (*list_ports(after, "ethernets"), *list_ports(after, "port_channels"))
     if unknown := sum(_has_unknown_vlan(port.data) for port in declared):
-        yield (
+        yield StoppedVlans(
             f"VLAN {format_vlans(list(stopped))} may be in use on the ports whose mode and VLAN are not in the data "
             f"({unknown} of them); check with `show vlan brief`"
         )

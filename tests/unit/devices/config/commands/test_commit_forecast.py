@@ -1,7 +1,9 @@
 """Which devices `commit` counts as written, and what it says of the others."""
 
 import json
+import shutil
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -222,3 +224,18 @@ def test_a_pair_is_explained_and_the_label_of_the_hint_ends_it(forecast):
     together = forecast(view, a_device("b", {INDEPENDENT_SITE: "north"}), *map(a_config, "abc"))
     assert together.waves == [[A], [B, C]]
     assert INDEPENDENT_SITE not in show(together)
+
+
+@pytest.mark.ci
+def test_a_deleted_vlan_is_named_only_by_its_outage_and_its_ports_are_listed(checkout):
+    shutil.rmtree(checkout.root / "nac", ignore_errors=True)
+    shutil.copytree(Path(__file__).parents[5] / "examples-repo/network", checkout.root / "nac")
+    checkout.resolve("--drift-policy", "revert", "--checks", "undo")
+    checkout.commit()
+    assert checkout.run("ticket", "access", "no vlan 20").code == 0
+
+    done = checkout.run("plan")
+
+    outage, _, rest = done.out.partition("Held:")
+    assert ("VLAN 20" in outage, "VLAN 20" in rest + done.err) == (True, False)
+    assert "GigabitEthernet1/0/8 (voice)" in rest
