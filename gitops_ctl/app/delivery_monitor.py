@@ -30,7 +30,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.source.delivery import Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.jobs import registry
-from gitops_ctl.jobs.state import Key, LiveObjects, get_key
+from gitops_ctl.jobs.state import CommitStage, Key, LiveObjects, get_key
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -214,12 +214,16 @@ class DeliveryMonitor(ManagedController):
         if self._is_doubtful(key, state, commit, steps, keeps_spec=any(history.scope.configs.values())):
             return None
         delivery = await asyncio.to_thread(build_delivery, commit, steps)
-        is_replaced = bool(history.replaced) and history.replaced >= history.scope.configs.keys()
+        devices = [step for step in steps if step.is_device]
+        is_replaced = bool(devices) and all(step.is_replaced for step in devices)
         if history.rollouts:
             is_replaced = history.removed_rollouts >= history.rollouts
         is_applied = all(sync.status.last_applied_revision == view.tip for sync in view.syncs)
         is_final = delivery.state == "failure" and is_replaced and is_applied and is_finished(steps)
-        results[commit] = replace(delivery, is_final=is_final)
+
+        # Where no result is recorded, an earlier failure has to stand.
+        is_recorded = all(step.stage is not CommitStage.NOT_ASSESSED for step in devices) or commit == view.tip
+        results[commit] = replace(delivery, is_final=is_final, has_devices=delivery.has_devices and is_recorded)
         return results[commit]
 
     async def reconcile(self, key: NamespacedName) -> float | None:

@@ -35,10 +35,16 @@ async def build_commit(request: PageRequest) -> Values:
     shown = await request.reader.show_changes(changes, specs) if changes else []
     files = changes.specs.files if changes else ()
     tracked = state.commits.track(key, row)
+    holders = [
+        await request.reader.read_commit(request.get_object(resources.GIT_SOURCE, key), commit)
+        or CommitRow(commit, "", "")
+        for commit in tracked.held_by
+    ]
     return {
         "item": item,
         "commit": replace(tracked, stages=count_stages(device.stage for device in devices)),
         "waits": state.list_waits(*_list_causes(request, key, row, devices), *tracked.undelivered),
+        "holders": holders,
         "notice": content.notice,
         "page": page,
         "groups": group_changes(

@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
+from itertools import chain
 from typing import Final
 
 from gitops_ctl.api.gitops.sync import Sync
@@ -78,6 +79,10 @@ class CommitDevice:
             return self.stage.value
         return "Unmanaged" if self.is_accepted else "NotApplied"
 
+    @property
+    def color(self) -> str:
+        return "Unknown" if self.progress and self.progress.held_by else get_stage_color(self.stage)
+
     def describe(self) -> str:
         """Return why the device is at its stage, as `reason: message`, or else the note.
 
@@ -98,6 +103,7 @@ class TrackedCommit:
     Attributes:
         undelivered: the summaries of its Syncs and other objects that fail or wait.
         is_stopped: one of those has failed or needs a person.
+        held_by: the commits that it waits behind, if nothing else blocks it on a device.
     """
 
     source: Key
@@ -105,14 +111,21 @@ class TrackedCommit:
     stages: tuple[tuple[CommitStage, int], ...]
     undelivered: Sequence[JsonObject] = ()
     is_stopped: bool = False
+    held_by: tuple[str, ...] = ()
+
+    def get_color(self, stage: CommitStage) -> str:
+        """Return the color of the devices at a stage. Waiting behind another commit is no failure of this one."""
+        if stage is CommitStage.NOT_ASSESSED:
+            return "neutral"  # as for each commit that is older than the record
+        return "Unknown" if stage is CommitStage.BLOCKED and self.held_by else get_stage_color(stage)
 
     @property
     def ready(self) -> str:
         """The readiness that colors the commit's badge.
 
-        It is that of `row`, but `neutral` instead of `True` while something fails or waits, or resolved files are stale.
+        It is that of `row`, but `neutral` instead of `True` unless all has arrived, from resolved files that are current.
         """
-        is_open = self.undelivered or any(get_stage_color(stage) in ("False", "Unknown") for stage, _ in self.stages)
+        is_open = self.undelivered or any(get_stage_color(stage) != "True" for stage, _ in self.stages)
         return "neutral" if (is_open or self.row.is_stale) and self.row.ready == "True" else self.row.ready
 
 
@@ -149,15 +162,15 @@ class CommitTracker:
 
     def find_sources(self, commit: str) -> set[Key]:
         """Return the keys of the GitSources that own the device configurations whose status names a commit."""
-        owners = (parse_owner(self._configs[key]) for key in self._keys_by_commit.get(commit, ()))
-        return {(owner.namespace, owner.source) for owner in owners if owner is not None}
+        return {owner for key in self._keys_by_commit.get(commit, ()) if (owner := self._owners[key])}
 
     def track(self, source: Key, row: CommitRow) -> TrackedCommit:
         """Return how far a commit got, as `follow` does, but from the status of the objects alone."""
         snapshot = self._snapshot
         syncs = self._list_syncs(source) if row.verdict == "Accepted" else []
-        recorded = (self._configs[key] for key in self._find_recorded(source, row.commits))
-        configs = {ObjectId.from_object(config): config for config in recorded}
+        keys, unrecorded = self._find_affected(source, row)
+        configs = {ObjectId.from_object(self._configs[key]): self._configs[key] for key in keys}
+        kept = {name: keys[name.namespace, name.name] for name in configs}
 
         # Other objects keep no record of earlier commits, so only the newest one answers for them.
         is_newest = get_str(snapshot.get_object(GIT_SOURCE, *source), "status", "accepted", "revision") == row.commit
@@ -168,9 +181,7 @@ class CommitTracker:
         )
         held = frozenset(entry.file for sync in syncs for entry in sync.status.held)
         name = NamespacedName(*source)
-        scope = CommitScope(
-            name, frozenset(row.commits), held, (), dict.fromkeys(configs, False), frozenset(), (), objects
-        )
+        scope = CommitScope(name, frozenset(row.commits), held, (), kept, frozenset(), (), objects)
         assessment = assess_scope(scope, build_passage(row.commit, row.later, syncs), configs, snapshot, devices)
 
         others = (*assessment.syncs, *assessment.objects)
@@ -178,8 +189,35 @@ class CommitTracker:
         undelivered = [
             snapshot.get_summaries(get_description(step.kind).resource)[step.namespace, step.name] for step in lacking
         ]
-        stages = count_stages(step.stage for step in assessment.configs.values())
-        return TrackedCommit(source, row, stages, undelivered, any(step.stage.is_failure for step in lacking))
+        steps = assessment.configs.values()
+        stages = count_stages((*(step.stage for step in steps), *[CommitStage.NOT_ASSESSED] * unrecorded))
+        holders = {step.held_by for step in steps if step.stage is CommitStage.BLOCKED}
+        held_by = () if () in holders else tuple(dict.fromkeys(chain.from_iterable(sorted(holders))))
+        return TrackedCommit(source, row, stages, undelivered, any(step.stage.is_failure for step in lacking), held_by)
+
+    def _find_affected(self, source: Key, row: CommitRow) -> tuple[dict[Key, bool], int]:
+        """Return the configurations that a commit affects, each with whether it leaves their spec alone.
+
+        Those that have a later spec and no record of it are only counted, which keeps a long list quick.
+        """
+        keys = dict.fromkeys(self._find_recorded(source, row.commits), False)
+        if row.verdict != "Accepted":
+            return keys, 0
+        own = self._list_by_name(source)
+        unrecorded = 0
+        for name, keeps_spec in row.configs.items():
+            key = (name.namespace, name.name) if name.namespace else own.get(name.name)
+            if key is None or key not in self._configs or not self._belongs_to(key, source):
+                continue
+            if keeps_spec or key in keys or get_str(self._configs[key], "status", "grant", "commit") not in row.later:
+                keys[key] = keeps_spec
+            else:
+                unrecorded += 1
+        return keys, unrecorded
+
+    def _list_by_name(self, source: Key) -> dict[str, Key]:
+        """Return the configurations of a source by name, for a document that gets the namespace of its Sync."""
+        return {key[1]: key for key, owner in self._owners.items() if owner in (None, source)}
 
     def _list_syncs(self, source: Key) -> list[Sync]:
         syncs = (view_as(Sync, obj) for obj in self._snapshot.get_objects(SYNC).values())
@@ -231,10 +269,9 @@ class CommitTracker:
         for key in self._configs.keys() - self._undecided:
             config = self._configs[key]
             commit = get_str(config, "status", "grant", "commit")
-            owner = parse_owner(config)
             is_enforced = get_bool(self._snapshot.config_summaries[key], "enforced")
             if commit and is_enforced and not assess_progress(config, commits=(commit,)).stage.is_final:
-                running[commit, (owner.namespace, owner.source) if owner else ("", "")] += 1
+                running[commit, self._owners[key] or ("", "")] += 1
         if not running:
             return "", []
         commit, source = max(running, key=lambda item: (running[item], item))
@@ -252,8 +289,12 @@ class CommitTracker:
         return heapq.nlargest(limit, entries, key=lambda entry: entry.time)
 
     def _belongs_to(self, key: Key, source: Key) -> bool:
-        owner = parse_owner(self._configs[key])
-        return owner is None or (owner.namespace, owner.source) == source
+        return self._owners[key] in (None, source)
+
+    @cached_property
+    def _owners(self) -> Mapping[Key, Key | None]:
+        owners = {key: parse_owner(config) for key, config in self._configs.items()}
+        return {key: (owner.namespace, owner.source) if owner else None for key, owner in owners.items()}
 
     @cached_property
     def _undecided(self) -> set[Key]:
@@ -278,8 +319,7 @@ class CommitTracker:
         self, source: Key, row: CommitRow, changed: ChangedSpecs, later: Collection[str]
     ) -> Iterator[CommitDevice]:
         declared = {spec.id for spec in changed.after}
-        # A document without a namespace gets that of its Sync.
-        own = {key[1]: key for key in self._configs if self._belongs_to(key, source)}
+        own = self._list_by_name(source)
         for spec in (*changed.after, *(spec for spec in changed.before if spec.id not in declared)):
             key = (spec.namespace, spec.name) if spec.namespace else own.get(spec.name, (source[0], spec.name))
             item = CommitDevice(key, spec.device, spec, None)

@@ -4,9 +4,9 @@ The cluster stores only the observed, the accepted and the rejected commit, so m
 the checkout again. Whether a commit is accepted is always taken from the manager.
 """
 
-from collections.abc import Collection, Iterable, Sequence, Set
+from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 from typing import Final
@@ -16,6 +16,7 @@ from gitops_ctl.api.gitops.kinds import parse_git_source
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
@@ -23,7 +24,9 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.verdict import find_stale_files
 from gitops_ctl.git.source.job import describe_rejection
 from gitops_ctl.git.source.restore import parse_evidence, parse_first_seen
+from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.trust.chain import VerdictCache
+from gitops_ctl.trust.changes.model import SPEC, WHOLE
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, report_history
 from gitops_ctl.trust.report import to_row
@@ -48,6 +51,7 @@ class CommitRow:
         merged: the commits that a merge brought in.
         is_stale: it is the accepted commit, and its resolved files do not match the data they were generated from.
         later: the commits after it, as far as a checkout shows them.
+        configs: the device configurations that it changes, each with whether it leaves the spec alone.
     """
 
     commit: str
@@ -63,6 +67,7 @@ class CommitRow:
     merged: tuple[str, ...] = ()
     is_stale: bool = False
     later: frozenset[str] = frozenset()
+    configs: Mapping[ObjectId, bool] = field(default_factory=dict)
 
     @property
     def commits(self) -> tuple[str, ...]:
@@ -212,11 +217,13 @@ def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, n
     request = replace(request, first_seen=parse_first_seen(status), reviews=parse_evidence(reviews))
     pending = set(list_commits_between(store, status.accepted.revision if status.accepted else root, tip))
     rows: list[CommitRow] = []
-    merged: list[str] = []
+    merged: list[CommitReport] = []
     for report in report_history(store, request=request, cache=VerdictCache()):
         row = _build_row(store, report, source, pending=pending)
-        rows.append(row if row.is_merged else replace(row, merged=tuple(merged)))
-        merged = [*merged, row.commit] if row.is_merged else []
+        brought = () if row.is_merged else merged
+        configs = _list_configs((*brought, report))
+        rows.append(replace(row, merged=tuple(item.commit for item in brought), configs=configs))
+        merged = [*merged, report] if row.is_merged else []
 
     # A Sync may be at a commit that the checkout lacks.
     later = {get_accepted_commit(obj)}
@@ -225,6 +232,16 @@ def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, n
         newest_first.append(replace(row, later=frozenset(later - {row.commit})))
         later.add(row.commit)
     return newest_first
+
+
+def _list_configs(reports: Iterable[CommitReport]) -> dict[ObjectId, bool]:
+    changes = (decision.change for report in reports if report.accepted for decision in report.accepted.decisions)
+    configs: dict[ObjectId, bool] = {}
+    for change in changes:
+        if change.object is not None and change.object.kind in DEVICE_CONFIGS:
+            keeps_spec = not any(pointer == WHOLE or pointer.startswith(SPEC) for pointer in change.fields)
+            configs[change.object] = configs.get(change.object, True) and keeps_spec
+    return configs
 
 
 def _build_root_row(store: ObjectStore, root: str) -> CommitRow:

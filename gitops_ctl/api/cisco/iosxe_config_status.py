@@ -43,6 +43,7 @@ MAX_PLAN_NOTES: Final = 20
 MAX_UNSAVED_CHANGES: Final = 20
 MAX_DECLARED_REMOVALS: Final = 500
 MAX_EARLIER_COMMITS: Final = 16
+MAX_COMMIT_RECORDS: Final = 20
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
 MAX_OWNERSHIP_LENGTH: Final = 512 * 1024
@@ -201,6 +202,22 @@ class Halt(Model):
         return (self.secret or "").rpartition("@")[0].rpartition("/")[2]
 
 
+class CommitRecord(Model):
+    """What became of the change that one commit made to this configuration."""
+
+    commit: CommitId
+    """Commit that changed the spec."""
+    result: Literal["Current", "Applied", "Unchanged", "Replaced"]
+    """`Current`: the spec of the grant has the change, so the result of that spec counts for it.
+
+    `Unchanged`: the device needed no write. `Replaced`: a later commit took a part of it back before the device had it.
+    """
+    by: CommitId | None = None
+    """The later commit whose write carried the change, or that replaced it."""
+    released_by: CommitId | None = None
+    """`grant.releasedBy`, from when the grant was for this commit."""
+
+
 class Grant(Model):
     """The manager's decision on whether the worker may write one generation to the device."""
 
@@ -217,6 +234,10 @@ class Grant(Model):
     """Human-readable explanation of the state."""
     commit: CommitId | None = None
     """Commit that introduced this spec."""
+    commits: Annotated[tuple[CommitRecord, ...], Field(max_length=MAX_COMMIT_RECORDS)] | None = None
+    """What became of the last 20 commits that changed the spec, newest first. Absent until there is a second one."""
+    released_by: CommitId | None = None
+    """The commit that ended the last hold of this spec: a consent, or a fix or a revert on another device."""
     earlier_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
     """After `commit` has failed: the earlier commits, newest first, that one of its devices still lacks."""
     base_commit: CommitId | None = None

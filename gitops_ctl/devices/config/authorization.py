@@ -4,6 +4,7 @@ That way only Git can cause a write to a device.
 """
 
 import asyncio
+from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final, NamedTuple
@@ -12,7 +13,7 @@ from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
 from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_EARLIER_COMMITS, GrantedConsent
+from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_OUTAGE,
@@ -26,11 +27,13 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ListEarlierCommits
-from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, DeclaredConfig
+from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, DeclaredConfig, SeenCommit
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.outages.consent import is_guarded
+from gitops_ctl.devices.config.plan.records import RecordGap, find_gap
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, OwnedObject, check_spec
@@ -49,12 +52,10 @@ class _CheckedSpec(NamedTuple):
 
     marked: OwnedObject
     spec_digest: str
-    is_stopped: bool
     declaration: DeclaredConfig | None
 
-    def is_about(self, config: CachedConfig, *, is_stopped: bool) -> bool:
-        is_same_spec = self.marked == config.marked and self.spec_digest == config.spec_digest
-        return is_same_spec and self.is_stopped == is_stopped
+    def is_about(self, config: CachedConfig) -> bool:
+        return self.marked == config.marked and self.spec_digest == config.spec_digest
 
 
 class _SpecDigest(NamedTuple):
@@ -96,18 +97,14 @@ class ConfigAuthorizer:
             TransientError, BlockedError: a Sync cannot be read.
         """
         known = self._declarations  # an invalidation during the awaits below drops what is added here
-        stopped = _list_stopped(configs)
         stale = {
             ObjectId(CONFIG_GROUP, config.state.kind, *key): config
             for key, config in configs.items()
-            if key not in known or not known[key].is_about(config, is_stopped=key in stopped)
+            if key not in known or not known[key].is_about(config)
         }
         if stale:
-            declared = await self._reader.read_all({identity: config.marked for identity, config in stale.items()})
-            for identity, config in stale.items():
-                is_stopped = config.state.key in stopped
-                declaration = await self._compare(config, declared[identity], is_stopped=is_stopped)
-                known[config.state.key] = _CheckedSpec(config.marked, config.spec_digest, is_stopped, declaration)
+            for key, declaration in (await self._check_all(stale)).items():
+                known[key] = _CheckedSpec(configs[key].marked, configs[key].spec_digest, declaration)
 
         for key in self._spec_digests.keys() - configs.keys():
             del self._spec_digests[key]
@@ -138,9 +135,27 @@ class ConfigAuthorizer:
             known[NamespacedName(identity.namespace, identity.name), stale[identity]] = is_declared
         return frozenset(key for key, marked in devices.items() if known[key, marked])
 
-    async def _compare(
-        self, config: CachedConfig, declared: GitDeclaration, *, is_stopped: bool
-    ) -> DeclaredConfig | None:
+    async def _check_all(self, configs: Mapping[ObjectId, CachedConfig]) -> dict[NamespacedName, DeclaredConfig | None]:
+        """Return what Git declares for these configurations, with the earlier commits that their devices lack."""
+        declared = await self._reader.read_all({identity: config.marked for identity, config in configs.items()})
+        declarations = {}
+        revisions = {}
+        gaps: dict[tuple[NamespacedName, str], dict[NamespacedName, RecordGap]] = defaultdict(dict)
+        for identity, config in configs.items():
+            declaration = declarations[config.state.key] = await self._compare(config, declared[identity])
+            revision = declared[identity].revision
+            if declaration and revision and (gap := find_gap(config.state, declaration)):
+                revisions[revision.source, revision.commit] = revision
+                gaps[revision.source, revision.commit][config.state.key] = gap
+
+        # One read of the repository serves all devices of a commit.
+        for source, own in gaps.items():
+            answers = await asyncio.to_thread(self._list_earlier_commits, revisions[source], [*own.values()])
+            for key, lacked in zip(own, answers, strict=True):
+                declarations[key] = replace(declarations[key] or DeclaredConfig(), lacked_commits=lacked)
+        return declarations
+
+    async def _compare(self, config: CachedConfig, declared: GitDeclaration) -> DeclaredConfig | None:
         """Return what Git declares for a live configuration; None if Git has not been read yet.
 
         The result has a `problem` if the object is not declared, or if its live spec is not the declared one.
@@ -165,20 +180,7 @@ class ConfigAuthorizer:
             declaration,
             ignores_window=declaration.has_window_consent,
             predates_restore=await predates_restore(revision, declaration.commit),
-            earlier_commits=await self._read_earlier_commits(config, declaration, revision) if is_stopped else (),
         )
-
-    async def _read_earlier_commits(
-        self, config: CachedConfig, declaration: DeclaredConfig, revision: AcceptedRevision
-    ) -> tuple[str, ...]:
-        """Return the other commits that the device still lacks, and that its write therefore carries."""
-        applied = config.state.applied_commit
-        if not (applied and declaration.commit):
-            return ()
-        commits = await asyncio.to_thread(
-            self._list_earlier_commits, revision, declaration.file, applied, declaration.commit
-        )
-        return commits[:MAX_EARLIER_COMMITS]
 
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
         """Return the digest of the spec in Git, or "" if it is invalid. It is cached until the document changes."""
@@ -187,13 +189,6 @@ class ConfigAuthorizer:
             spec_digest = await asyncio.to_thread(digest_spec, CONFIG_SPECS[config.state.kind], document.tree)
             known = self._spec_digests[config.state.key] = _SpecDigest(document.digest, spec_digest)
         return known.spec_digest
-
-
-def _list_stopped(configs: Mapping[NamespacedName, CachedConfig]) -> set[NamespacedName]:
-    """Return the configurations that lack a commit which has failed on one of them."""
-    states = [config.state for config in configs.values()]
-    failed = {state.grant.commit for state in states if state.grant and state.has_failed}
-    return {state.key for state in states if state.grant and state.grant.commit in failed and not state.is_settled}
 
 
 def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> DeclaredConfig:
@@ -246,8 +241,11 @@ def _describe_document(document: Document, revision: AcceptedRevision, spec_dige
 
     annotations = get_object(document.tree, "metadata", "annotations")
     is_window_signed = provenance.get(document.place, format_pointer(_WINDOW_CONSENT)) is not None
+    origins = provenance.list_fields(document.place).values()
+    last = max(origins, key=lambda origin: (origin.first_seen, origin.at), default=None)
     return DeclaredConfig(
         file=document.file,
+        last_change=SeenCommit(to_rfc3339(last.first_seen), to_rfc3339(last.at), last.commit) if last else None,
         # The operator vouched for the pinned root, so its content needs no signer.
         commit=introduced.commit if introduced is not None else provenance.root or None,
         signer=introduced.person if introduced is not None else "",

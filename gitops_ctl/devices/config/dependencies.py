@@ -1,6 +1,6 @@
 """The dependencies that the manager injects into the IOSXEConfig controller."""
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
@@ -8,6 +8,7 @@ from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.model import DeviceState, OutageHold
+from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.kube.client import KubeClient
@@ -15,8 +16,8 @@ from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
-ListEarlierCommits: TypeAlias = Callable[[AcceptedRevision, str, str, str], tuple[str, ...]]
-"""Given a path and two commits, returns the commits between them that changed a spec in the file, newest first."""
+ListEarlierCommits: TypeAlias = Callable[[AcceptedRevision, Sequence[RecordGap]], Sequence[Mapping[str, bool]]]
+"""Returns `EarlierCommits.judge` of each gap."""
 AddVerdict: TypeAlias = Callable[[str, NamespacedName, str, JsonObject], JsonObject]
 """Given an object's kind, key and resource version, returns a patch of its status with the verdict after that patch."""
 

@@ -1,25 +1,134 @@
-"""Finds the earlier commits that a write to a device carries, which its revert must take back too."""
+"""Finds the earlier commits that a device lacks, and whether the spec in Git still has their changes."""
 
-from gitops_ctl.core.json_value import JsonObject, get_object
-from gitops_ctl.core.repository.file_history import list_file_commits
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import islice
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_COMMIT_RECORDS
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
+from gitops_ctl.core.lru import LruCache
+from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import find_entry
+from gitops_ctl.core.repository.tree import diff_trees, find_entry
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.tree_documents import load_documents
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 
+_MAX_COMMITS_READ: Final = 1000
+_MAX_BEFORE_CREATION: Final = 3
+"""A new object may have a long history in Git, which is not parsed only to fill its record."""
+_ENTRY_KEYS: Final = (("id",), ("type", "id"), ("name",), ("sequence",))
+"""The keys that tell the entries of most lists apart."""
 
-def list_earlier_commits(store: ObjectStore, cache: DocumentCache, path: str, *, old: str, new: str) -> tuple[str, ...]:
-    """Return the commits after `old` and before `new` that changed a configuration's spec in a file, newest first.
 
-    A commit that only gives a consent is left out. It is no part of the write, and its revert conflicts with the next
-    consent.
-    """
+class EarlierCommits:
+    """Reads one repository. `paths` has the files that each commit changed, and outlives the reader."""
 
-    def read_specs(commit: str) -> list[JsonObject]:
-        entry = find_entry(store, store.links(commit).tree, path)
-        documents = load_documents(store, path, entry, DEVICE_CONFIGS.values(), cache)
-        return [get_object(document.tree, "spec") for document in documents]
+    def __init__(self, store: ObjectStore, documents: DocumentCache, paths: LruCache[str, frozenset[str]]) -> None:
+        self._store = store
+        self._documents = documents
+        self._paths = paths
 
-    earlier = (commit for commit in list_file_commits(store, path, old=old, new=new) if commit != new)
-    return tuple(commit for commit in earlier if read_specs(commit) != read_specs(store.links(commit).parents[0]))
+    def judge(self, gap: RecordGap) -> dict[str, bool]:
+        """Return for each commit that a device lacks, newest first, whether the spec of `gap.new` keeps its change."""
+        limit = MAX_COMMIT_RECORDS if gap.old else _MAX_BEFORE_CREATION
+        try:
+            lacked = (*islice(self._list_between(gap), limit), *gap.unwritten)
+            return {commit: self._is_kept(gap, commit) for commit in lacked}
+        except Refused:  # a commit that a recovery skipped may be malformed, and no write waits for the record
+            return {}
+
+    def _list_between(self, gap: RecordGap) -> Iterator[str]:
+        """Yield the commits after `old` and before `new` that changed the spec. A mere consent is no part of a write."""
+        has_old = bool(gap.old) and self._store.contains(gap.old)
+        commit = gap.new
+        for _ in range(_MAX_COMMITS_READ):
+            commit = self._find_parent(commit)
+            if commit in ("", gap.old) or (gap.old and not has_old):
+                return
+            if gap.file not in self._list_paths(commit):
+                continue
+
+            # `old` may be on a merged branch, which the first parents pass by.
+            spec = get_object(self._read(gap, commit), "spec")
+            is_merge = len(self._store.links(commit).parents) > 1
+            if has_old and is_merge and spec == get_object(self._read(gap, gap.old), "spec"):
+                return
+            if not spec or (has_old and is_ancestor(self._store, commit, gap.old)):
+                return
+            if spec != get_object(self._read(gap, self._find_parent(commit)), "spec"):
+                yield commit
+
+    def _is_kept(self, gap: RecordGap, commit: str) -> bool:
+        if not self._store.contains(commit):
+            return False
+        before, after, now = (self._read(gap, item) for item in (self._find_parent(commit), commit, gap.new))
+        return bool(after) and keeps_change(*map(_get_content, (before, after, now)))
+
+    def _find_parent(self, commit: str) -> str:
+        parents = self._store.links(commit).parents
+        return parents[0] if parents and self._store.contains(parents[0]) else ""
+
+    def _list_paths(self, commit: str) -> frozenset[str]:
+        if (paths := self._paths.get(commit)) is None:
+            parent = self._find_parent(commit)
+            old_tree = self._store.links(parent).tree if parent else None
+            paths = frozenset(item.path for item in diff_trees(self._store, old_tree, self._store.links(commit).tree))
+            self._paths.put(commit, paths, weight=len(paths) + 1)
+        return paths
+
+    def _read(self, gap: RecordGap, commit: str) -> JsonObject:
+        """Return the configuration as a commit has it, also if its file has moved since; empty if it has none."""
+        if not commit:
+            return EMPTY
+        tree = self._store.links(commit).tree
+        files = [(gap.file, find_entry(self._store, tree, gap.file))]
+        if files[0][1] is None:
+            changes = diff_trees(self._store, tree, self._store.links(gap.new).tree)
+            files = [(item.path, item.old) for item in changes if item.new is None]
+        for path, entry in files:
+            for document in load_documents(self._store, path, entry, DEVICE_CONFIGS.values(), self._documents):
+                if document.id.name == gap.name:
+                    return document.tree
+        return EMPTY
+
+
+def _get_content(config: JsonObject) -> object:
+    if not config:
+        return None
+    spec = read_device_spec(config)
+    return {"device": spec.device, "data": spec.configuration, "secrets": spec.secrets, "cli": spec.cli}
+
+
+def keeps_change(before: object, after: object, now: object) -> bool:
+    """Return True if `now` has everything in which `after` differs from `before`. None stands for an absent value."""
+    if after in (before, now):
+        return True
+    if isinstance(after, Mapping) and isinstance(now, Mapping):
+        old = before if isinstance(before, Mapping) else {}
+        return all(keeps_change(old.get(key), after.get(key), now.get(key)) for key in {*old, *after})
+    if not isinstance(after, list | tuple) or not isinstance(now, list | tuple):
+        return False
+
+    entries = before if isinstance(before, list | tuple) else ()
+    for keys in _ENTRY_KEYS:
+        indexed = [_index_entries(items, keys) for items in (entries, after, now)]
+        if None not in indexed:
+            return indexed[0] != indexed[1] and keeps_change(*indexed)  # a new order alone cannot be followed
+
+    # Without keys, entries are matched by their values. A doubt counts against the change.
+    added = [entry for entry in after if entry not in entries]
+    removed = [entry for entry in entries if entry not in after]
+    return (
+        bool(added or removed) and all(entry in now for entry in added) and not any(entry in now for entry in removed)
+    )
+
+
+def _index_entries(entries: Sequence[object], keys: Sequence[str]) -> dict[str, object] | None:
+    """Return the entries of a list by these keys, or None unless each entry has them, with values of its own."""
+    keyed = (entry for entry in entries if isinstance(entry, Mapping) and all(key in entry for key in keys))
+    indexed: dict[str, object] = {repr([str(entry[key]) for key in keys]): entry for entry in keyed}
+    return indexed if len(indexed) == len(entries) else None

@@ -48,11 +48,11 @@ from gitops_ctl.workflows.follow.assessment import CommitPassage, assess_scope
 from gitops_ctl.workflows.follow.devices import fetch_device_progress, fetch_rendered_devices
 from gitops_ctl.workflows.follow.objects import ChangedObjects
 from gitops_ctl.workflows.follow.polling import poll_until
-from gitops_ctl.workflows.follow.released import ReleasedWrites, list_consented_commits, may_release
 from gitops_ctl.workflows.follow.scope import (
     CommitScope,
     add_device_configs,
     add_objects,
+    add_released_configs,
     add_rendered_devices,
     add_unread_devices,
     build_scope,
@@ -136,7 +136,6 @@ class CommitFollower:
         self._steered: set[NamespacedName] = set()
         self._fetched: set[str] = set()
         self._tokens: dict[str, str] = {}
-        self._released: dict[NamespacedName, ReleasedWrites] = {}
         self._rotated: list[ObjectId] = []
 
     async def follow(self) -> list[FollowStep]:
@@ -177,6 +176,10 @@ class CommitFollower:
 
         async def read() -> list[FollowStep]:
             steps = [step for scope in scopes for step in await self._read_scope(scope)]
+            if is_finished(steps):
+                scopes[:] = [await self._add_released(scope) for scope in scopes]
+                if sum(len(scope.configs) for scope in scopes) > sum(step.kind in DEVICE_CONFIGS for step in steps):
+                    steps = [step for scope in scopes for step in await self._read_scope(scope)]
             steps = await self._add_secret_steps(steps)
             await self._show_progress(steps)
             return steps
@@ -333,28 +336,18 @@ class CommitFollower:
         live = await fetch_live_objects(self._client, *sorted(map(validate_namespace, namespaces)), kinds=kinds)
         configs = [config for kind in kinds for config in live.get_objects(kind.resource).values()]
         scope = add_device_configs(scope, configs)
-        if self._request.follows_devices:
-            self._released[key] = await self._find_released(scope, changed, syncs)
         return add_unread_devices(scope, configs) if live.forbidden else scope
 
-    async def _find_released(self, scope: CommitScope, changed: ChangedSpecs, syncs: Sequence[Sync]) -> ReleasedWrites:
-        """Return the writes of earlier commits that the commit may release on devices outside its scope."""
-        own = await self._read_configs(list(scope.configs))
-        if not may_release(self._store, scope, changed, syncs, own):
-            return ReleasedWrites()
-
-        others: dict[ObjectId, JsonObject] = {}
-        for namespace, resource in product(sorted({key.namespace for key in own}), DEVICE_CONFIGS.values()):
+    async def _add_released(self, scope: CommitScope) -> CommitScope:
+        """Add the configurations whose hold the commit has ended. The fleet is listed only if it may have ended one."""
+        own = (self._configs.get(NamespacedName(key.namespace, key.name), EMPTY) for key in scope.configs)
+        if not any(scope.configs.values()) and not any(map(_has_lacked_commit, own)):
+            return scope
+        for namespace, resource in product(sorted({key.namespace for key in scope.configs}), DEVICE_CONFIGS.values()):
             with suppress(Forbidden, NotFound):  # these are not part of the commit
                 listed = await self._client.collect(resource.path(namespace), keep=_trim, page_size=100)
-                others |= {ObjectId.from_object(config): config for config in listed.items}
-
-        writes = ReleasedWrites(frozenset(list_consented_commits(changed, syncs, own)))
-        for key in sorted(others.keys() - scope.configs.keys(), key=_order_by_name):
-            live = LiveConfig(others[key])
-            if live.is_enforced and self._is_ancestor(live.last_grant.commit or "", changed.parent):
-                writes.watch(others[key])
-        return writes
+                scope = add_released_configs(scope, listed.items)
+        return scope
 
     async def _find_restored(
         self, scope: CommitScope, syncs: Sequence[Sync], net: ChangedSpecs
@@ -380,8 +373,7 @@ class CommitFollower:
     async def _read_scope(self, scope: CommitScope) -> list[FollowStep]:
         # Syncs come first: what one has applied is then in the objects that are read after it.
         syncs = [view_as(Sync, await self._client.get(SYNC.path(*key))) for key in scope.syncs]
-        released = self._released.get(scope.source, ReleasedWrites())
-        configs = await self._read_configs([*scope.configs, *released.watched])
+        configs = await self._read_configs(list(scope.configs))
         accepted = (await self._read_source(scope.source)).status.accepted
         tip = accepted.revision if accepted else ""
         later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
@@ -398,9 +390,12 @@ class CommitFollower:
         passage = CommitPassage(self._commit, later, syncs, partial(self._is_fresh, SYNC), self._owners)
         assessment = assess_scope(scope, passage, configs, live, devices)
         steps = [step for step in assessment.list_steps() if not _is_migrating(step, live, self._steered)]
-        if assessment.is_applied:
-            steps += released.list_steps(configs)
-        return mark_window_waits(steps) if self._opens_too_late(syncs) else steps
+        if self._opens_too_late(syncs):
+            return mark_window_waits(steps)
+        if any(sync.spec.windows for sync in syncs):
+            return steps
+        # The window of a released device is then that of another Sync, whose opening time is not known here.
+        return [mark_window_waits([step])[0] if step.kind in DEVICE_CONFIGS else step for step in steps]
 
     def _has_attempted(self, sync: Sync) -> bool:
         revisions = (sync.status.last_attempted_revision, sync.status.last_applied_revision)
@@ -536,6 +531,11 @@ def _is_migrating(step: FollowStep, live: LiveObjects, steered: Collection[Names
     operation = find_migration(cluster, live.get_objects(TALOS_OPERATION).values())
     is_set = get_str(cluster, "status", "cni", "kubeProxy") == get_mode(cluster)
     return is_unfinished(operation) or (is_requested(cluster, operation) and not is_set)
+
+
+def _has_lacked_commit(config: JsonObject) -> bool:
+    """Return True if the record of a configuration has a commit that a later one carried or replaced."""
+    return any(item.by or item.result == "Current" for item in (LiveConfig(config).last_grant.commits or ())[1:])
 
 
 def _has_got_secret(live: LiveConfig, *, after: datetime) -> bool:

@@ -1,7 +1,6 @@
 """Judge, from the manager's caches, whether the devices have the accepted commits of one GitSource.
 
-The steps are those of `follow`. One thing is added, because nobody is there to follow the next commit: if a later
-commit overtook a change and still has it, the result of the later commit counts.
+The steps are those of `follow`.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -31,16 +30,15 @@ from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
 from gitops_ctl.workflows.follow.assessment import assess_scope, build_passage
 from gitops_ctl.workflows.follow.devices import WatchedDevice, assess_devices
 from gitops_ctl.workflows.follow.objects import ChangedObjects, DeviceEdit, assess_object, assess_objects, is_result
-from gitops_ctl.workflows.follow.overtaken import list_replaced
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, list_removed_rollouts, list_requested_rollouts
 from gitops_ctl.workflows.follow.scope import (
     CommitScope,
     add_device_configs,
     add_objects,
+    add_released_configs,
     add_rendered_devices,
     build_scope,
     find_base,
-    list_live_ids,
     update_inputs,
 )
 from gitops_ctl.workflows.follow.steps import FollowStep, assess_sync, describe_device
@@ -63,6 +61,11 @@ class WatchedConfig:
     def decode(self) -> JsonObject:
         obj: JsonObject = msgspec.json.decode(self.encoded)
         return obj
+
+    @property
+    def was_released(self) -> bool:
+        """False if no commit has ended a hold of it. That spares decoding it for each commit."""
+        return b'"releasedBy"' in self.encoded
 
     def unpack(self) -> JsonObject:
         """Return the object with those fields too."""
@@ -141,7 +144,7 @@ class SourceView:
 
 @dataclass(frozen=True, slots=True)
 class CommitHistory:
-    """What Git says about a commit: its scope, the commits after it, and where those `replaced` its change.
+    """What Git says about a commit: its scope, and the commits after it.
 
     It adds or edits the `rollouts`, and later commits take the `removed_rollouts` out of Git.
     """
@@ -149,7 +152,6 @@ class CommitHistory:
     commit: str
     scope: CommitScope
     later: frozenset[str]
-    replaced: frozenset[ObjectId]
     rollouts: frozenset[NamespacedName]
     removed_rollouts: frozenset[NamespacedName]
 
@@ -181,14 +183,12 @@ def load_history(
     scope = add_objects(scope, store, changed, view.syncs, cache, has_devices=view.has_devices)
     scope = update_inputs(scope, store, (commit, view.tip), view.syncs, cache)
 
-    specs = list_replaced(changed, load_changes(commit, view.tip)) if scope.configs else ()
-    replaced = frozenset(key for spec in specs for key in list_live_ids(spec, view.syncs))
     later = frozenset(list_commits_between(store, commit, view.tip))
 
     rollouts = list_requested_rollouts(store, changed.files if view.has_devices else (), view.syncs)
     later_files = load_changes(commit, view.tip).files if rollouts else ()
     removed_rollouts = list_removed_rollouts(store, later_files, view.syncs)
-    return CommitHistory(commit, scope, later, replaced, rollouts, removed_rollouts)
+    return CommitHistory(commit, scope, later, rollouts, removed_rollouts)
 
 
 def assess_tip(view: SourceView, undelivered: ChangedObjects) -> list[FollowStep]:
@@ -231,6 +231,7 @@ def _assess_all_devices(view: SourceView, undelivered: ChangedObjects) -> Iterat
 def assess_commit(view: SourceView, history: CommitHistory) -> list[FollowStep]:
     """Return the steps of the Syncs and devices that one commit changes."""
     scope = add_device_configs(history.scope, (config.decode() for config in view.configs.values()))
+    scope = add_released_configs(scope, (config.decode() for config in view.configs.values() if config.was_released))
     rendered = (name for name, device in view.devices.items() if device.sync in scope.objects.rendering)
     scope = add_rendered_devices(scope, rendered)
     names = {key.name for key in scope.syncs}
@@ -238,20 +239,9 @@ def assess_commit(view: SourceView, history: CommitHistory) -> list[FollowStep]:
     live = {key: view.configs[key].decode() for key in scope.configs if key in view.configs}
     passage = build_passage(history.commit, history.later, syncs, view.owners)
     assessment = assess_scope(scope, passage, live, view.live, view.device_progress)
-    is_applied = assessment.is_applied
 
-    steps = list(assessment.syncs)
-    for key, step in assessment.configs.items():
-        is_superseded = step.stage is CommitStage.SUPERSEDED
-        if key in history.replaced and (is_superseded or (is_applied and not step.is_reached)):
-            message = "a later commit replaced this change, and no write of it is recorded"
-            advice = f"run `gitops-ctl status -n {key.namespace}`"
-            steps.append(replace(step, stage=CommitStage.SUPERSEDED, message=message, next_step=advice))
-        else:
-            steps.append(view.configs[key].step if is_superseded else step)
-
-    steps += assessment.objects
-    if is_applied:
+    steps = assessment.list_steps()
+    if assessment.is_applied:
         steps += _assess_rollouts(view, history)
     return [*steps, *_assess_resolved_files(view.source, is_tip=not history.later)]
 

@@ -68,7 +68,8 @@ def _find_worst(lacking: Sequence[FollowStep]) -> FollowStep:
 
 
 def _has_stopped(step: FollowStep) -> bool:
-    return step.stage.is_failure or step.stage is CommitStage.SUPERSEDED  # a superseded device never gets the commit
+    """Return True if a commit has failed there, or never arrives. Waiting behind another commit is no fault of its own."""
+    return (step.stage.is_failure and not step.held_by) or step.stage is CommitStage.SUPERSEDED
 
 
 def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
@@ -87,6 +88,8 @@ def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
     cause = format_plain(f"{_get_name(worst)}: {_format_result(worst)}")
     if _has_stopped(worst):
         return DeliveryReason.STOPPED, cause
+    if worst.held_by:
+        return DeliveryReason.DELIVERING, f"accepted; waiting behind commit {worst.held_by[0][:12]}, which is held"
     if result is FollowResult.NOT_WRITTEN:
         return (
             DeliveryReason.NOT_WRITTEN,

@@ -16,7 +16,7 @@ from gitops_ctl.core.repository.tree import PathChange, diff_trees
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import is_present
-from gitops_ctl.devices.config.explain.progress import assess_progress
+from gitops_ctl.devices.config.explain.progress import assess_progress, is_released_by
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs.state import CommitStage, get_key
@@ -172,6 +172,12 @@ def add_device_configs(scope: CommitScope, live: Iterable[JsonObject]) -> Commit
         if is_released or get_owning_sync(config) in scope.objects.rendering:
             added[key] = True
     return replace(scope, configs=added | scope.configs, unread=() if added else scope.unread)
+
+
+def add_released_configs(scope: CommitScope, live: Iterable[JsonObject]) -> CommitScope:
+    """Add the configurations whose hold the commit has ended, although it leaves their files alone."""
+    released = (ObjectId.from_object(config) for config in live if is_released_by(config, scope.commits))
+    return replace(scope, configs=dict.fromkeys(released, False) | scope.configs)
 
 
 def add_rendered_devices(scope: CommitScope, live: Iterable[ObjectId]) -> CommitScope:

@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.progress import ConfigProgress
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.job import add_next_steps
+from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.model.names import UPGRADE_KIND
 from gitops_ctl.jobs.repository import is_following
@@ -71,6 +72,7 @@ class FollowStep:
         has_unproven_input: nothing proves that a good status is about the new input: a Sync renders what the object
             reads, or a CiscoDevice has other labels.
         is_for_secret: the stage is that of a value from `gitops-ctl secret`, and not of the commit.
+        is_replaced, held_by: as in `ConfigProgress`.
     """
 
     kind: str
@@ -87,6 +89,8 @@ class FollowStep:
     has_changed_input: bool = False
     has_unproven_input: bool = False
     is_for_secret: bool = False
+    is_replaced: bool = False
+    held_by: tuple[str, ...] = ()
 
     @property
     def is_target(self) -> bool:
@@ -245,7 +249,11 @@ def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
     is_outage = bool(get_list(config, "status", "grant", "outageCommits"))
     if step.reason == GrantReason.CONSENT_REQUIRED and not step.other_steps and not is_outage:
         step = replace(step, next_step="")  # the message has the command, which is the same for all devices
-    return replace(step, is_reached=progress.is_reached)
+    if progress.holds_later:  # the grant offers the consent to nobody, since its own commit only waits
+        step = replace(
+            step, other_steps=(*step.other_steps, f"to accept the outage, sign the consent of `{CONSENT_COMMAND}`")
+        )
+    return replace(step, is_reached=progress.is_reached, is_replaced=progress.is_replaced, held_by=progress.held_by)
 
 
 def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:

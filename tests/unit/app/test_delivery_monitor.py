@@ -15,6 +15,9 @@ from gitops_ctl.app import delivery_monitor as monitor
 from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.devices.config.cached import read_state
+from gitops_ctl.devices.config.model import DeclaredConfig
+from gitops_ctl.devices.config.plan.records import build_records, find_gap
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import APPROVE_RECLASSIFICATION, ZONE
 from gitops_ctl.devices.nodes.cached import trim_device
@@ -64,9 +67,10 @@ class Network:
     def restart(self, disabled=()):
         harness = self.harness
         documents = DocumentCache()
+        self.reader = RevisionReader(documents, clones=CloneCache(harness.directory / "clones"))
         shared = mock.Mock(
             client=SimpleNamespace(clock=harness.clock, draw=float, collect=self.collect),
-            reader=RevisionReader(documents, clones=CloneCache(harness.directory / "clones")),
+            reader=self.reader,
             revisions=harness.revisions,
             held=None,
         )
@@ -105,8 +109,17 @@ class Network:
             config = self.configs.setdefault(name, a_config(name, metadata=metadata, driftPolicy="revert"))
             config["metadata"]["generation"] += 1
             grant = {"generation": config["metadata"]["generation"], "commit": commit, "state": "Waiting"}
-            config.setdefault("status", {"history": []})["grant"] = grant
+            records = self.record(config, commit)
+            config.setdefault("status", {"history": []})["grant"] = {**grant, **records}
         return commit
+
+    def record(self, config, commit):
+        """Return what the manager records in the first grant of a commit."""
+        state = read_state(config)
+        declared = DeclaredConfig(file=f"site/{state.key.name}.yaml", commit=commit)
+        (lacked,) = self.reader.list_earlier_commits(self.harness.revisions.get(KEY), [find_gap(state, declared)])
+        records = build_records(state, replace(declared, lacked_commits=lacked))
+        return {"commits": [item.to_dict() for item in records]} if records else {}
 
     async def merge_rollout(self, **spec):
         """Commit a rollout. The Sync applies it, and it runs."""
@@ -149,6 +162,8 @@ class Network:
         status = self.configs[name]["status"]
         status["outcome"] = {"generation": status["grant"]["generation"], "result": result}
         status["history"].insert(0, {"commit": status["grant"]["commit"], "result": result, "trigger": "Change"})
+        if result in ("Applied", "Unchanged"):
+            status["lastAppliedCommit"] = status["grant"]["commit"]
 
     async def settle(self, *commits, passes=2, interval_s=10, watches=True):
         """Let the controllers run, and return the state of each commit on the forge."""
@@ -231,6 +246,26 @@ async def test_an_unwritten_change_succeeds_with_a_later_commit_only_if_that_kee
     assert await network.settle(first, second) == [before, "pending"]
     network.finish("sw1")
     assert await network.settle(first, second) == [after, "success"]
+
+
+async def test_a_commit_that_only_waits_behind_an_outage_is_pending_and_the_outage_fails(network):
+    outage = await network.merge(sw1=[])
+    later = await network.merge(sw1=[2])
+    hold = {"reason": "ConsentRequired", "outageCommits": [outage], "waitsBehind": True}
+    network.configs["sw1"]["status"]["grant"] |= hold
+    assert (await network.settle(outage, later, passes=3), network.delivered) == (["failure", "pending"], "False")
+    assert "gitops-ctl consent waiting" in network.forge.comments[outage]
+    assert "gitops-ctl consent waiting" not in network.forge.comments[later]
+
+
+async def test_a_failure_stands_if_the_status_has_no_record_of_its_commit(network):
+    first = await network.merge(sw1=[1, 2])
+    await network.merge(sw1=[1])
+    network.finish("sw1")
+    assert await network.settle(first) == ["failure"]
+    del network.configs["sw1"]["status"]["grant"]["commits"]
+    network.restart()
+    assert await network.settle(first) == ["failure"]
 
 
 async def test_a_failure_is_in_the_comment_as_soon_as_it_is_in_the_status(network):

@@ -1,8 +1,8 @@
 """Decide from the status of a device configuration how far a commit got on its device. No I/O.
 
-`status.grant` names the commit that introduced the object's current spec. If that is the commit in question, the grant,
-the outcome and the Ready condition tell the stage. Otherwise the commit has either not reached the object yet, or a
-later one has replaced it. Then only the records of earlier writes and halts in the status can tell what became of it.
+`status.grant` names the commit that introduced the object's current spec, and `grant.commits` records what became of the
+earlier ones. If the current spec has the change of the commit in question, the grant, the outcome and the Ready condition
+tell the stage. A commit of which the status has no record never counts as delivered.
 """
 
 import enum
@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt, Phase
+from gitops_ctl.api.cisco.iosxe_config_status import CommitRecord, Grant, Halt, Phase
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
 from gitops_ctl.api.view import view_as
@@ -21,6 +21,7 @@ from gitops_ctl.devices.config.explain.check_gaps import describe_check
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, WARNING_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
+from gitops_ctl.devices.config.wait_reasons import needs_attention
 from gitops_ctl.jobs.state import CommitStage
 
 
@@ -61,8 +62,11 @@ _ATTENTION_REASONS: Final = WARNING_REASONS | UNDO_REASONS
 class ConfigProgress:
     """How far a commit got on the device of one configuration. `reason`, `message` and the time `at` may be empty.
 
-    `is_reached` is False while the object still has the spec of an earlier commit. `is_replaced` is True if the stage
-    comes from the record of an earlier write or halt, and not from the current spec.
+    Attributes:
+        is_reached: False while the object still has the spec of an earlier commit.
+        is_replaced: the stage is from the record, and not from the current spec, so it stays as it is.
+        held_by: the other commits whose outage holds this one, newest first.
+        holds_later: its own outage holds a later commit too.
     """
 
     namespace: str
@@ -75,6 +79,8 @@ class ConfigProgress:
     kind: str = "IOSXEConfig"
     is_reached: bool = True
     is_replaced: bool = False
+    held_by: tuple[str, ...] = ()
+    holds_later: bool = False
 
 
 class _Finding(NamedTuple):
@@ -92,14 +98,26 @@ def list_commits(config: JsonObject) -> set[str]:
     live = LiveConfig(config)
     grant = live.last_grant
     written = (write.commit for write in live.status.history)
-    commits = (live.status.last_applied_commit, grant.commit, grant.halt.commit if grant.halt else None, *written)
-    return set(filter(None, commits))
+    recorded = (commit for item in grant.commits or () for commit in (item.commit, item.released_by))
+    named = (grant.commit, grant.released_by, grant.halt.commit if grant.halt else None, *_list_own_holders(grant))
+    return set(filter(None, (live.status.last_applied_commit, *named, *written, *recorded)))
+
+
+def _list_own_holders(grant: Grant) -> Collection[str]:
+    """Return the commits that hold a device whose status has no record, so that they may be among those it lacks."""
+    return () if grant.commits else grant.outage_commits or ()
+
+
+def is_released_by(config: JsonObject, commits: Collection[str]) -> bool:
+    """Return True if one of these commits has ended a hold of a configuration."""
+    grant = LiveConfig(config).last_grant
+    return any(commit in commits for commit in (grant.released_by, *(item.released_by for item in grant.commits or ())))
 
 
 def assess_progress(
     config: JsonObject, *, commits: Collection[str], later: Collection[str] = (), keeps_spec: bool = False
 ) -> ConfigProgress:
-    """Return how far a commit got on the device of a configuration that it changed.
+    """Return how far a commit got on the device of a configuration that it changed or released.
 
     Args:
         config: the live object.
@@ -108,26 +126,78 @@ def assess_progress(
         keeps_spec: they changed only the metadata, such as a consent, so the spec of an earlier commit is followed.
     """
     live = LiveConfig(config)
-    origin = live.last_grant.commit or ""
+    grant = live.last_grant
+    origin = grant.commit or ""
+    record = _find_record(grant, commits, later if keeps_spec else None)
+    is_own = origin in commits or grant.released_by in commits or (keeps_spec and origin not in later)
+    is_holder = any(commit in commits for commit in grant.outage_commits or ())
+    is_carried = record is not None and record.result == "Current"
     is_decided = is_present(live.grant)
-    if is_decided and (origin in commits or (keeps_spec and origin not in later)):
+
+    if is_decided and origin and not is_own and (is_carried or is_holder):
+        return _add_hold(live, _assess_carried(live, commits), commits)
+    if is_decided and is_own:
         finding = _assess_secret(live) or _assess_current_spec(live)
         if commits and keeps_spec and finding.stage.is_failure and _has_unseen_consent(live):
             finding = _Finding(CommitStage.WAITING, message="waiting for the manager to see the consent")
-    elif _is_lost_in_earlier_write(live):
+        return _add_hold(live, finding, () if keeps_spec else commits)
+
+    if _is_lost_in_earlier_write(live):
         message = f"the device has not answered since an earlier write, so inspect it: {live.last_ready.message}"
         finding = _quote_ready(CommitStage.BLOCKED, live.last_ready)._replace(message=message)
-    elif (recorded := _find_record(live, commits)) is not None:
-        return replace(_build_progress(live, recorded), is_replaced=True)
-    elif origin in later:
-        finding = _Finding(CommitStage.SUPERSEDED, message="a later commit replaced it, and no write of it is recorded")
+    elif (ended := _find_result(live, commits, record)) is not None:
+        return replace(_build_progress(live, ended), is_replaced=not is_carried and origin not in commits)
+    elif origin in later and not is_carried:
+        finding = _Finding(CommitStage.NOT_ASSESSED, message="the device's status has no record of this commit")
     elif live.metadata.deletion_timestamp:  # for a replaced chassis, the Sync then creates it again
         return replace(_build_progress(live, _NOT_REACHED), is_reached=False)
     elif live.grant.state == "Denied":
         finding = _quote_grant(CommitStage.BLOCKED, live.grant)
     else:
-        return replace(_build_progress(live, _NOT_REACHED), is_reached=is_present(live.last_grant) and not is_decided)
+        return replace(_build_progress(live, _NOT_REACHED), is_reached=is_present(grant) and not is_decided)
     return _build_progress(live, finding)
+
+
+def _find_record(grant: Grant, commits: Collection[str], later: Collection[str] | None) -> CommitRecord | None:
+    """Return the newest record that names one of the commits. With `later`, the spec from before those counts too."""
+    for item in grant.commits or ():
+        if item.commit in commits or item.released_by in commits or (later and item.commit not in later):
+            return item
+    return None
+
+
+def _assess_carried(live: LiveConfig, commits: Collection[str]) -> _Finding:
+    """Return the stage of an earlier commit whose change goes out with the current spec."""
+    finding = _assess_current_spec(live)
+    if finding.stage in (CommitStage.APPLIED, CommitStage.UNCHANGED):
+        notes = (_describe_carrier(live.grant.commit), finding.message)
+        return finding._replace(message="; ".join(filter(None, notes)))
+
+    # A write of its own that failed stands until the device has the change.
+    own = _find_write(live, commits)
+    return own if own is not None and own.stage.is_failure else finding
+
+
+def _describe_carrier(commit: str | None) -> str:
+    return f"together with commit {commit[:12]}" if commit else ""
+
+
+def _add_hold(live: LiveConfig, finding: _Finding, commits: Collection[str]) -> ConfigProgress:
+    """Return the progress with the part that the commits have in a hold. Without `commits`, it is that of the spec."""
+    grant = live.grant
+    if commits and finding.stage is CommitStage.SUPERSEDED:  # the next grant records whether the change is kept
+        stage = CommitStage.BLOCKED if needs_attention(grant.wait_reason or "") else CommitStage.WAITING
+        finding = finding._replace(stage=stage, reason=grant.wait_reason or finding.reason)
+
+    progress = _build_progress(live, finding)
+    holders = tuple(grant.outage_commits or ())
+    if not commits or not holders or (finding.stage, finding.reason) != (CommitStage.BLOCKED, grant.reason):
+        return progress
+    if not any(commit in commits for commit in holders):
+        return replace(progress, held_by=holders)
+    if grant.waits_behind:
+        return replace(progress, message=f"it holds a later commit too: {progress.message}", holds_later=True)
+    return progress
 
 
 def _has_unseen_consent(live: LiveConfig) -> bool:
@@ -299,8 +369,33 @@ def _assess_comparison(live: LiveConfig, ready: ConditionEntry, phase: Phase | N
     return _quote_ready(CommitStage.FAILED if phase == "Failed" else _classify_obstacle(ready.reason), ready)
 
 
-def _find_record(live: LiveConfig, commits: Collection[str]) -> _Finding | None:
-    """Return what became of `commits` by the status's records of earlier writes and halts; None if it has none."""
+def _find_result(live: LiveConfig, commits: Collection[str], record: CommitRecord | None) -> _Finding | None:
+    """Return what became of commits whose spec the object no longer has; None if the status does not tell yet."""
+    applied = live.status.last_applied_commit or ""
+    if record is not None and record.result in _BY_RESULT:
+        write = _find_write(live, (record.by or record.commit,))
+        return _Finding(_BY_RESULT[record.result], message=_describe_carrier(record.by), at=write.at if write else "")
+
+    # Of a range, the newest commit counts, even if an older one was written.
+    own = (record.commit,) if record is not None else commits
+    if record is not None and record.result == "Current" and applied and applied == live.last_grant.commit:
+        own = (applied,)
+    if (write := _find_write(live, own)) is not None:
+        return write
+    halt = live.last_grant.halt or view_as(Halt, None)
+    if halt.commit in own:
+        message = f"it was not written, because it failed on {halt.config}"
+        return _Finding(CommitStage.HALTED, GrantReason.COMMIT_FAILED.value, message, halt.at)
+    if applied in own:
+        return _Finding(CommitStage.UNCHANGED)
+    if record is not None and record.result == "Replaced":
+        message = f"commit {(record.by or '')[:12]} took all or a part of it back before the device had it"
+        return _Finding(CommitStage.SUPERSEDED, message=message)
+    return None
+
+
+def _find_write(live: LiveConfig, commits: Collection[str]) -> _Finding | None:
+    """Return the result of the last write for one of these commits, if the history still has it."""
     for write in live.status.history:
         if (write.commit or "") not in commits:
             continue
@@ -309,11 +404,7 @@ def _find_record(live: LiveConfig, commits: Collection[str]) -> _Finding | None:
         if (stage.is_failure and write.trigger == "Drift") or (stage is CommitStage.FAILED and write.trigger == "Undo"):
             continue
         return _Finding(stage, write.reason if stage.is_failure else "", at=write.at)
-    halt = live.last_grant.halt or view_as(Halt, None)
-    if halt.commit in commits:
-        message = f"it was not written, because it failed on {halt.config}"
-        return _Finding(CommitStage.HALTED, GrantReason.COMMIT_FAILED.value, message, halt.at)
-    return _Finding(CommitStage.UNCHANGED) if (live.status.last_applied_commit or "") in commits else None
+    return None
 
 
 def _classify_obstacle(reason: str) -> CommitStage:

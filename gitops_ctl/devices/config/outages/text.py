@@ -1,11 +1,17 @@
 """Says why a write is held or waits, in the same words for a grant and for a preview."""
 
 from collections.abc import Mapping, Sequence
+from typing import Final
 
-from gitops_ctl.core.conditions import format_list, pluralize
+from gitops_ctl.core.conditions import format_list, pluralize, truncate
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.secret_text import redact_credentials
 from gitops_ctl.devices.config.plan.order import WriteWait
 from gitops_ctl.devices.consequences.model import Consequence, Level
 from gitops_ctl.devices.consequences.text import describe_consequences, fold_consequences
+
+_MAX_SUBJECT: Final = 72
 
 
 def describe_outages(outages: Sequence[Consequence]) -> str:
@@ -16,6 +22,19 @@ def describe_outages(outages: Sequence[Consequence]) -> str:
     if first[0].level is not Level.OUTAGE:
         text = f"outage, unless this doubt is settled:{text.removeprefix(f'{first[0].level}:')}"
     return f"{text} (and {pluralize(len(others), 'more outage')})" if others else text
+
+
+def describe_commit(store: ObjectStore, commit_id: str) -> str:
+    """Return a commit as in `0123456789ab ("Prune the trunk", by ann)`. Backticks would mark its words as a command."""
+    try:
+        commit = store.commit(commit_id)
+    except Refused:  # one that a recovery skipped may be malformed
+        return commit_id[:12]
+    subject, author = (
+        truncate("".join(filter(str.isprintable, redact_credentials(text))).replace("`", "'"), limit=_MAX_SUBJECT)
+        for text in (commit.subject, commit.author.name)
+    )
+    return f'{commit.id[:12]} ("{subject}", by {author})'
 
 
 def describe_obstacle(wait: WriteWait, obstacles: Mapping[str, str]) -> str:

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
 from gitops_ctl.devices.config.plan.consents import find_wait_reason, list_due_consents
+from gitops_ctl.devices.config.plan.records import HoldReleases, build_records, list_carried_commits
 from gitops_ctl.devices.config.plan.restore import decide_restore_state
 from gitops_ctl.devices.config.plan.slots import SlotTable
 from gitops_ctl.devices.config.plan.state import FleetState
@@ -32,11 +33,8 @@ class GrantBuilder:
         self._claims = claims
         self._slots = slots
         self._now = to_rfc3339(fleet.now)
-
-        # One device can fail for the change of another, so all devices of a commit get the longest list.
-        behind = [item for item in fleet.declarations.values() if item.earlier_commits]
-        behind.sort(key=lambda item: len(item.earlier_commits))
-        self._earlier_commits = {item.commit: item.earlier_commits for item in behind}
+        self._earlier_commits = list_carried_commits(fleet)
+        self._releases = HoldReleases(fleet)
 
     def build(self, config: ConfigState, decision: GrantDecision, secret_halt: Halt | None) -> Grant:
         """Return the grant for the current generation. A mark that does not apply is left out, and not False."""
@@ -58,6 +56,8 @@ class GrantBuilder:
             message=truncate(decision.message, limit=_MESSAGE_LIMIT),
             since=self._choose_since(config, decision),
             commit=commit,
+            commits=build_records(config, declaration),
+            released_by=self._releases.find(config, decision),
             earlier_commits=None if config.is_settled else self._earlier_commits.get(commit),
             base_commit=_choose_base_commit(config, commit),
             signer=self._commits.find_signer(config),

@@ -130,6 +130,8 @@ def a_full_config() -> dict[str, Any]:
             "newSecrets": ["enable/secret@2"],
             "restore": "Released",
             "earlierCommits": ["a" * 40],
+            "commits": [{"commit": "a" * 40, "result": "Applied", "by": "b" * 40, "releasedBy": "c" * 40}],
+            "releasedBy": "c" * 40,
             "baseCommit": "b" * 40,
             "waitsBehind": True,
             "outageCommits": ["a" * 40],

@@ -34,7 +34,7 @@ def build_controller(client, inventory):
         revisions=AcceptedRevisions(),
         read=None,
         list_unproposable=None,
-        list_earlier_commits=lambda *_: (),
+        list_earlier_commits=lambda _revision, gaps: [{} for _ in gaps],
         read_outage_holds=lambda *_: asyncio.sleep(0, {}),
         inventory=inventory,
         emit=discard_event,

@@ -93,7 +93,9 @@ async def grant_and_write(sites):
         cached = {key: trim_config(obj) for key, obj in configs.items()}
         fleet = FleetState(
             configs=[config.state for config in cached.values()],
-            declarations=await ConfigAuthorizer(sites.build_reader(), lambda *_: ()).read_declarations(cached),
+            declarations=await ConfigAuthorizer(
+                sites.build_reader(), lambda _revision, gaps: [{} for _ in gaps]
+            ).read_declarations(cached),
             devices={
                 NamespacedName(NAMESPACE, "sw2"): DeviceState(
                     access=digest_device_access(sites.get("CiscoDevice", "sw2"))

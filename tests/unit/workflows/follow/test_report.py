@@ -3,7 +3,6 @@
 import pytest
 
 from gitops_ctl.jobs.state import CommitStage
-from gitops_ctl.workflows.follow.overtaken import keeps_change
 from gitops_ctl.workflows.follow.report import build_condition, build_delivery
 from gitops_ctl.workflows.follow.steps import FollowStep
 
@@ -44,24 +43,6 @@ def test_a_comment_about_2000_devices_is_short_and_starts_with_the_failure(prefi
     assert comment.index("`@all /merge`") < comment.index("git revert") < comment.index(f"{prefix[:20]}")
     if prefix == "access":
         assert all(f"`{step.name}`" in comment for step in steps)
-
-
-@pytest.mark.parametrize(
-    ("before", "after", "now", "is_kept"),
-    [
-        ({"a": 1}, {"a": 2}, {"a": 2, "b": 1}, True),
-        ({"a": 1}, {"a": 2}, {"a": 3}, False),
-        ({"a": 1}, {}, {"a": 1}, False),
-        ([1], [1, 2], [0, 1, 2], True),
-        ([1, 2], [1], [1, 2], False),
-        ([1, 2], [2, 1], [1, 2], False),
-        ([{"id": 1}], [{"id": 1, "a": 1}], [{"id": 1, "a": 1, "b": 1}], True),
-        ([{"id": 1, "a": 1}], [{"id": 1}], [{"id": 1, "a": 1, "b": 1}], False),
-        ([{"id": 1}], [{"id": 1, "a": 1}], [{"id": 2, "a": 1}], False),
-    ],
-)
-def test_a_later_commit_keeps_a_change_only_with_all_its_values(before, after, now, is_kept):
-    assert keeps_change(before, after, now) is is_kept
 
 
 @pytest.mark.parametrize(

@@ -312,74 +312,74 @@ def consent_to_outage(checkout, cluster):
     config["metadata"].setdefault("annotations", {})[ANNOTATION_ALLOW_OUTAGE] = "sw1:vlan-10"
     checkout.write({"site/sw1.yaml": yaml.safe_dump(config)})
     checkout.commit()
-    cluster.accept(git("rev-parse", "HEAD"))
+    cluster.accept(consent := git("rev-parse", "HEAD"))
+    return consent
 
 
 @pytest.mark.parametrize(("result", "code"), [("Applied", 0), ("RolledBack", 1)])
 def test_a_consent_is_followed_to_each_device_of_the_held_commit(resolved, cluster, result, code):
-    consent_to_outage(resolved, cluster)
+    consent = consent_to_outage(resolved, cluster)
     cluster.set_device("sw1", "Applied")
-    cluster.set_device("sw2", reason="BudgetExhausted")
+    cluster.set_device("sw2", reason="BudgetExhausted", releasedBy=consent)
     cluster.set_device("sw3", "Applied", commit=cluster.old)
     cluster.set_device("sw4", commit=cluster.old, reason="WritesPaused")
-    cluster.script = [*[lambda: None] * 24, lambda: cluster.set_device("sw2", result)]
+    cluster.script = [*[lambda: None] * 24, lambda: cluster.set_device("sw2", result, releasedBy=consent)]
 
     expected = (code, {"sw1": "Applied", "sw2": result})
     assert list_devices(resolved) == expected
     assert list_devices(resolved) == expected, "the same once all is over"
 
 
-@pytest.mark.parametrize("was_behind", [True, False])
-def test_only_a_commit_on_a_device_that_was_behind_waits_for_earlier_writes(resolved, cluster, was_behind):
+@pytest.mark.parametrize("is_released", [True, False])
+def test_a_fix_waits_only_for_the_earlier_writes_that_it_has_released(resolved, cluster, is_released):
     resolved.edit(DEVICES, "name: operator", "name: admin")
     resolved.resolve()
     resolved.commit()
     fix = git("rev-parse", "HEAD")
     cluster.accept(fix)
-    cluster.set_device("sw1", commit=fix)
-    had = cluster.old if was_behind else cluster.new
-    cluster.set_status(IOSXE_CONFIG.path("net", "sw1"), lastAppliedCommit=had)
+    records = [{"commit": commit, "result": "Current"} for commit in (fix, cluster.new)]
+    release = {"releasedBy": fix} if is_released else {}
+    cluster.set_device("sw1", commit=fix, commits=records)
     cluster.set_device("sw2", reason="OtherWriteBlocked")
     cluster.set_device("sw3", reason="WindowClosed")
     cluster.script = [
-        lambda: cluster.set_device("sw2", reason="OtherWriteFirst"),
-        lambda: cluster.set_device("sw1", "Applied", commit=fix),
+        lambda: cluster.set_device("sw2", reason="OtherWriteFirst", **release),
+        lambda: cluster.set_device("sw1", "Applied", commit=fix, commits=records),
         *[lambda: None] * 24,
-        lambda: cluster.set_device("sw2", "Applied"),
+        lambda: cluster.set_device("sw2", "Applied", **release),
     ]
 
-    written = ("sw1", "sw2") if was_behind else ("sw1",)
+    written = ("sw1", "sw2") if is_released else ("sw1",)
     assert list_devices(resolved) == (0, dict.fromkeys(written, "Applied"))
 
 
 @pytest.mark.parametrize("reason", ["GroupPending", "PlanPending"])
 def test_a_consent_does_not_wait_for_the_stuck_write_of_another_commit(resolved, cluster, reason):
-    consent_to_outage(resolved, cluster)
+    consent = consent_to_outage(resolved, cluster)
     cluster.set_device("sw1", "Applied")
-    cluster.set_device("sw2", "Applied")
+    cluster.set_device("sw2", "Applied", releasedBy=consent)
     cluster.set_device("sw3", commit=cluster.old, reason=reason)
 
     assert list_devices(resolved) == (0, {"sw1": "Applied", "sw2": "Applied"})
 
 
-def test_a_later_change_of_a_held_device_is_not_followed(resolved, cluster):
-    def fail_later_change():
-        cluster.set_device("sw3", "RolledBack")
-        cluster.objects[IOSXE_CONFIG.path("net", "sw3")]["metadata"]["generation"] += 1
-
-    consent_to_outage(resolved, cluster)
+def test_a_later_change_of_a_released_device_is_not_followed(resolved, cluster):
+    consent = consent_to_outage(resolved, cluster)
+    later = "c" * 40
+    records = [
+        {"commit": later, "result": "Current"},
+        {"commit": cluster.new, "result": "Applied", "releasedBy": consent},
+    ]
     cluster.set_device("sw1", "Applied")
-    cluster.set_device("sw2", reason="BudgetExhausted")
-    cluster.set_device("sw3", commit=cluster.old, reason="ConsentRequired")
-    cluster.script = [*[lambda: None] * 24, fail_later_change, lambda: cluster.set_device("sw2", "Applied")]
+    cluster.set_device("sw2", "RolledBack", commit=later, commits=records)
 
     assert list_devices(resolved) == (0, {"sw1": "Applied", "sw2": "Applied"})
 
 
 def test_a_released_device_behind_a_closed_window_does_not_use_up_the_timeout(resolved, cluster):
-    consent_to_outage(resolved, cluster)
+    consent = consent_to_outage(resolved, cluster)
     cluster.set_device("sw1", "Applied")
-    cluster.set_device("sw2", reason="WindowClosed")
+    cluster.set_device("sw2", reason="WindowClosed", releasedBy=consent)
 
     assert (resolved.run("follow", "--timeout", "600").code, cluster.now_s > 60) == (3, False)
 

@@ -14,7 +14,7 @@ from tests.support.devices.config.configs import MOMENT, a_config, an_outcome
 EARLIER, COMMIT, LATER = "a" * 40, "b" * 40, "c" * 40
 
 
-def build(grant="Granted Completed", *, origin=COMMIT, policy="revert", ready="InSync", halt=None, **status):
+def build(grant="Granted Completed", *, origin=COMMIT, policy="revert", ready="InSync", halt=None, terms=(), **status):
     state, reason = grant.split()
     return {
         **a_config(metadata={"generation": 1}, driftPolicy=policy),
@@ -22,7 +22,7 @@ def build(grant="Granted Completed", *, origin=COMMIT, policy="revert", ready="I
             "observedGeneration": 1,
             "phase": "InSync",
             "conditions": [a_condition(reason=ready)],
-            "grant": {"generation": 1, "state": state, "reason": reason, "commit": origin, "halt": halt},
+            "grant": {"generation": 1, "state": state, "reason": reason, "commit": origin, "halt": halt, **dict(terms)},
             **status,
         },
     }
@@ -30,6 +30,12 @@ def build(grant="Granted Completed", *, origin=COMMIT, policy="revert", ready="I
 
 def write(result, **members):
     return {**an_outcome(result), "commit": COMMIT, "trigger": "Change", **members}
+
+
+def record(result, **terms):
+    """Return the members of a grant for a later commit, whose record has this result for the commit."""
+    commits = [{"commit": LATER, "result": "Current"}, {"commit": COMMIT, "result": result}]
+    return {"origin": LATER, "terms": {"commits": commits, **terms}}
 
 
 LOST = write("RolledBack", reason="ManagementPathLost")
@@ -107,7 +113,27 @@ CASES = {
         CommitStage.HALTED,
         "CommitFailed",
     ),
-    "replaced": (build(origin=LATER, outcome=an_outcome("Applied")), CommitStage.SUPERSEDED, ""),
+    "no record, as 0.6.0 stored it": (build(origin=LATER, outcome=an_outcome("Applied")), CommitStage.NOT_ASSESSED, ""),
+    "no record, and it holds a later one": (
+        build("Waiting ConsentRequired", origin=LATER, terms={"outageCommits": [COMMIT]}),
+        CommitStage.BLOCKED,
+        "ConsentRequired",
+    ),
+    "replaced": (build(**record("Replaced"), outcome=an_outcome("Applied")), CommitStage.SUPERSEDED, ""),
+    "replaced after its rollback": (
+        build(**record("Replaced"), history=[LOST]),
+        CommitStage.ROLLED_BACK,
+        "ManagementPathLost",
+    ),
+    "needed no write": (build("Halted CommitFailed", **record("Unchanged")), CommitStage.UNCHANGED, ""),
+    "carried and written": (build(**record("Current"), outcome=an_outcome("Applied")), CommitStage.APPLIED, ""),
+    "carried and paused": (build("Waiting WritesPaused", **record("Current")), CommitStage.BLOCKED, "WritesPaused"),
+    "carried again after its rollback": (
+        build("Waiting CanaryPending", **record("Current"), history=[LOST]),
+        CommitStage.ROLLED_BACK,
+        "ManagementPathLost",
+    ),
+    "not known yet to be kept": (build("Waiting Superseded"), CommitStage.WAITING, "Superseded"),
 }
 
 

@@ -1,0 +1,75 @@
+"""Which commits a device lacks, and whether the spec in Git still has their changes."""
+
+import json
+
+import pytest
+
+from gitops_ctl.core.lru import LruCache
+from gitops_ctl.devices.config.earlier_commits import EarlierCommits, keeps_change
+from gitops_ctl.devices.config.plan.records import RecordGap
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.trust.checkout import open_checkout
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.devices.config.configs import a_config
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "now", "is_kept"),
+    [
+        ({"a": 1}, {"a": 2}, {"a": 2, "b": 1}, True),
+        ({"a": 1}, {"a": 2}, {"a": 3}, False),
+        ({"a": 1}, {}, {"a": 1}, False),
+        ([1], [1, 2], [0, 1, 2], True),
+        ([1, 2], [1], [1, 2], False),
+        ([1, 2], [2, 1], [1, 2], False),
+        ([{"name": 1}, {"name": 2}], [{"name": 2}, {"name": 1}], [{"name": 1}, {"name": 2}], False),
+        ([{"id": 1}], [{"id": 1, "a": 1}], [{"id": 1, "a": 1, "b": 1}], True),
+        ([{"id": 1, "a": 1}], [{"id": 1}], [{"id": 1, "a": 1, "b": 1}], False),
+        ([{"id": 1}], [{"id": 1, "a": 1}], [{"id": 2, "a": 1}], False),
+        ([{"id": 1, "a": 1, "b": 1}], [{"id": 1, "a": 2, "b": 1}], [{"id": 1, "a": 2, "b": 2}], True),
+    ],
+)
+def test_a_later_commit_keeps_a_change_only_with_all_its_values(before, after, now, is_kept):
+    assert keeps_change(before, after, now) is is_kept
+
+
+def write(*vlans, **metadata):
+    source = {"inline": {"vlan": {"vlans": [{"id": number} for number in vlans]}}}
+    return json.dumps(a_config("sw1", metadata=metadata, source=source))
+
+
+def judge(repo, old, new, unwritten=(), file="sw1.yaml"):
+    with open_checkout(repo.path) as checkout:
+        reader = EarlierCommits(checkout.store, DocumentCache(), LruCache(100))
+        return reader.judge(RecordGap(file, "sw1", old, new, unwritten))
+
+
+def test_commits_that_were_pushed_together_are_found_without_consents_and_other_files(tmp_path):
+    repo = RepoBuilder(tmp_path / "repo")
+    had = repo.commit({"sw1.yaml": write(1)})
+    dropped = repo.commit({"sw1.yaml": write(1, 2)})
+    revert = repo.commit({"sw1.yaml": write(1)})
+    repo.commit({"README.md": "text"})
+    kept = repo.commit({"sw1.yaml": write(1, 3)})
+    repo.commit({"sw1.yaml": write(1, 3, annotations={"example.net/consent": "x"})})
+    new = repo.commit({"sw1.yaml": write(1, 3, 4)})
+
+    assert list(judge(repo, had, new).items()) == [(kept, True), (revert, True), (dropped, False)]
+    assert judge(repo, kept, new) == {}
+    assert judge(repo, "f" * 40, new, ("f" * 40,)) == {"f" * 40: False}
+
+
+def test_an_unwritten_change_is_followed_into_a_moved_file(tmp_path):
+    repo = RepoBuilder(tmp_path / "repo")
+    repo.commit({"sw1.yaml": write(1)})
+    held = repo.commit({"sw1.yaml": write(1, 2)})
+    new = repo.commit({"sw1.yaml": None, "moved.yaml": write(1, 2, 3)})
+    assert judge(repo, held, new, (held,), file="moved.yaml") == {held: True}
+
+
+def test_the_merge_of_a_commit_that_the_device_has_is_not_lacked(tmp_path):
+    repo = RepoBuilder(tmp_path / "repo")
+    first = repo.commit({"sw1.yaml": write(1)})
+    had = repo.commit({"sw1.yaml": write(1, 2)}, parents=[first], branch="change")
+    repo.commit({"sw1.yaml": write(1, 2)}, parents=[first, had])
+    assert judge(repo, had, repo.commit({"sw1.yaml": write(1, 2, 3)})) == {}
