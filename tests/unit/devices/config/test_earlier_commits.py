@@ -63,13 +63,15 @@ def test_an_unwritten_change_is_followed_into_a_moved_file(tmp_path):
     repo = RepoBuilder(tmp_path / "repo")
     repo.commit({"sw1.yaml": write(1)})
     held = repo.commit({"sw1.yaml": write(1, 2)})
-    new = repo.commit({"sw1.yaml": None, "moved.yaml": write(1, 2, 3)})
+    new = repo.commit({"moved.yaml": write(1, 2, 3)}, delete=["sw1.yaml"])
     assert judge(repo, held, new, (held,), file="moved.yaml") == {held: True}
 
 
 def test_the_merge_of_a_commit_that_the_device_has_is_not_lacked(tmp_path):
     repo = RepoBuilder(tmp_path / "repo")
-    first = repo.commit({"sw1.yaml": write(1)})
-    had = repo.commit({"sw1.yaml": write(1, 2)}, parents=[first], branch="change")
-    repo.commit({"sw1.yaml": write(1, 2)}, parents=[first, had])
+    repo.commit({"sw1.yaml": write(1)})
+    repo.branch("change")
+    had = repo.commit({"sw1.yaml": write(1, 2)})
+    repo.switch("main")
+    repo.merge("change")
     assert judge(repo, had, repo.commit({"sw1.yaml": write(1, 2, 3)})) == {}
