@@ -170,7 +170,7 @@ class CommitTracker:
         syncs = self._list_syncs(source) if row.verdict == "Accepted" else []
         keys, unrecorded = self._find_affected(source, row)
         configs = {ObjectId.from_object(self._configs[key]): self._configs[key] for key in keys}
-        kept = {name: keys[name.namespace, name.name] for name in configs}
+        kept = dict(zip(configs, keys.values(), strict=True))
 
         # Other objects keep no record of earlier commits, so only the newest one answers for them.
         is_newest = get_str(snapshot.get_object(GIT_SOURCE, *source), "status", "accepted", "revision") == row.commit

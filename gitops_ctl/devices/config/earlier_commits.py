@@ -11,7 +11,6 @@ from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
-from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.tree_documents import load_documents
@@ -20,7 +19,9 @@ from gitops_ctl.kube.resources import DEVICE_CONFIGS
 _MAX_COMMITS_READ: Final = 1000
 _MAX_BEFORE_CREATION: Final = 3
 """A new object may have a long history in Git, which is not parsed only to fill its record."""
-_ENTRY_KEYS: Final = (("id",), ("type", "id"), ("name",), ("sequence",))
+_CONTENT: Final = ("deviceRef", "source", "secretRefs", "cli")
+"""The fields of a spec that say what its device gets."""
+_ENTRY_KEYS: Final = (("id",), ("type", "id"), ("name",), ("sequence",), ("pointer",))
 """The keys that tell the entries of most lists apart."""
 
 
@@ -96,11 +97,9 @@ class EarlierCommits:
         return EMPTY
 
 
-def _get_content(config: JsonObject) -> object:
-    if not config:
-        return None
-    spec = read_device_spec(config)
-    return {"device": spec.device, "data": spec.configuration, "secrets": spec.secrets, "cli": spec.cli}
+def _get_content(config: JsonObject) -> JsonObject:
+    spec = get_object(config, "spec")
+    return {name: spec[name] for name in _CONTENT if name in spec}
 
 
 def keeps_change(before: object, after: object, now: object) -> bool:
