@@ -1157,6 +1157,56 @@ spec:
                     pattern: ^[0-9a-f]{40}$
                     type: string
                     description: Commit that introduced this spec.
+                  commits:
+                    items:
+                      description: What became of the change that one commit made to this configuration.
+                      properties:
+                        commit:
+                          description: Commit that changed the spec.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        result:
+                          description: '`Current`: the spec of the grant has the change, so the result of that spec counts
+                            for it.
+
+
+                            `Unchanged`: the device needed no write. `Replaced`: a later commit took a part of it back before
+                            the device had it.'
+                          enum:
+                          - Current
+                          - Applied
+                          - Unchanged
+                          - Replaced
+                          type: string
+                        by:
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                          description: The later commit whose write carried the change, or that replaced it.
+                        releasedBy:
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                          description: '`grant.releasedBy`, from when the grant was for this commit.'
+                      required:
+                      - commit
+                      - result
+                      type: object
+                    maxItems: 20
+                    type: array
+                    description: What became of the last 20 commits that changed the spec, newest first. Absent until there
+                      is a second one.
+                  releasedBy:
+                    maxLength: 40
+                    minLength: 40
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                    description: 'The commit that ended the last hold of this spec: a consent, or a fix or a revert on another
+                      device.'
                   earlierCommits:
                     items:
                       maxLength: 40

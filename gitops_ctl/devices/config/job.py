@@ -75,7 +75,9 @@ class ConfigDescription(KindDescription):
         if verdict.ready not in ("True", PARTIAL):
             reason = verdict.reason or NO_STATUS
             finding = Finding(reason, verdict.message, verdict.steps, verdict.is_failure, verdict.since, verdict.commit)
-            yield replace(finding, offers_consents=not LiveConfig(obj).grant.waits_behind)
+            grant = LiveConfig(obj).grant
+            holder = next(iter(grant.outage_commits or ()), "")
+            yield replace(finding, commit=finding.commit or holder, offers_consents=not grant.waits_behind)
 
     def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterable[DueConsent]:
         listed = LiveConfig(obj).grant.due_consents or ()

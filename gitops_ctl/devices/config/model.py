@@ -209,6 +209,14 @@ class ConfigState:
         return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
 
 
+class SeenCommit(NamedTuple):
+    """A commit, with the times at which the manager first saw it and at which it was made. They sort by age."""
+
+    seen_at: str
+    made_at: str
+    commit: str
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeclaredConfig:
     """The declaration of one live IOSXEConfig in the accepted revision.
@@ -218,7 +226,9 @@ class DeclaredConfig:
         is_outdated: the problem is only that the live spec differs from the one in Git.
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
-        earlier_commits: after `commit` has failed, those that changed the spec since the device last had it; newest first.
+        lacked_commits: until the grant has recorded `commit`: for each earlier one that the device lacks, newest first,
+            whether the spec keeps its change.
+        last_change: the newest commit among those of the spec and the consents.
         allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
         ignores_window: a signed consent lets this spec be written while the windows of its Sync are closed.
         predates_restore: the installation of a restored backup may have written this spec.
@@ -239,7 +249,8 @@ class DeclaredConfig:
     file: str = ""
     commit: str | None = None
     signer: str = ""
-    earlier_commits: tuple[str, ...] = ()
+    lacked_commits: Mapping[str, bool] = field(default_factory=dict)
+    last_change: SeenCommit | None = None
     device: str = ""
     device_access: frozenset[str] = frozenset()
     drift_policy: str = ""

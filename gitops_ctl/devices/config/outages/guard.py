@@ -22,7 +22,7 @@ from gitops_ctl.devices.config.outages.expected_routes import list_expected_rout
 from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
-from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages
+from gitops_ctl.devices.config.outages.text import describe_commit, describe_obstacle, describe_outages
 from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
 from gitops_ctl.devices.config.plan.state import FleetState
@@ -162,7 +162,7 @@ class OutageGuard:
                 with_risks=True,
             )
             judgement = judge_network(files, question)
-            holds = dict(_list_holds(judgement, question, behind))
+            holds = dict(_list_holds(judgement, question, behind, store))
             routes = list_expected_routes(judgement)
 
         for version in judgement.unjudged:
@@ -211,7 +211,10 @@ def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredC
 
 
 def _list_holds(
-    judgement: NetworkJudgement, question: NetworkQuestion, behind: Mapping[ConfigVersion, _BehindConfig]
+    judgement: NetworkJudgement,
+    question: NetworkQuestion,
+    behind: Mapping[ConfigVersion, _BehindConfig],
+    store: ObjectStore,
 ) -> Iterator[tuple[str, OutageHold]]:
     """Yield each configuration that waits, by its name."""
     due: dict[str, list[ConfigVersion]] = defaultdict(list)
@@ -228,9 +231,10 @@ def _list_holds(
     for hold in judgement.holds:
         commits = tuple(judgement.list_commits(hold.outages))
         outage = describe_outages(hold.outages)
+        names = format_list([describe_commit(store, commit) for commit in commits], limit=2)
         for version in (version for device in hold.devices for version in due[device]):
             is_later = judgement.is_behind(version.device, commits)
-            message = _describe_later(outage, commits) if is_later else _describe_hold(outage, void_reason)
+            message = _describe_later(outage, names) if is_later else _describe_hold(outage, names, void_reason)
             yield version.name, OutageHold(message, commits, consents.get(version, ""), is_behind=is_later)
 
     for device, wait in judgement.order.waits.items():
@@ -238,17 +242,17 @@ def _list_holds(
             yield version.name, OutageHold(_describe_wait(wait, judgement.obstacles), reason=wait.reason)
 
 
-def _describe_hold(outage: str, void_reason: str) -> str:
+def _describe_hold(outage: str, names: str, void_reason: str) -> str:
+    origin = f"commit {names}: " if names else ""
     void = f" (the consent in Git does not count: {void_reason})" if void_reason else ""
     return (
-        f"the change would cause an {outage}; commit a fix or a revert, "
+        f"{origin}the change would cause an {outage}; commit a fix or a revert, "
         f"or run `{CONSENT_COMMAND}` and sign the change{void}"
     )
 
 
-def _describe_later(outage: str, commits: tuple[str, ...]) -> str:
+def _describe_later(outage: str, names: str) -> str:
     """Return the message for a change that only waits behind others. Their outage is not its author's to accept."""
-    names = format_list([commit[:12] for commit in commits])
     return (
         f"the change waits behind the commit {names}, which would cause an {outage}; "
         "revert that commit, or ask its author to consent to the outage"

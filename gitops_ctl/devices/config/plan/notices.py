@@ -148,7 +148,8 @@ def _is_notice(config: ConfigState, grant: Grant) -> bool:
         is_wait = is_ended_by(grant.reason, Ender.QUEUE) or grant.reason == GrantReason.NOT_DECLARED
     else:
         is_wait = is_ended_by(grant.reason, Ender.QUEUE) and current.reason not in SLOT_REASONS
-    return is_wait and _get_terms(config.grant or _NO_GRANT) == _get_terms(grant)
+    is_released = current is not None and current.released_by != grant.released_by
+    return is_wait and not is_released and _get_terms(config.grant or _NO_GRANT) == _get_terms(grant)
 
 
 def _get_terms(grant: Grant) -> tuple[object, ...]:
