@@ -11,14 +11,21 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
-from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, GrantedConsent, Outcome, PlanBlocker, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    ChangeCounts,
+    Grant,
+    GrantedConsent,
+    Outcome,
+    PlanBlocker,
+    PublishedPlan,
+)
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
 from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import get_bool, get_object
+from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
 from gitops_ctl.devices.config.cached import read_state
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
-from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.waves import PendingChange
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, OutageHold, WriteWindow
@@ -113,10 +120,10 @@ def _list_waits(fleet: FleetState) -> Iterator[tuple[NamespacedName, str]]:
 
 
 def _read_device(write: PlannedWrite) -> DeviceState:
-    grant = LiveConfig(write.config).last_grant
+    reason = get_str(write.config, "status", "grant", "reason")
     return DeviceState(
         # This program need not have the manager's release.
-        other_release=grant.reason if grant.reason == GrantReason.WORKER_RELEASE_DIFFERS else "",
+        other_release=reason if reason == GrantReason.WORKER_RELEASE_DIFFERS else "",
         is_upgrading=bool(get_object(write.device, "status", "topologyLock")),
         allows_unconfirmed_writes=get_bool(write.device, "spec", "allowUnconfirmedWrites"),
     )
@@ -125,7 +132,9 @@ def _read_device(write: PlannedWrite) -> DeviceState:
 def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple[ConfigState, DeclaredConfig]:
     """Return the state of a configuration once its worker has read the draft, and what Git then declares for it."""
     spec = item.write.new
-    live = read_state({"kind": spec.id.kind, **item.write.config})
+
+    # The draft replaces the live spec, whose digest would cost most of the time.
+    live = read_state({**item.write.config, "kind": spec.id.kind, "spec": {}})
     grant = live.current_grant
     live_commit = grant.commit if grant else None
 
@@ -146,7 +155,7 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
         outcome=live.outcome if item.keeps_spec and live.has_failed else None,
         is_writing=live.is_lost,  # any other write ends before this one
     )
-    if not live.is_lost and (reason := _find_lasting_reason(item, live)):
+    if not live.is_lost and (reason := _find_lasting_reason(item, live.grant)):
         blocked = Outcome(generation=generation, result="Blocked", reason=reason, at="1970-01-01T00:00:00Z")
         config = replace(config, plan=None, outcome=blocked)
 
@@ -193,17 +202,20 @@ def _forecast_plan(item: DraftWrite, live: ConfigState, generation: int) -> Publ
     )
 
 
-def _find_lasting_reason(item: DraftWrite, live: ConfigState) -> str:
+def _find_lasting_reason(item: DraftWrite, last_grant: Grant | None) -> str:
     """Return the reason in the last status that the draft does not end, and that the planner cannot find again here."""
-    status = LiveConfig(item.write.config)
-    grant = status.last_grant.reason
+    write = item.write
+    grant = last_grant.reason if last_grant else ""
 
     # These depend on the fleet policy, or on objects that were not read.
-    has_same_conflict = grant == GrantReason.CONFLICT and live.keys.issubset(item.write.new.configuration)
-    is_lasting = has_same_conflict or grant in (GrantReason.DEVICE_NOT_MANAGED, GrantReason.DEVICE_DIFFERS)
+    keeps_keys = (write.old or write.new).configuration.keys() <= write.new.configuration.keys()
+    is_lasting = (grant == GrantReason.CONFLICT and keeps_keys) or grant in (
+        GrantReason.DEVICE_NOT_MANAGED,
+        GrantReason.DEVICE_DIFFERS,
+    )
     if is_lasting and not item.edits_device:
         return grant
 
     # The worker also repeats the reason of its grant.
-    ready = status.last_ready.reason
+    ready = get_str(get_condition(get_object(write.config, "status"), "Ready") or EMPTY, "reason")
     return ready if is_about_device(ready) and ready not in set(GrantReason) else ""
