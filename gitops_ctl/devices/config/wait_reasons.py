@@ -20,18 +20,18 @@ class Ending(enum.Enum):
     NEVER = enum.auto()
 
 
-class Ender(enum.StrEnum):
+class Ender(enum.Enum):
     """Who ends a wait. For one that only sometimes ends by itself, that is who acts if it lasts."""
 
-    QUEUE = "the controller, in its turn"
-    WORKER = "the network worker"
-    SCHEDULE = "the schedule"
-    ROLLOUT = "the software rollout"
-    SYNC = "the Sync"
-    OTHER_DEVICE = "the other device"
-    AUTHOR = "a commit"
-    APPROVER = "a signed consent"
-    OPERATOR = "an operator"
+    QUEUE = enum.auto()
+    WORKER = enum.auto()
+    SCHEDULE = enum.auto()
+    ROLLOUT = enum.auto()
+    SYNC = enum.auto()
+    OTHER_DEVICE = enum.auto()
+    AUTHOR = enum.auto()
+    APPROVER = enum.auto()
+    OPERATOR = enum.auto()
 
 
 class Scope(enum.Enum):
@@ -121,6 +121,9 @@ WAITS: Final[dict[str, WaitRow]] = {
     ConfigReason.VOLUME_UNUSABLE: WaitRow(_NEVER, Ender.OPERATOR, _DEVICE, "a volume that the worker can use"),
     ConfigReason.ATTEMPT_UNREADABLE: WaitRow(_NEVER, Ender.OPERATOR, _DEVICE, "the version that began its last write"),
 }
+
+GRANT_WAITS: Final = frozenset({*GrantReason, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING})
+"""The reasons of Ready for a device that waits for its grant. The worker copies them, so one may be of an earlier grant."""
 
 
 def ends_by_itself(reason: str) -> bool:

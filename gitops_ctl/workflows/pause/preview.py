@@ -16,16 +16,16 @@ from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import REQUEST_FOR_SECRET, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.view import view_as
-from gitops_ctl.api.write_holds import HOLD_REASONS, SyncHolds, get_owning_sync
+from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
-from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.wait_reasons import GRANT_WAITS
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER_CONFIG, ROLLOUT, SYNC, Resource
 from gitops_ctl.workflows.pause.scope import PauseScope
@@ -39,11 +39,6 @@ _PATIENCE_S: Final = 30.0
 """How long to wait for the next device to be compared."""
 _MANAGER_PATIENCE_S: Final = 15.0
 _COMPARED: Final = frozenset({"InSync", "Drifted", "Failed"})
-_GRANT_WAITS: Final = frozenset({*GrantReason, *HOLD_REASONS, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING})
-"""The reasons of Ready for a device that has been read and waits for its grant.
-
-The worker copies the grant's reason into Ready, so Ready can have that of any earlier grant.
-"""
 _NOT_READ: Final = frozenset({ConfigReason.DEVICE_NOT_FOUND, ConfigReason.UPGRADE_IN_PROGRESS})
 """The reasons of a grant that the worker also reports by itself, when it stops before reading the device."""
 
@@ -171,7 +166,7 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
     phase = live.status.phase
     if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
         return
-    awaits_grant = ready.reason in _GRANT_WAITS or ready.reason == live.last_grant.reason
+    awaits_grant = ready.reason in GRANT_WAITS or ready.reason == live.last_grant.reason
     is_compared = phase in _COMPARED or (awaits_grant and ready.reason not in _NOT_READ)
     if not (is_answered and is_compared):
         cause = ready.message if is_answered else "the network worker did not answer"

@@ -9,7 +9,8 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.reasons import load_meanings
-from gitops_ctl.devices.config.grant_reasons import WARNING_REASONS
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.wait_reasons import needs_attention
 from gitops_ctl.jobs.description import NOT_OBSERVED
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from tests.support.api import talos
@@ -267,7 +268,10 @@ def list_failing_objects(kind):
         (good,) = SITUATIONS[kind]["good"].objects
         blocked = [{"phase": "Pending", "conditions": [condition("False", reason)]} for reason in sorted(reasons)]
         grant = {**good["status"]["grant"], "state": "Waiting"}
-        blocked += [{"grant": {**grant, "reason": reason, "message": reason}} for reason in sorted(WARNING_REASONS)]
+        blocked += [
+            {"grant": {**grant, "reason": reason, "message": reason}}
+            for reason in sorted(filter(needs_attention, GrantReason))
+        ]
         texts += [json.dumps([{**good, "status": good["status"] | status}]) for status in blocked]
 
     for number, text in enumerate(texts):

@@ -26,7 +26,7 @@ from gitops_ctl.devices.config.explain.progress import WRITING_PHASES, DerivedRe
 from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, OVERDUE_AFTER_S
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
-from gitops_ctl.devices.config.wait_reasons import ends_by_itself, needs_attention
+from gitops_ctl.devices.config.wait_reasons import GRANT_WAITS, ends_by_itself, needs_attention
 
 DRIFTED: Final = "Drifted"
 """A value of `ready`: the device differs from Git, and is not enforced."""
@@ -43,7 +43,6 @@ REFUSALS: Final[dict[str, str]] = {
 """The reasons for which the worker gets no usable session, each with a short answer to "is it reachable?"."""
 
 _AWAITS_WORKER: Final = (GrantReason.PLAN_PENDING, DerivedReason.PENDING, "LatestGenerationNotObserved")
-_GRANT_WAITS: Final = frozenset({ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING, *GrantReason})
 _BEING_WRITTEN: Final = "the device is being written"
 _WORKER_FAULTS: Final = (DerivedReason.STALE, DerivedReason.WORKER_DOWN, DerivedReason.WRITE_OVERDUE)
 _WORKER_PATIENCE_S: Final = 900
@@ -195,7 +194,7 @@ def _assess_worker(live: LiveConfig, by_worker: DeviceVerdict, *, is_reconciling
         return by_worker
 
     # Until its first step, the worker still tells of the wait that the slot has ended.
-    if by_worker.reason in _GRANT_WAITS:
+    if by_worker.reason in GRANT_WAITS:
         return DeviceVerdict("Unknown", ConfigReason.PROGRESSING.value, _BEING_WRITTEN, live.grant.since or "")
     # A device that is lost in its write keeps others waiting for minutes, so that is a failure at once.
     return by_worker if by_worker.reason == TransactionReason.MANAGEMENT_LOST else replace(by_worker, ready="Unknown")
