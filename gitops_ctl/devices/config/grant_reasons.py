@@ -58,29 +58,6 @@ UNDO_REASONS: Final = frozenset({GrantReason.UNDO, GrantReason.UNDO_PENDING, Gra
 SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
 """Reasons of a grant for a generation that the device has had."""
 
-WARNING_REASONS: Final = frozenset(
-    {
-        GrantReason.COMMIT_FAILED,
-        GrantReason.CONFLICT,
-        GrantReason.CONSENT_REQUIRED,
-        GrantReason.DEVICE_BLOCKED,
-        GrantReason.DEVICE_NOT_FOUND,
-        GrantReason.DEVICE_NOT_MANAGED,
-        GrantReason.HELD_REPAIR,
-        GrantReason.NOT_DECLARED,
-        GrantReason.NOT_STARTED,
-        GrantReason.OTHER_WRITE_BLOCKED,
-        GrantReason.RESTORED,
-        GrantReason.SUSPENDED,
-        GrantReason.UNDO,
-        GrantReason.UNDO_NOT_STARTED,
-        GrantReason.WORKER_RELEASE_DIFFERS,
-        GrantReason.WRITE_INTERRUPTED,
-        GrantReason.WRITES_PAUSED,
-    }
-)
-"""Reasons that need a person's attention."""
-
 _PLAN_CONSENTS: Final = {"ManagementChange": "management-change", "MassRemoval": "mass-removal"}
 
 

@@ -32,6 +32,7 @@ from gitops_ctl.devices.config.explain.summary import summarize_config_state
 from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device, list_foreign_steps
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by
 from gitops_ctl.devices.model.apps import describe_hosting_risks
 from gitops_ctl.devices.model.handoff import describe_handoff_risks
 from gitops_ctl.devices.model.names import REGION, ZONE
@@ -97,7 +98,7 @@ class ConfigDescription(KindDescription):
         if config.halt is not None and finding.reason in _HALT_REASONS:
             digest, message = config.halt
             yield NotifiedProblem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
-        if finding.reason in (GrantReason.CONSENT_REQUIRED, GrantReason.RESTORED) and verdict.consents:
+        if is_ended_by(finding.reason, Ender.APPROVER) and verdict.consents:
             # Each value needs its own signature, so a wait for another one is another problem.
             value = verdict.consents[0].value.removeprefix("sha256:")
             yield NotifiedProblem(Topic.APPROVAL_WAITING, finding.reason, verdict.message, value)

@@ -19,9 +19,9 @@ from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.check_gaps import describe_check
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
-from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
-from gitops_ctl.devices.config.wait_reasons import needs_attention
+from gitops_ctl.devices.config.wait_reasons import ends_by_itself, needs_attention
 from gitops_ctl.jobs.state import CommitStage
 
 
@@ -43,19 +43,7 @@ _BY_RESULT: Final = {
     for stage in (CommitStage.APPLIED, CommitStage.UNCHANGED, CommitStage.FAILED, CommitStage.ROLLED_BACK)
 }
 WRITING_PHASES: Final = ("Planning", "Applying", "Verifying")
-PASSING_REASONS: Final = frozenset(
-    {
-        ConfigReason.LEASE_UNAVAILABLE,
-        ConfigReason.SECRET_FORBIDDEN,
-        ConfigReason.UPGRADE_IN_PROGRESS,
-        TransactionReason.INTERRUPTED,
-        TransactionReason.LOCK_HELD,
-        TransactionReason.SYNCING,
-    }
-)
-"""Obstacles that usually clear without a person, because the worker tries again."""
 _UNUSABLE_SECRET_REASONS: Final = (ConfigReason.SECRET_MISSING, ConfigReason.SECRET_INVALID)
-_ATTENTION_REASONS: Final = WARNING_REASONS | UNDO_REASONS
 
 
 @dataclass(frozen=True, slots=True)
@@ -287,7 +275,7 @@ def _assess_secret_wait(live: LiveConfig) -> _Finding:
         return _quote_ready(CommitStage.WAITING, ready)._replace(message=grant.message)
     if ready.reason != grant.reason:
         return _quote_ready(_classify_obstacle(ready.reason), ready)
-    if grant.reason in _ATTENTION_REASONS:
+    if needs_attention(grant.reason) or grant.reason in UNDO_REASONS:
         return _assess_warning(live, grant)
     return _quote_grant(CommitStage.WAITING, grant)
 
@@ -302,7 +290,7 @@ def _assess_current_spec(live: LiveConfig) -> _Finding:
         return _quote_grant(CommitStage.PAUSED, grant)
     if live.is_enforced and is_present(live.outcome) and grant.reason not in UNDO_REASONS:
         return _assess_outcome(live, ready, phase)
-    if grant.reason in _ATTENTION_REASONS:
+    if needs_attention(grant.reason) or grant.reason in UNDO_REASONS:
         return _assess_warning(live, grant)
     if grant.reason == GrantReason.SUPERSEDED:
         return _quote_grant(CommitStage.SUPERSEDED, grant)
@@ -409,7 +397,7 @@ def _find_write(live: LiveConfig, commits: Collection[str]) -> _Finding | None:
 
 def _classify_obstacle(reason: str) -> CommitStage:
     """Return WAITING for an obstacle that clears by itself, and BLOCKED for one that needs a person."""
-    return CommitStage.WAITING if reason in PASSING_REASONS else CommitStage.BLOCKED
+    return CommitStage.WAITING if ends_by_itself(reason) else CommitStage.BLOCKED
 
 
 def _quote_grant(stage: CommitStage, grant: Grant) -> _Finding:
