@@ -108,9 +108,8 @@ managedTopology:
   # Namespaces whose Pods a rollout may evict from device Nodes. The fleet policy must allow them in `workloadDrain` too.
   drainNamespaces: []
   # Replace a worker's ServiceAccount at once if it has a foreign binding, token or Pod. The manager may then read all
-  # role bindings, and delete the RoleBindings and Pods of those accounts. `auto` turns it on unless the installed
-  # manager already runs device workers without it. `helm template` cannot see that manager, and leaves it off.
-  quarantine: auto
+  # role bindings, and delete the RoleBindings and Pods of those accounts.
+  quarantine: true
   # Names of the fleet policy ConfigMap, which comes from Git, and of its ledger. Both are in the manager's namespace.
   fleetPolicy: gitops-ctl-topology-policy
   ledger: gitops-ctl-topology-ledger

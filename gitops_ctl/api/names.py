@@ -286,7 +286,7 @@ PACKED_KEY: Final = "$packed"
 CONDITION_PACKED_STORAGE: Final = "PackedStorage"
 """The condition, and its reason, with which a network worker asks for a configuration to be stored packed."""
 ENV_PACKED_STORAGE: Final = "GITOPS_CTL_PACKED_STORAGE"
-"""Is `true` for a network worker with packed storage. It is no flag, because a worker up to 0.3.0 would not start."""
+"""Is `true` for a network worker with packed storage."""
 MAX_EARLIER_HISTORY_LENGTH: Final = 16384
 MAX_SETTLE_S: Final = 480
 """The longest time for which a network check waits after a write."""

@@ -9,7 +9,7 @@ from gitops_ctl.core.conditions import Condition, Status, get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
 
 KEYS_EXPIRING: Final = "KeysExpiring"
-"""The condition of a GitSource that names expiring keys. Unlike a new field, the CRDs up to 0.2.0 store it too."""
+"""The condition of a GitSource that names expiring keys."""
 _STATUSES: Final[dict[str, Status]] = {"True": "True", "False": "False"}
 _CONSENT_HOLDS: Final = ("ConsentMissing", "RecreateRequired")
 

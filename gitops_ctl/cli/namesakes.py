@@ -68,7 +68,7 @@ class RestoreCommand(NamesakeCommand):
 
 
 class ApproveCommand(NamesakeCommand):
-    """Points from the approval of a rollout's file to `review approve` and `upgrade --approve`."""
+    """Points from the approval of a rollout's file to `upgrade --approve`."""
 
     def suggest_namesake(self, context: click.Context, arguments: list[str]) -> str:
         words = ["review", "approve", *arguments]
@@ -76,12 +76,8 @@ class ApproveCommand(NamesakeCommand):
         if parsed is None or Path(parsed.params["name"]).suffix in (".yaml", ".yml", ".json"):
             return ""
 
-        hints = ["this command takes the file of a rollout"]
-        if context.parent is context.find_root():
-            hints.append(f"for a colleague's change, run `{format_command(words)}`")
         upgrade = format_command(["upgrade", "--approve", *_list_checkout_option(parsed.params["directory"])])
-        hints.append(f"for an upgrade that waits, run `{upgrade}`")
-        return "; ".join(hints)
+        return f"this command takes the file of a rollout; for an upgrade that waits, run `{upgrade}`"
 
 
 def format_command(words: Sequence[str]) -> str:

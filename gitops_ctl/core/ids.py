@@ -56,11 +56,6 @@ class GroupVersionKind(NamedTuple):
         group, _, version = get_str(obj, "apiVersion").rpartition("/")
         return cls(group=group, version=version, kind=get_str(obj, "kind"))
 
-    @classmethod
-    def of(cls, tree: JsonObject) -> Self:
-        """The former name of `from_object`."""
-        return cls.from_object(tree)
-
 
 class ObjectId(NamedTuple):
     """The version-independent identity of an object. `namespace` is empty if it is cluster-scoped."""
@@ -84,11 +79,6 @@ class ObjectId(NamedTuple):
         gvk = GroupVersionKind.from_object(obj)
         effective_namespace = get_str(obj, "metadata", "namespace") if namespace is None else namespace
         return cls(gvk.group, gvk.kind, effective_namespace, get_str(obj, "metadata", "name"))
-
-    @classmethod
-    def of(cls, tree: JsonObject, *, namespace: str | None = None) -> Self:
-        """The former name of `from_object`."""
-        return cls.from_object(tree, namespace=namespace)
 
     @classmethod
     def parse(cls, text: str) -> Self:

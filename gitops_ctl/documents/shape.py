@@ -53,10 +53,6 @@ class ObjectDiagnostic:
     consent: tuple[str, str] | None = None
 
 
-Flaw = ObjectDiagnostic
-"""A former name; see docs/reference/python.md."""
-
-
 @dataclass(frozen=True, slots=True)
 class ShapeResult:
     """The object as it will be applied, and its diagnostics. `obj` is None if the document is not a valid object."""

@@ -35,17 +35,11 @@ def summarize_object(kind: Resource, obj: JsonObject) -> JsonObject:
     accepted = source.status.accepted
     observed = source.status.observed
     ready = view_as(ConditionEntry, get_ready_condition(obj))
-    readiness = str(ready.status) or "Unknown"
-    resolved = next((item for item in sync.conditions if item.type == RESOLVED_FILES_STALE), None)
-    # Up to 0.4.0, the Ready condition is True whatever the resolved files are.
-    if readiness == "True" and resolved and resolved.reason in READY_BY_RESOLVED_FILES:
-        ready = resolved
-        readiness = READY_BY_RESOLVED_FILES[resolved.reason]
     return {
         "kind": kind.gvk.kind,
         "namespace": source.metadata.namespace,
         "name": source.metadata.name,
-        "ready": readiness,
+        "ready": str(ready.status) or "Unknown",
         "reason": ready.reason,
         "message": ready.message,
         "revision": sync.last_applied_revision or (accepted.revision if accepted else ""),

@@ -3,8 +3,8 @@
 For each write, the API server decodes, checks, compares and encodes every JSON value of an object several times. It
 never needs to understand these parts, so with packed storage each is one string:
 
-- `spec.source.inline` is `{"$packed": TEXT}`. A worker up to 0.3.0 refuses that unknown key. With a new field
-  beside `inline`, it would see an empty configuration, and remove everything from the device.
+- `spec.source.inline` is `{"$packed": TEXT}`. A reader that does not unpack it refuses that unknown key. With a new
+  field beside `inline`, it would see an empty configuration, and remove everything from the device.
 - `status.history` ends at the newest success, and `status.earlierHistory` has the entries before that.
 
 `KubeClient` unpacks all that it reads, so other code sees the plain form. The network worker packs the history. The
@@ -74,7 +74,7 @@ def replace_source(obj: JsonObject, inline: JsonObject) -> JsonObject:
 def pack_history(history: Sequence[JsonObject]) -> JsonObject:
     """Return the status fields that store a history packed, as a merge patch.
 
-    The entries back to the newest success stay plain, because a worker up to 0.3.0 decides by them.
+    The entries back to the newest success stay plain.
     """
     results = [get_str(entry, "result") for entry in history]
     plain_count = results.index("Applied") + 1 if "Applied" in results else len(history)
@@ -133,7 +133,7 @@ def _unpack_history(obj: JsonObject) -> JsonObject:
         return obj
 
     status = {name: value for name, value in get_object(obj, "status").items() if name != "earlierHistory"}
-    # A worker up to 0.3.0 adds to `history` alone, so both together can be too long.
+    # In a status that was stored beside a worker of 0.3.0, both together can be too long.
     status["history"] = [*get_list(status, "history"), *earlier][:HISTORY_ENTRIES]
     return {**obj, "status": status}
 

@@ -150,11 +150,9 @@ async def _check_processes(directory: SystemDirectory, state: SystemState | None
 def _check_supervisor(directory: SystemDirectory, state: SystemState) -> SystemProblem | None:
     activity = read_activity(state.supervisor)
     is_hung = activity is not None and activity.is_stopped
-    # Up to 0.2.0, the supervisor has no probes, and does not renew the time of its state file.
-    if any("probe" in status for status in state.processes.values()):
-        with suppress(FileNotFoundError):  # the system has just stopped
-            # The time of a file is always that of the real clock.
-            is_hung |= SystemClock().wall().timestamp() - directory.state_file.stat().st_mtime > _HEARTBEAT_LIMIT_S
+    with suppress(FileNotFoundError):  # the system has just stopped
+        # The time of a file is always that of the real clock.
+        is_hung |= SystemClock().wall().timestamp() - directory.state_file.stat().st_mtime > _HEARTBEAT_LIMIT_S
     if not is_hung:
         return None
 

@@ -221,11 +221,7 @@ class SystemDirectory:
         return None
 
     def write_state(self, state: SystemState) -> None:
-        fields = asdict(state)
-        # The commands of version 0.3.0 take a system for stopped if its state has a key that they do not know.
-        if not state.packed_storage:
-            del fields["packed_storage"]
-        write_private(self.state_file, json.dumps(fields, indent=2).encode())
+        write_private(self.state_file, json.dumps(asdict(state), indent=2).encode())
 
     def clear_state(self) -> None:
         self.state_file.unlink(missing_ok=True)

@@ -1,7 +1,6 @@
 """Decides in which form the source of a device configuration is stored: plain or packed. No I/O.
 
-The network worker asks for the packed form with a condition on each configuration. A worker up to 0.3.0 drops
-that condition, so it never has to read the packed form for long.
+The network worker asks for the packed form with a condition on each configuration.
 
 The other form is a new generation for the API server. That would end a failure, void a consent and forget what can be
 undone. So a source changes its form only together with its content, or in a *conversion*: an apply of its own, while
@@ -90,7 +89,7 @@ def read_stored_source(obj: JsonObject) -> StoredSource:
         plain_digest="" if text else digest(_get_inline(obj)),
         commit=commit,
         is_unfinished=is_unfinished,
-        is_idle=_is_idle(obj, is_unfinished=is_unfinished) or _is_refused(obj),
+        is_idle=_is_idle(obj, is_unfinished=is_unfinished),
         written_at=written_at,
         kept_until=_find_end_of_use(obj, written_at, announcement or EMPTY) if written_at else None,
     )
@@ -171,15 +170,6 @@ def _has_failed_last(obj: JsonObject, commit: str) -> bool:
     writes = (write for write in get_objects(obj, "status", "history") if get_str(write, "trigger") != "Undo")
     last = next(writes, EMPTY)
     return get_str(last, "result") in ("Failed", "RolledBack") and get_str(last, "commit") == commit
-
-
-def _is_refused(obj: JsonObject) -> bool:
-    """Return True if a worker up to 0.3.0 refuses the packed source, and no write of this generation has failed."""
-    outcome = _get_current(obj, "outcome")
-    is_refused = bool(get_packed_text(obj)) and _get_ready_reason(obj) == "ConfigurationInvalid"
-    has_failed = get_str(outcome, "result") in ("Failed", "RolledBack")
-    is_unsent = get_str(outcome, "reason") == "ConfigurationInvalid"
-    return is_refused and _is_at_rest(obj) and (is_unsent or not has_failed)
 
 
 def _get_ready_reason(obj: JsonObject) -> str:

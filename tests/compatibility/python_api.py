@@ -15,7 +15,6 @@ import yaml
 
 PAGE = Path(__file__).parents[2] / "docs" / "reference" / "python.md"
 _DIRECTIVE = re.compile(r"^::: gitops_ctl\.(\S+)\n((?: +.*\n)*)", re.MULTILINE)
-_FORMER_NAME = re.compile(r"^\| `gitops_ctl\.(\S+)` \| `gitops_ctl\.(\S+)` \|", re.MULTILINE)
 _NOT_OURS = {*vars(builtins), *vars(collections.abc)}
 
 
@@ -41,16 +40,9 @@ def read_public_names() -> dict[str, list[str] | None]:
     return names
 
 
-def read_former_names() -> dict[str, str]:
-    """Return today's name for each name of an earlier release."""
-    return dict(_FORMER_NAME.findall(PAGE.read_text()))
-
-
 def list_python_api() -> Iterator[str]:
-    """Yield the signatures, fields and base classes of all public names, and of their former names."""
-    public = read_public_names()
-    former = {path: public.get(present) for path, present in read_former_names().items()}
-    for path, members in (public | former).items():
+    """Yield the signatures, fields and base classes of all public names."""
+    for path, members in read_public_names().items():
         yield from describe_member(resolve(path), path, members)
 
 

@@ -8,7 +8,6 @@ import importlib
 import inspect
 import json
 import pkgutil
-import re
 from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path
@@ -112,19 +111,13 @@ def _list_key_paths(value: Any, path: str = "") -> Iterator[str]:
             yield from _list_key_paths(child, f"{path}[]")
 
 
-@cache
-def _collect_literals() -> tuple[set[str], set[frozenset[str]]]:
-    """Return the strings of the hand-written modules, and the keys of each of their dict literals."""
-    strings = set()
-    object_keys = set()
+def list_object_keys() -> Iterator[frozenset[str]]:
+    """Yield the string keys of every dict literal; the output of `-o json` is built from these."""
     # One module at a time: to keep all syntax trees would cost more than to parse them.
     for path in set(PACKAGE.rglob("*.py")) - set(PACKAGE.glob("api/proto/**/*.py")):
         for node in ast.walk(ast.parse(path.read_bytes())):
-            if isinstance(node, ast.Constant) and isinstance(node.value, str):
-                strings.add(node.value)
-            elif isinstance(node, ast.Dict):
-                object_keys.add(frozenset(_list_keys(node)))
-    return strings, object_keys
+            if isinstance(node, ast.Dict):
+                yield frozenset(_list_keys(node))
 
 
 def _list_keys(node: ast.Dict) -> Iterator[str]:
@@ -140,15 +133,9 @@ def _list_keys(node: ast.Dict) -> Iterator[str]:
 
 
 def list_reasons() -> Iterator[str]:
-    """Yield every CamelCase string literal: condition types, reasons, phases and Event actions."""
-    strings, _ = _collect_literals()
-    return (string for string in strings if re.fullmatch(r"[A-Z][A-Za-z0-9]+", string))
-
-
-def list_object_keys() -> Iterator[frozenset[str]]:
-    """Yield the string keys of every dict literal; the output of `-o json` is built from these."""
-    _, object_keys = _collect_literals()
-    return iter(object_keys)
+    """Yield every reason, phase and condition type that the manual explains."""
+    for line in (PACKAGE / "core" / "reasons.jsonl").read_text().splitlines():
+        yield from json.loads(line)["words"]
 
 
 def list_output(value: Any, path: str = "") -> Iterator[str]:

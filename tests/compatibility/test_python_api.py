@@ -2,21 +2,11 @@
 
 import re
 
-import pytest
-
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.trust.chain import Root
-from tests.compatibility.python_api import PAGE, list_signature_types, read_former_names, read_public_names, resolve
+from tests.compatibility.python_api import PAGE, list_signature_types, read_public_names, resolve
 from tests.compatibility.releases import FIXTURES, clone_repository
 from tests.support.core.repository.repositories import RepoBuilder
-
-STORE, FIRST_SEEN = "gitops_ctl.core.repository.store", "gitops_ctl.trust.verify.first_seen"
-IMPORTS = {
-    "0f9a7593": {STORE: "gitops_ctl.git.store", FIRST_SEEN: "gitops_ctl.trust.firstseen"},
-    "1b339986": {STORE: "gitops_ctl.git.store"},
-    "0db24f16": {},
-}
-"""Where each release had the modules that the example imports. Those after 0db24f16 have today's."""
 
 
 def test_every_type_in_a_public_signature_is_public():
@@ -26,19 +16,8 @@ def test_every_type_in_a_public_signature_is_public():
     assert used - {path.rpartition(".")[2] for path in public} == set()
 
 
-def test_a_former_name_is_the_same_object_as_a_public_one():
-    former = read_former_names()
-    assert "git.store.ObjectStore" in former
-    assert set(former.values()) <= set(read_public_names())
-    assert [name for name, present in former.items() if resolve(name) is not resolve(present)] == []
-
-
-@pytest.mark.parametrize("release", IMPORTS)
-def test_the_example_runs_with_the_imports_of_each_release(release, tmp_path):
+def test_the_example_runs(tmp_path):
     (program,) = re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)
-    for present, former in IMPORTS[release].items():
-        assert present in program
-        program = program.replace(present, former)
     names = {}
     exec(program, names)
     repository = RepoBuilder(clone_repository(FIXTURES / "0f9a7593", tmp_path))

@@ -25,6 +25,7 @@ from gitops_ctl.trust.chain import Root
 from gitops_ctl.trust.policy.parser import load_policy
 from tests.compatibility.releases import FIXTURES, RELEASES, clone_repository, read_json
 from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.runner.cli import run_cli
 from tests.support.trust.scenario import TrustScenario
 
 STATE = FIXTURES / "0f9a7593" / "state"
@@ -128,6 +129,16 @@ def test_purging_local_state_keeps_files_that_were_there_before(release: Path, t
     directory = shutil.copytree(release / "state" / "up", tmp_path / "up")
     SystemDirectory(directory).remove()
     assert [path.name for path in directory.iterdir()] == ["notes.txt"]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
+async def test_the_repository_is_valid_and_its_commits_keep_their_verdicts(release: Path, tmp_path: Path):
+    checkout = clone_repository(release, tmp_path / "checkout")
+    commands = (("check", "--no-cache"), ("verify", "commits"))
+    codes = [(await run_cli(*words, cwd=checkout, kubeconfig=tmp_path / "missing")).code for words in commands]
+    has_unauthorized_commit = release == STATE.parent
+    assert codes == [0, int(has_unauthorized_commit)]
 
 
 def test_a_recovery_is_verified_to_the_record_that_was_stored(tmp_path: Path):

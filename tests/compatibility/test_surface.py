@@ -1,4 +1,4 @@
-"""Everything that users and scripts could depend on in a release still exists (see README.md)."""
+"""Every documented interface of the last release still exists (see README.md)."""
 
 from collections.abc import Callable
 from functools import cache
@@ -8,20 +8,16 @@ import click
 import pytest
 
 from gitops_ctl.cli.main import cli, run
-from tests.compatibility.releases import RELEASES, clone_repository, read_json
+from tests.compatibility.releases import FIXTURES, LAST_RELEASE, clone_repository, read_json
 from tests.compatibility.surface import SURFACES, list_object_keys, list_output, read_surface
 from tests.support.runner.cli import run_cli
 
+SURFACE = LAST_RELEASE / "surface"
 COMMANDS = [
-    pytest.param(release, command, baseline, id=f"{release.name} {command}")
-    for release in RELEASES
-    for command, baseline in read_json(release / "surface" / "command_output.json").items()
+    pytest.param(FIXTURES / repository, command, baseline, id=f"{repository} {command}")
+    for repository, commands in read_json(SURFACE / "command_output.json").items()
+    for command, baseline in commands.items()
 ]
-# The API server drops a keyed list whose last item an apply removes. `check` still refuses a document without it.
-NO_LONGER_REQUIRED = {
-    "TalosCluster.spec.machineConfig.patches array required",
-    "TalosOperation.spec.machineConfig.patches array required",
-}
 # No mode means `undo`. The changelog has the upgrade step.
 NO_LONGER_DEFAULT = {
     f'{kind}.spec.checks.mode string default="report"': f"{kind}.spec.checks.mode string"
@@ -30,8 +26,7 @@ NO_LONGER_DEFAULT = {
 
 
 def read_baseline(name: str) -> set[str]:
-    """Return the lines of all releases. Each release records only what it added."""
-    lines = {line for release in RELEASES for line in (release / "surface" / f"{name}.txt").read_text().splitlines()}
+    lines = set((SURFACE / f"{name}.txt").read_text().splitlines())
     assert lines
     return lines
 
@@ -41,13 +36,9 @@ def check_out(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path], Path
     return cache(lambda release: clone_repository(release, tmp_path_factory.mktemp("checkout")))
 
 
-# To list the reasons, every module is parsed.
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=pytest.mark.ci if name == "reasons" else ()) for name in SURFACES]
-)
+@pytest.mark.parametrize("name", SURFACES)
 def test_nothing_is_removed_or_renamed(name: str):
-    baseline = {line.removesuffix(" required") if line in NO_LONGER_REQUIRED else line for line in read_baseline(name)}
-    baseline = {NO_LONGER_DEFAULT.get(line, line) for line in baseline}
+    baseline = {NO_LONGER_DEFAULT.get(line, line) for line in read_baseline(name)}
     assert sorted(baseline - read_surface(name)) == []
 
 

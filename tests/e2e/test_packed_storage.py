@@ -1,6 +1,5 @@
 """A server that is in use turns packed storage on and off, and gets the worker of a release that does not know it."""
 
-import shutil
 from collections import Counter
 from dataclasses import replace
 
@@ -8,9 +7,8 @@ import pytest
 
 from gitops_ctl.api.names import CONDITION_PACKED_STORAGE, PACKED_KEY
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.kube.resources import IOSXE_CONFIG, SYNC
+from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.server.options import SystemOptions
-from tests.support.cluster.released_worker import WorkerInterpreter
 from tests.support.cluster.server import NAMESPACE
 from tests.support.cluster.site import open_site
 from tests.support.cluster.watched_site import DATA, WatchedSite, build_watched_switches
@@ -77,10 +75,6 @@ def describe_storage(config):
     return is_packed(config), is_announced(config), is_current, status["phase"]
 
 
-def get_ready_reason(config):
-    return get_condition(config["status"], "Ready")["reason"]
-
-
 def count_edits(site):
     return {name: count for (name, request), count in site.writes.items() if request == "edit-config"}
 
@@ -93,21 +87,8 @@ def run_readers(site):
 
 
 @pytest.fixture
-def interpreter(tmp_path, monkeypatch):
-    interpreter = WorkerInterpreter(tmp_path / "python")
-    monkeypatch.setattr("tests.support.cluster.server._PROGRAM", interpreter.program)
-    return interpreter
-
-
-@pytest.fixture
 def site(tmp_path):
     with open_site(tmp_path, build_watched_switches(3), server={}) as opened:
-        yield PackedSite(opened)
-
-
-@pytest.fixture
-def packed_site(tmp_path, interpreter):
-    with open_site(tmp_path, build_watched_switches(3), server={"options": ["--packed-storage"]}) as opened:
         yield PackedSite(opened)
 
 
@@ -147,41 +128,6 @@ def test_turning_it_on_and_off_writes_to_no_switch(site):
     site.wait_until_stored(ALL, packed=True)
     assert count_edits(site) == dict.fromkeys(ALL, 4)
     site.server.run("status")
-
-
-def test_a_worker_of_0_3_0_removes_nothing_and_gets_the_plain_form_back(packed_site, interpreter):
-    site, server = packed_site, packed_site.server
-    site.change()
-    site.change()
-    site.wait_until_stored(ALL, packed=True)
-    writes = site.writes.copy()
-    running = [switch.show() for switch in site.switches]
-
-    # While the Sync is suspended, the released worker has to face the packed form.
-    owner = f"gsync/{server.list_objects(SYNC.path(NAMESPACE))[0]['metadata']['name']}"
-    server.run("suspend", owner)
-    interpreter.install_release("b8f181e3c")
-    site.kill("worker-network")
-    site.wait_for(get_ready_reason, dict.fromkeys(ALL, "ConfigurationInvalid"))
-    assert all(map(is_packed, site.read_configs().values()))
-    assert site.writes == writes
-
-    server.run("resume", owner, "--yes")
-    site.wait_until_stored(ALL, packed=False)
-    assert site.writes == writes
-    assert [switch.show() for switch in site.switches] == running
-
-    # It does not ask for the packed form, so a change reaches it plain.
-    site.change()
-    site.wait_until_stored(ALL, packed=False)
-    assert count_edits(site) == dict.fromkeys(ALL, 3)
-    assert interpreter.list_started_packages() == {interpreter.release}
-
-    writes = site.writes.copy()
-    shutil.rmtree(interpreter.release)
-    site.kill("worker-network")
-    site.wait_until_stored(ALL, packed=True)
-    assert site.writes == writes
 
 
 def test_commands_and_backups_of_a_local_system_read_the_packed_form(tmp_path):

@@ -8,7 +8,7 @@ from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tests.support.cli.terminal import open_terminal
-from tests.support.cluster.released_worker import install_whole_release
+from tests.support.cluster.released_program import install_whole_release
 from tests.support.cluster.site import open_empty_site
 from tests.support.devices.campus.network import ACL, build_acl_xml
 

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.support.cluster.released_worker import install_whole_release
+from tests.support.cluster.released_program import install_whole_release
 from tools.bench.figures import Figure, Report, Target
 
 REFERENCE = "05ffde19d"

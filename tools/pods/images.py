@@ -22,7 +22,7 @@ from tools.pods.components import SANDBOX_IMAGE
 
 CURRENT_IMAGE = "localhost/gitops-ctl:current"
 RELEASED_IMAGE = "localhost/gitops-ctl:released"
-RELEASE = "b8f181e3c"
+RELEASE = "6777c695c"
 """The commit that the upgrade test starts from."""
 
 _SUITE = "bookworm"

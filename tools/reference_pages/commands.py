@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import click
 
-from gitops_ctl.cli.main import COMMANDS, OLD_SPELLINGS, SECTIONS, cli
+from gitops_ctl.cli.main import COMMANDS, SECTIONS, cli
 
 
 def render_commands() -> dict[str, str]:
@@ -22,9 +22,6 @@ def render_commands() -> dict[str, str]:
     for title, names in SECTIONS.items():
         index += [f"## {title}", "", "| Command | Purpose |", "|---|---|"]
         index += [*(f"| [`{name}`](cli/{name}.md) | {COMMANDS[name][1]} |" for name in names), ""]
-    index += ["## Other spellings", "", "These work too, but the help does not list them.", ""]
-    index += ["| Spelling | The same as |", "|---|---|"]
-    index += [*(f"| `{old}` | [`{new}`](cli/{new.split()[0]}.md) |" for old, new in OLD_SPELLINGS.items()), ""]
 
     for name in itertools.chain(*SECTIONS.values()):
         pages[f"cli/{name}.md"] = "\n".join(_help(cli.get_command(click.Context(cli), name), f"gitops-ctl {name}"))
@@ -37,5 +34,4 @@ def _help(command: click.Command, path: str) -> Iterator[str]:
     if isinstance(command, click.Group):
         for name in command.list_commands(context):
             subcommand = command.get_command(context, name)
-            if f"{path} {name}".removeprefix("gitops-ctl ") not in OLD_SPELLINGS:
-                yield from _help(subcommand, f"{path} {name}")
+            yield from _help(subcommand, f"{path} {name}")

@@ -34,28 +34,7 @@ gitops-ctl-manager
 {{ (.Values.networkControllers | default dict).namespaces | default list | toJson }}
 {{- end }}
 
-{{- /* Not empty if quarantine is on. With `auto`, a manager that already runs device workers keeps its setting. */}}
+{{- /* Not empty unless quarantine is turned off. `--reuse-values` can bring the stored value `auto`, which is on too. */}}
 {{- define "gitops-ctl.quarantine" -}}
-{{- $value := .Values.managedTopology.quarantine }}
-{{- if kindIs "bool" $value }}
-{{- if $value }}on{{ end }}
-{{- else }}
-{{- $live := lookup "apps/v1" "Deployment" .Release.Namespace (include "gitops-ctl.manager" .) }}
-{{- $args := list }}
-{{- range dig "spec" "template" "spec" "containers" list $live }}
-{{- $args = concat $args (.args | default list) }}
-{{- end }}
-{{- /* Without a cluster to ask, as in `helm template`, every upgrade looks like an installation. */}}
-{{- $isKnown := or $live (and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system")) }}
-{{- $isNew := and $isKnown (not (has "--managed-topology" $args)) }}
-{{- if or $isNew (has "--worker-quarantine" $args) }}on{{ end }}
-{{- end }}
-{{- end }}
-
-{{- /* A warning if device workers run without quarantine, and nobody chose that. */}}
-{{- define "gitops-ctl.quarantineWarning" -}}
-{{- $topology := include "gitops-ctl.topology" . | fromJson }}
-{{- if and $topology.enabled (not (kindIs "bool" $topology.quarantine)) (not (include "gitops-ctl.quarantine" .)) -}}
-Quarantine is off, because `auto` turns it on only when Helm sees a new installation. Set managedTopology.quarantine to true or false.
-{{- end }}
+{{- if ne (toString .Values.managedTopology.quarantine) "false" }}on{{ end }}
 {{- end }}

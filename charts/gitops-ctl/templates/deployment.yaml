@@ -6,12 +6,6 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
-  {{- with include "gitops-ctl.quarantineWarning" . }}
-  {{- /* `helm template` prints no notes, and Argo CD drops comments. */}}
-  annotations:
-    # WARNING
-    chart.gitops-ctl.dev/quarantine: {{ . | quote }}
-  {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
   selector:

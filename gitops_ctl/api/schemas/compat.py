@@ -6,7 +6,6 @@ durable record. Fields are only ever added within an API version, so a newer CRD
 
 from collections.abc import Iterator, Mapping
 
-from gitops_ctl.api.names import VERDICT_FIELD
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
@@ -23,29 +22,12 @@ def require_fields(served: JsonObject, *, needed: JsonObject) -> None:
     Raises:
         Refused: with CRD_OUTDATED; the message lists the missing fields.
     """
-    lacking = _find_missing(_schemas_by_version(served), _schemas_by_version(needed))
-    # Nothing acts on the verdict, so the manager runs without it, and commands judge the objects themselves.
-    missing = tuple(path for path in lacking if not f"{path}.".startswith(f"status.{VERDICT_FIELD}."))
-    if missing:
+    if missing := tuple(_find_missing(_schemas_by_version(served), _schemas_by_version(needed))):
         raise Refused(
             f"the installed CRD lacks {format_list(missing)}",
             code=ErrorCode.CRD_OUTDATED,
             subject=f"CustomResourceDefinition/{get_str(needed, 'metadata', 'name')}",
         )
-
-
-def stores_verdict(served: JsonObject) -> bool:
-    """Return True if every version of an installed CRD has `status.verdict`."""
-    schemas = _schemas_by_version(served).values()
-    return all(VERDICT_FIELD in get_object(schema, "properties", "status", "properties") for schema in schemas)
-
-
-def stores_consents(served: JsonObject) -> bool:
-    """Return True if every version of an installed CRD has `status.verdict.consents`. Up to 0.5.0, none has."""
-    needed: JsonObject = {"properties": {"consents": {}}}
-    path = ("properties", "status", "properties", VERDICT_FIELD)
-    verdicts = (get_object(schema, *path) for schema in _schemas_by_version(served).values())
-    return not any(any(_find_missing_fields(verdict, needed, path="")) for verdict in verdicts)
 
 
 def _schemas_by_version(crd: JsonObject) -> dict[str, JsonObject]:

@@ -83,7 +83,6 @@ class VerdictController(ManagedController):
         self._unjudged: set[NamespacedName] = set()
         self._differs_since_s: dict[NamespacedName, float] = {}
         self._crds = CrdStates(shared.client)
-        self._stored_kinds: set[str] = set()
         self.on_judged: Callable[[JudgedObject | None, JudgedObject], None] = lambda _old, _new: None
         """Gets each new verdict, with the one before it. It runs after the reconcile, which it cannot fail."""
 
@@ -147,8 +146,6 @@ class VerdictController(ManagedController):
             return recheck_s or CRD_RETRY_S
 
         encoded = verdict.to_json()
-        if crd is CrdState.WITHOUT_CONSENTS:
-            encoded = {field: value for field, value in encoded.items() if field != "consents"}
         if wait_s := self._get_wait_s(item, obj, verdict, encoded):
             return recheck_s if math.isinf(wait_s) else min(wait_s, recheck_s or math.inf)
         self._shared.require_leader()
@@ -166,8 +163,7 @@ class VerdictController(ManagedController):
         """Return a patch of a status with the verdict after it. If that is not known, a later write stores it."""
         cached = self._kinds[kind]
         entry = cached.informer.cache.get_entry(key)
-        # A CRD or admission policy up to 0.4.0 refuses each verdict, which would double the requests for grants.
-        if entry is None or entry.version != version or kind not in self._stored_kinds:
+        if entry is None or entry.version != version:
             return patch
         try:
             obj = apply_merge_patch(cached.unpack(entry.value), {"status": patch})
@@ -183,7 +179,7 @@ class VerdictController(ManagedController):
         if get_object(proposal, "status", VERDICT_FIELD) == encoded:
             return proposal
         with suppress(GitopsError):  # `reconcile` stores it later
-            if await self._crds.fetch(PROPOSAL) in (CrdState.CURRENT, CrdState.WITHOUT_CONSENTS):
+            if await self._crds.fetch(PROPOSAL) is CrdState.CURRENT:
                 path = PROPOSAL.path(*NamespacedName.from_object(proposal))
                 patch = _build_patch(proposal, encoded)
                 return await patch_status(self._shared.client, path, proposal, patch, manager=FIELD_MANAGER_VERDICT)
@@ -234,8 +230,6 @@ class VerdictController(ManagedController):
         stored = get_object(obj, "status", VERDICT_FIELD)
         now_s = self._shared.client.clock.boot_s()
         is_busy = self._fleet is not None and self._fleet.is_busy(now_s)
-        if stored:
-            self._stored_kinds.add(kind)
         if stored == encoded:
             self._differs_since_s.pop(item, None)
             return math.inf

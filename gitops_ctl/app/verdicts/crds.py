@@ -1,4 +1,4 @@
-"""Find out whether the cluster's CRD of a kind can store a verdict."""
+"""Find out whether the cluster's CRD of a kind is ours, so that its objects get a stored verdict."""
 
 import asyncio
 import enum
@@ -8,7 +8,6 @@ from typing import Final
 import structlog
 
 from gitops_ctl.api.names import OUR_GROUPS
-from gitops_ctl.api.schemas.compat import stores_consents, stores_verdict
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CRDS_PATH, Resource, is_own_crd
@@ -22,10 +21,8 @@ class CrdState(enum.Enum):
     """What the manager may do with the objects of a kind."""
 
     CURRENT = enum.auto()
-    WITHOUT_CONSENTS = enum.auto()
-    """Their verdicts are stored without the list of consents, which the CRDs of 0.5.0 lack."""
     WITHOUT_VERDICT = enum.auto()
-    """They are judged for metrics and notifications only. The CRD is older, or is Kueue's."""
+    """They are judged for metrics and notifications only. The CRD cannot be read, or is Kueue's."""
     FOREIGN = enum.auto()
     """They are left alone. Another program, such as GPUStack, has its CRD under the name of ours."""
 
@@ -55,9 +52,4 @@ class CrdStates:
         except (Forbidden, NotFound) as error:
             log.warning("verdicts are not stored", crd=name, error=error.message)
             return CrdState.WITHOUT_VERDICT
-        if not is_own_crd(crd):
-            return CrdState.FOREIGN
-        if not stores_verdict(crd):
-            log.warning("verdicts are not stored", crd=name, error="the CRD is that of 0.4.0 or older")
-            return CrdState.WITHOUT_VERDICT
-        return CrdState.CURRENT if stores_consents(crd) else CrdState.WITHOUT_CONSENTS
+        return CrdState.CURRENT if is_own_crd(crd) else CrdState.FOREIGN

@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Callable
-from copy import copy
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -112,12 +111,6 @@ def allow_kube_proxy_mode(mode: str, file: Path, *, name: str, no_check: bool) -
     meaning = f"This consents to migrating {document.id} to the kube-proxy mode {mode}."
     advice = ". To renew a consumed consent, remove it in one commit and add it again in a later one"
     return _annotate(document, ANNOTATION_CONFIRM_SWITCH, mode, meaning, no_check=no_check, advice=advice)
-
-
-# The spelling up to 0.2.0.
-_switch = copy(allow_kube_proxy_mode)
-_switch.hidden = True
-consent.add_command(_switch, "switch")
 
 
 @consent.command("outside-window")

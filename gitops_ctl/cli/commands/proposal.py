@@ -40,10 +40,6 @@ def reopen(*, name: str, wait: bool, timeout: float, target: ClusterTarget) -> N
     run_async(_reopen(target, name=validate_name(name), limit_s=timeout if wait else 0.0, clock=SystemClock()))
 
 
-propose = click.Group("propose", commands=proposal.commands, help=proposal.help, hidden=True)
-"""The spelling up to 0.2.0."""
-
-
 async def _reopen(target: ClusterTarget, *, name: str, limit_s: float, clock: Clock) -> None:
     token = make_request_token(clock)
     path = PROPOSAL.path(target.namespace, name)

@@ -1,7 +1,6 @@
 """`gitops-ctl resume`: end a pause or a suspension, after showing the writes that follow."""
 
 import asyncio
-import sys
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
@@ -35,7 +34,7 @@ def resume(*, what: tuple[str, ...], yes: bool, target: ClusterTarget) -> None:
     """End the pause of each DEVICE or of all devices, or resume a suspended GitSource or Sync.
 
     First the devices are compared with Git, and what will be written is shown. To keep a change that was made by hand,
-    take it into Git with `gitops-ctl nac adopt` before you resume. For a Sync, it asks only on a terminal.
+    take it into Git with `gitops-ctl nac adopt` before you resume.
     """
     if not any("/" in word for word in what):
         run_with_client(target, partial(_resume_devices, namespace=target.namespace, names=what, yes=yes))
@@ -44,9 +43,8 @@ def resume(*, what: tuple[str, ...], yes: bool, target: ClusterTarget) -> None:
         raise click.UsageError("name devices, or one GitSource or Sync")
     ref = parse_object_ref(what[0], namespace=target.namespace)
     if ref.kind is SYNC:
-        # Scripts for 0.1.0 resume a Sync without --yes.
         preview = run_with_client(target, partial(_preview_sync, ref=ref))
-        _confirm_writes(preview, yes=yes or not sys.stdin.isatty(), is_suspended=True)
+        _confirm_writes(preview, yes=yes, is_suspended=True)
     run_async(set_suspend_and_report(target, ref=ref, value=False))
 
 

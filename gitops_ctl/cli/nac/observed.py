@@ -45,8 +45,7 @@ async def fetch_observations(target: ClusterTarget, directory: Path) -> list[Dev
 async def collect_configs(client: KubeClient, namespace: str, keep: Callable[[JsonObject], _T]) -> list[_T]:
     """List the device configurations of all kinds in a namespace, and return the result of `keep` for each.
 
-    Only IOSXEConfig must be readable. Another kind is skipped if it is forbidden or not installed, as with the CRDs
-    and roles up to 0.1.0 of 2026-12-28.
+    Only IOSXEConfig must be readable. Another kind is skipped if it is forbidden or not installed.
     """
     found: list[_T] = []
     for kind, resource in DEVICE_CONFIGS.items():

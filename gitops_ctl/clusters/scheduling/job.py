@@ -33,7 +33,6 @@ from gitops_ctl.jobs.description import (
     build_finding,
     build_own_consent,
     build_row,
-    describe_unproven,
     describe_unread,
     is_observed,
 )
@@ -62,7 +61,7 @@ class TopologyDescription(KindDescription):
         """A source is delivered once the managed queues have followed it, and admit jobs."""
         progress = super().assess_delivery(obj, live)
         applied = get_str(obj, "status", "appliedState")
-        if progress.stage is not CommitStage.APPLIED or not applied:  # a manager up to 0.4.0 records no state
+        if progress.stage is not CommitStage.APPLIED:
             return progress
         if resources.CLUSTER_QUEUE in live.forbidden:
             return Progress(CommitStage.NOT_ASSESSED, message="it is applied, but the queues cannot be read")
@@ -90,13 +89,9 @@ class TopologyDescription(KindDescription):
         if not changed.new:
             return super().assess_input(obj, changed, live)
         key = get_str(obj, "spec", "configMap", "key")
-        old, new = (decode(get_str(document, "data", key)).snapshot for document in (changed.old, changed.new))
+        new = decode(get_str(changed.new, "data", key)).snapshot
         if new is None or not has_applied(obj, new):
             return describe_unread(changed)
-        # Up to 0.4.0, the manager recorded only the revision.
-        has_digest = bool(get_str(obj, "status", "snapshotDigest"))
-        if not has_digest and old is not None and old.revision == new.revision and old.nodes != new.nodes:
-            return describe_unproven(changed, "the snapshot has kept its `revision`; change that with each edit")
         return Progress(CommitStage.APPLIED)
 
     def summarize(self, obj: JsonObject, _live: LiveObjects) -> JsonObject:
@@ -217,9 +212,9 @@ def _assess_queue(obj: JsonObject, live: LiveObjects) -> Progress:
 
 
 def _selects_no_node(source: JsonObject) -> bool:
-    """Return True if a Ready source has no effect. A manager up to 0.4.0 records no state, which gives False."""
+    """Return True if a Ready source has no effect."""
     status = get_object(source, "status")
-    is_applied = is_true(status, "Ready") and is_observed(source) and bool(get_str(status, "appliedState"))
+    is_applied = is_true(status, "Ready") and is_observed(source)
     return is_applied and not get_int(status, "selectedNodes")
 
 

@@ -68,7 +68,7 @@ def summarize_checks(checks: Iterable[PreflightCheck]) -> str:
 def merge_checks(checks: Iterable[PreflightCheck]) -> tuple[PreflightCheck, ...]:
     """Return one check for each name: its first most severe one, with as many further findings as fit into the message.
 
-    The status has one entry for each name, and the CRDs up to 0.5.0 know no other names.
+    The status has one entry for each name.
     """
     merged: dict[str, PreflightCheck] = {}
     for check in sorted(checks, key=lambda item: (not item.is_blocking, item.status is CheckStatus.PASS)):

@@ -1,7 +1,6 @@
 """Reads device configurations of every kind: IOSXEConfig, IOSXRConfig and DeviceConfig.
 
-When all kinds are tried, one that is not installed or not permitted is skipped, except IOSXEConfig. An installation
-of 0.1.0 of 2026-12-28 has only that kind.
+When all kinds are tried, one that is not installed or not permitted is skipped, except IOSXEConfig.
 """
 
 from collections.abc import Callable, Iterable, Sequence

@@ -244,8 +244,6 @@ SAMPLE_FIELDS: Final = (
     "lastNeighbors",
     "addressing",
 )  # hash input, in this order
-UNHASHED_SAMPLE_FIELDS: Final = ("otherDownPorts", "learnedVlans", "sessionSource", "routing")
-"""No gate reads these, and without them a worker or a manager up to 0.5.0 gets the same hash."""
 SAMPLE_INTERFACE_FIELDS: Final = (
     "name",
     "operUp",

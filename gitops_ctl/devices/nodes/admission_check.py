@@ -21,13 +21,7 @@ from gitops_ctl.core.errors import BlockedError, Forbidden, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX
-from gitops_ctl.devices.nodes.workers.rbac import (
-    CONFIG_STATUSES,
-    OPERATION_STATUS,
-    WORKER_PERMISSIONS,
-    check_role,
-    has_resource,
-)
+from gitops_ctl.devices.nodes.workers.rbac import WORKER_PERMISSIONS, check_role
 from gitops_ctl.documents.loader import load
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.merge_patch import covers
@@ -35,8 +29,6 @@ from gitops_ctl.kube.merge_patch import covers
 _GROUP: Final = "/apis/admissionregistration.k8s.io/v1"
 _POLICY: Final = "ValidatingAdmissionPolicy"
 _PREFIXES: Final = ("config-", "device-", "rollout-")
-_GUARDED: Final = {"gitops-ctl-config-status": CONFIG_STATUSES, "gitops-ctl-device-operations": (OPERATION_STATUS,)}
-"""Policies that are required only if the workers may write one of these resources, which roles of 0.1.0 may lack."""
 _NAME: Final = "gitops-ctl-admission-probe"
 _NAMESPACE_SCOPED: Final = frozenset({"gitops-ctl-device-accounts", "gitops-ctl-device-workloads"})
 """Policies for built-in kinds. They apply only in the namespaces configured for workers."""
@@ -119,16 +111,12 @@ async def verify_policies(client: KubeClient, namespace: str) -> str:
         TransientError: the API server could not be asked.
     """
     await verify_denials(client, build_probes(namespace))
-    roles: list[JsonObject] = []
     protecting: list[JsonValue] = []
     for name in WORKER_PERMISSIONS:
         role = await client.find(f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{ROLE_PREFIX}{name}")
         if message := check_role(role, name):
             raise _unverified_error(f"{ROLE_PREFIX}{name}", message, kind="ClusterRole")
-        roles.append(role or {})
     for name, desired in (await asyncio.to_thread(load_shipped_policies)).items():
-        if name in _GUARDED and not any(has_resource(role, item) for role in roles for item in _GUARDED[name]):
-            continue
         policy = await client.find(f"{_GROUP}/validatingadmissionpolicies/{name}")
         binding = await client.find(f"{_GROUP}/validatingadmissionpolicybindings/{name}")
         if name in _NAMESPACE_SCOPED and policy is None and binding is None:

@@ -22,7 +22,7 @@ from gitops_ctl.jobs.repository import READY_BY_RESOLVED_FILES
 from gitops_ctl.kube.runtime.events import EventRecorder
 
 IN_FORCE = "InForce"
-"""The condition that says whether the accepted revision still applies. Unlike a new field, CRDs of 0.1.0 store it."""
+"""The condition that says whether the accepted revision still applies."""
 LAST_IN_FORCE = "the last accepted commit stays in force"
 NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
 _HINT_LIMIT = 1000

@@ -66,7 +66,7 @@ def format_as_commands(tree: ConfigNode, profile: DeviceProfile) -> list[str]:
 def _read_running(directory: LabDirectory, plan: LabPlan, name: str) -> etree._Element | None:
     """Return the running configuration of a switch, from its simulated console or else over NETCONF.
 
-    A recorded device has no console, and neither has a lab that 0.1.0 started.
+    A recorded device has no console.
     """
     if directory.requests.exists():
         return etree.fromstring(send_request(directory, "read", name=name))

@@ -22,8 +22,7 @@ async def wait_until_observed(client: KubeClient, cluster: ImportedCluster, *, t
                 f"the cluster is committed, but {missing}",
                 code=ErrorCode.BLOCKED,
                 subject=f"TalosCluster/{cluster.namespace}/{cluster.name}",
-                hint="check that a cluster worker runs and reaches the machines, and run this command again; "
-                "a system that 0.2.0 or older started needs a restart",
+                hint="check that a cluster worker runs and reaches the machines, and run this command again",
             )
         await client.clock.sleep(_POLL_S)
 

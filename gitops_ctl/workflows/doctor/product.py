@@ -23,7 +23,6 @@ OLDEST_KUBERNETES: Final = (1, 30)
 _MAX_CLOCK_LEAD_S: Final = 60.0
 _ADMISSION_API: Final = "/apis/admissionregistration.k8s.io/v1"
 _SELF_MANAGED_POLICY: Final = "gitops-ctl-installation"
-_QUARANTINE_WARNING: Final = "chart.gitops-ctl.dev/quarantine"
 _RESTART: Final = "run `sudo gitops-ctl server install` again, or `gitops-ctl down` and `gitops-ctl up`"
 _SAME_RELEASE: Final = "use the gitops-ctl of the installed release, or upgrade: "
 _IMAGE_FIX: Final = "push the image, and correct `image.repository`, `image.tag` or `imagePullSecrets` in the chart"
@@ -115,16 +114,6 @@ async def check_manager(installation: CheckedInstallation) -> AsyncIterator[Doct
     if installation.deployment:
         async for finding in check_deployment(installation, installation.deployment):
             yield finding
-        for finding in check_quarantine(installation.deployment):
-            yield finding
-
-
-def check_quarantine(manager: JsonObject) -> Iterator[DoctorFinding]:
-    """Yield a warning if the chart's default left quarantine off in the manager's Deployment."""
-    if _QUARANTINE_WARNING in get_object(manager, "metadata", "annotations"):
-        message = "quarantine is off, so an exposed ServiceAccount of a device worker stays valid"
-        fix = "set the chart value `managedTopology.quarantine` to true, or to false if you mean that"
-        yield DoctorFinding(format_subject(manager), message, fix, CheckOutcome.WARNING)
 
 
 async def check_deployment(installation: CheckedInstallation, deployment: JsonObject) -> AsyncIterator[DoctorFinding]:

@@ -160,11 +160,11 @@ def test_install_bootstrap_upgrade_rollback_uninstall_and_install_again(site):
     assert site.has_quarantine()
 
 
-def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and_quarantine_off(site):
+def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account(site):
     (site.chart / "templates/admission-lists.yaml").write_text(EARLIER_LISTS)
     values = site.chart / "values.yaml"
     values.write_text(re.sub("(?m)^ *(runAsUser|selfManaged):.*", "", values.read_text()))
-    values.write_text(values.read_text().replace("quarantine: auto", "quarantine: false"))
+    values.write_text(values.read_text().replace("quarantine: true", "quarantine: auto"))
     (site.chart / "templates/crds.yaml").unlink()
     (site.chart / "definitions").rename(site.chart / "crds")
     values.write_text(re.sub(r"(?m)^crds:\n(  .*\n)+", "", values.read_text()))
@@ -175,15 +175,12 @@ def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and
     shutil.copytree(CHART, site.chart)
     site.update_crds()
     site.install("--reuse-values")
-    assert not site.has_quarantine()
+    assert site.has_quarantine()
     site.install("--reuse-values", "--set", "tenants[0].namespace=default,tenants[0].serviceAccounts={first,second}")
     block_until(lambda: site.may_consent(user("second")) and not site.may_consent("person"), timeout_s=20)
     assert site.may_consent(BOOTSTRAPPED)
     assert site.may_consent(user("first"))
     assert site.api.get(MANAGER).body["spec"]["template"]["spec"]["securityContext"]["runAsUser"] == 65532
-
-    site.install(*DEVICES)
-    assert not site.has_quarantine()
 
 
 def test_the_chart_stops_at_a_needed_foreign_crd_and_leaves_the_objects_of_the_others_alone(site):

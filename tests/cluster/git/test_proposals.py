@@ -50,12 +50,12 @@ async def test_a_person_sees_phase_and_number_and_asks_again_on_the_command_line
     lab.wake()
     await lab.until_reason("DeclinedByHuman")
     done = await run_cli(
-        "propose", "reopen", "site-1-cni", "--namespace", lab.namespace, kubeconfig=control_plane.kubeconfig
+        "proposal", "reopen", "site-1-cni", "--namespace", lab.namespace, kubeconfig=control_plane.kubeconfig
     )
     assert done.code == 0, done.err
     assert "Open: pull request 1 is open" in done.out
     missing = await run_cli(
-        "propose", "reopen", "no-such", "--namespace", lab.namespace, kubeconfig=control_plane.kubeconfig
+        "proposal", "reopen", "no-such", "--namespace", lab.namespace, kubeconfig=control_plane.kubeconfig
     )
     assert missing.code == 1
     assert "GC2006" in missing.err

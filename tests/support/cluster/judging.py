@@ -36,10 +36,10 @@ _ENDPOINT = {"name": "pager", "webhook": "https://pager.example.net/", "signingK
 _OPEN = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
 
 
-def build_open_crd(resource, *, has_verdict=True, is_ours=True):
+def build_open_crd(resource, *, is_ours=True):
     """Return a CRD that accepts any object."""
     gvk = resource.gvk
-    status = {**_OPEN, "properties": {"verdict" if has_verdict else "other": _OPEN}}
+    status = {**_OPEN, "properties": {"verdict": _OPEN}}
     schema = {"openAPIV3Schema": {**_OPEN, "properties": {"status": status}}}
     version = {"name": gvk.version, "served": True, "storage": True, "subresources": {"status": {}}, "schema": schema}
     labels = {"app.kubernetes.io/part-of": "gitops-ctl" if is_ours else "another"}

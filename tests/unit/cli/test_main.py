@@ -140,7 +140,7 @@ def test_every_listed_command_can_be_loaded_and_has_the_name_of_its_entry() -> N
 
 def test_each_command_is_in_one_section_of_the_help() -> None:
     listed = [name for names in main.SECTIONS.values() for name in names]
-    assert sorted(listed) == sorted(main.COMMANDS.keys() - main.OLD_SPELLINGS.keys())
+    assert sorted(listed) == sorted(main.COMMANDS)
 
 
 @pytest.mark.parametrize(("flag", "sections"), [("--help", main.EVERYDAY), ("--help-all", main.SECTIONS)])
@@ -151,19 +151,10 @@ def test_help_lists_the_everyday_commands_and_leads_to_the_rest(capsys, flag, se
     assert "--help-all" in text
 
 
-@pytest.mark.parametrize(("typed", "meant"), [("comit", "commit"), ("bakup", "backup"), ("aprove", "rollout approve")])
+@pytest.mark.parametrize(("typed", "meant"), [("comit", "commit"), ("bakup", "backup")])
 def test_a_typo_is_answered_with_the_listed_spelling_of_any_command(capsys, typed, meant) -> None:
     assert main.run([typed]) == 1
     assert repr(meant) in capsys.readouterr().err
-
-
-@pytest.mark.parametrize(("old", "new"), [*main.OLD_SPELLINGS.items(), ("propose reopen", "proposal reopen")])
-def test_an_old_spelling_has_the_options_of_the_listed_one(capsys, old, new) -> None:
-    texts = []
-    for spelling in (old, new):
-        assert main.run([*spelling.split(), "--help"]) == 0
-        texts.append(capsys.readouterr().out.replace(f"gitops-ctl {spelling} ", "", 1).split())
-    assert texts[0] == texts[1]
 
 
 @pytest.mark.parametrize(

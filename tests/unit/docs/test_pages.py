@@ -47,7 +47,7 @@ def anchors_of(page: Path) -> set[str]:
     text = without_fences(page.read_text())
     headings = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
     anchors = {re.sub(r"[^\w\- ]", "", heading.lower()).strip().replace(" ", "-") for heading in headings}
-    return anchors | set(re.findall(r'<a id="([\w-]+)"></a>', text))
+    return anchors
 
 
 def test_every_relative_link_leads_somewhere():

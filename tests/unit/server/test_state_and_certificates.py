@@ -1,11 +1,9 @@
 """The state directory of a local system: its lock, stale state files, and certificates."""
 
 import errno
-import json
 import os
 import shlex
 import stat
-from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
 
@@ -43,15 +41,6 @@ def test_a_cluster_that_is_not_made_of_our_processes_counts_without_a_holder(tmp
     directory = SystemDirectory(tmp_path)
     directory.write_state(a_state("external"))
     assert directory.state() == a_state("external")
-
-
-@pytest.mark.parametrize("is_packed", [False, True])
-def test_the_state_has_a_key_that_earlier_commands_refuse_only_with_packed_storage(tmp_path, is_packed):
-    directory = SystemDirectory(tmp_path)
-    state = replace(a_state("external"), packed_storage=is_packed)
-    directory.write_state(state)
-    assert ("packed_storage" in json.loads(directory.state_file.read_text())) is is_packed
-    assert directory.state() == state
 
 
 def test_only_one_process_can_hold_a_directory(tmp_path: Path) -> None:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final, TypeVar
 from weakref import WeakValueDictionary
 
+from gitops_ctl.api.names import LOGIN_RECORD_SECRET
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -187,7 +188,7 @@ class AccountMember:
 
         cause = "other logins of its account are not answered yet"
         if not account.store.is_loaded:
-            cause = "the count of failed logins cannot be read"
+            cause = f"the count of failed logins cannot be read; the worker needs `get` on Secret {LOGIN_RECORD_SECRET}"
         raise Unavailable(f"the login was not sent: {cause}", code=ErrorCode.NETCONF_UNAVAILABLE, subject=self.device)
 
     async def finish(self, turn: LoginTurn) -> None:

@@ -14,7 +14,7 @@ from typing import Final
 import msgspec
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER, LOGIN_RECORD_SECRET
-from gitops_ctl.core.errors import Conflict, Forbidden, GitopsError, NotFound
+from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.access.accounts.record import AccountRecord, Trial
 from gitops_ctl.devices.access.suppression import describe_cause, log_device_event
@@ -35,7 +35,7 @@ class AccountStore:
 
     Attributes:
         record: the stored record with the changes of this process.
-        is_loaded: the record was read, or this process has no access to one.
+        is_loaded: the record was read, or its Secret does not exist.
     """
 
     def __init__(self, client: KubeClient, namespace: str, account: str) -> None:
@@ -90,9 +90,7 @@ class AccountStore:
             self._read_s = -math.inf
             return False
         except (GitopsError, TimeoutError) as error:
-            # Up to 0.2.0, the chart has neither the Secret nor the permission. A permission that this process had
-            # before is only denied for a moment, by an API server that has just started.
-            is_missing = isinstance(error, NotFound) or (isinstance(error, Forbidden) and not self._version)
+            is_missing = isinstance(error, NotFound)  # a deleted Secret must not end all logins
             self.is_loaded |= is_missing
             self._retry_at_s = clock.boot_s() + (_MISSING_RETRY_S if is_missing else _RETRY_S)
             log_device_event("failed logins are counted in this process only", device="", cause=describe_cause(error))

@@ -22,7 +22,7 @@ import msgspec
 import structlog
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER, WORKER_KEY_SECRET
-from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound
+from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked
@@ -84,7 +84,7 @@ class MaskKeyCopy:
     async def update(self) -> None:
         """Copy the key from the Secret to a volume that has none, or else from the volume to the Secret.
 
-        Call it before `MaskKeyFile.load`. After a success, or if the Secret is missing or forbidden, it does nothing
+        Call it before `MaskKeyFile.load`. After a success, or if the Secret is missing, it does nothing
         for an hour.
 
         Raises:
@@ -96,9 +96,8 @@ class MaskKeyCopy:
                 return
             try:
                 await self._exchange()
-            except (Forbidden, NotFound):
-                # Up to 0.1.0 of 2026-12-28, the chart has neither the Secret nor the permission. `backup` reports that.
-                pass
+            except NotFound:
+                pass  # `backup` reports that the key has no copy
             except GitopsError:
                 if not self._file.exists():
                     raise

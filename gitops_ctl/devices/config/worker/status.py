@@ -353,11 +353,7 @@ def _record_undo(status: IOSXEConfigStatus, write: FinishedWrite, now: datetime)
 
 
 def _spend_slot(success: Outcome) -> Outcome:
-    """Return a successful outcome with `spentGeneration` set, which tells the manager that the write grant is used.
-
-    It also shows that this worker obeys a grant's `singleUse` and `harmlessOnly`. The mark names the generation,
-    because a worker of 0.1.0 would leave a flag in place when it writes its own outcome.
-    """
+    """Return a successful outcome with `spentGeneration` set, which tells the manager that the write grant is used."""
     return success.model_copy(update={"spent_generation": success.generation})
 
 

@@ -10,7 +10,7 @@ follow, and count only while status still has that record.
 - `Confirming` goes to the device's mutation Lease, which is as durable as the status. Its write proves just as well
   that the change has not cut the worker off from the API server. The step stays there after the hold has ended. No
   other write can replace it, because the manager grants none while status has an attempt. The node worker can read the
-  Lease, so the persist id stays in status. The volume has a copy, for a worker of 0.1.0 that takes the write over.
+  Lease, so the persist id stays in status.
 
 The members of a group follow each other's steps in status, through `GroupReader`.
 """

@@ -77,7 +77,6 @@ class StepStore:
             return
 
         if step is TransactionStep.CONFIRMING and await self._store_on_lease(attempt):
-            store.keep_step(status.attempt or "")  # a worker of 0.1.0 reads the volume, but not the Lease
             store.defer(status)
         elif is_first:
             await self._claim(status)
@@ -97,8 +96,7 @@ class StepStore:
     async def _store_on_lease(self, attempt: Attempt) -> bool:
         """Store a step on the device's Lease and return True, or return False if the status has to take it.
 
-        Only the step after `Committing` can go there, and not in a group. The admission policy of 0.1.0 may also
-        refuse it.
+        Only the step after `Committing` can go there, and not in a group.
         """
         stored = self._store.stored_attempt
         if self.stored_step is TransactionStep.COMMITTING and stored and decode_record(stored).lease_uid:

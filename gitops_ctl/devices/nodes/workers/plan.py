@@ -47,8 +47,7 @@ ACCOUNT_WORKERS: Final = "topology.cisco.vk/network-workers"
 SHARE_LABEL: Final = "topology.cisco.vk/worker-share"
 """Label of the Pods of one among several network workers, such as `2-of-3`.
 
-It is in the Deployment's selector, which is immutable. So no manager can give a running Deployment other devices, not
-even one up to 0.1.0 of 2026-12-28, which would give it all of them.
+It is in the Deployment's selector, which is immutable. So no manager can give a running Deployment other devices.
 """
 JOURNAL_DIR: Final = "/var/lib/gitops-ctl/journal"
 SPOOL_DIR: Final = "/var/cache/gitops-ctl/spool"

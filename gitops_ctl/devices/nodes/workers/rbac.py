@@ -22,31 +22,23 @@ _DEVICES: Final = ("cisco.vk", "ciscodevices")
 _LEASES: Final = ("coordination.k8s.io", "leases")
 _NODES: Final = ("", "nodes")
 _SYNCS: Final = (GROUP, "syncs")
-"""To see a pause. Optional like those below, and cluster-wide because a Sync can be in another namespace."""
+"""To see a pause. It is cluster-wide, because a Sync can be in another namespace."""
 _GET: Final = frozenset({"get"})
 _READ: Final = frozenset({"get", "list", "watch"})
 _PATCH: Final = frozenset({"patch"})
-CONFIG_STATUSES: Final = tuple((CONFIG_GROUP, f"{kind.plural}/status") for kind in DEVICE_CONFIGS.values())
-OPERATION_STATUS: Final = ("ops.cisco.vk", "deviceoperations/status")
-_OPTIONAL_PERMISSIONS: Final[Permissions] = MappingProxyType(
-    {
-        ("ops.cisco.vk", "deviceoperations"): _READ | {"delete"},
-        OPERATION_STATUS: _PATCH,
-        (CONFIG_GROUP, "iosxetelemetries"): frozenset({"list", "watch"}),
-        (CONFIG_GROUP, "iosxetelemetries/status"): _PATCH,
-        **{(CONFIG_GROUP, kind.plural): _READ for kind in DEVICE_CONFIGS.values()},
-        **dict.fromkeys(CONFIG_STATUSES, _PATCH),
-        ("events.k8s.io", "events"): frozenset({"create", "patch"}),
-    }
-)
-"""For configuration, diagnostics and telemetry. Optional, so that the roles of releases up to 0.3.0 still do."""
 _NETWORK_READ: Final[Permissions] = MappingProxyType(
     {
-        **_OPTIONAL_PERMISSIONS,
         _DEVICES: _READ,
         ("cisco.vk", "ciscodevices/status"): _PATCH,
         ("ops.cisco.vk", "iosxesoftwarerollouts"): frozenset({"list", "watch"}),
         ("ops.cisco.vk", "iosxesoftwareupgrades"): _READ,
+        ("ops.cisco.vk", "deviceoperations"): _READ | {"delete"},
+        ("ops.cisco.vk", "deviceoperations/status"): _PATCH,
+        (CONFIG_GROUP, "iosxetelemetries"): frozenset({"list", "watch"}),
+        (CONFIG_GROUP, "iosxetelemetries/status"): _PATCH,
+        **{(CONFIG_GROUP, kind.plural): _READ for kind in DEVICE_CONFIGS.values()},
+        **{(CONFIG_GROUP, f"{kind.plural}/status"): _PATCH for kind in DEVICE_CONFIGS.values()},
+        ("events.k8s.io", "events"): frozenset({"create", "patch"}),
     }
 )
 _KEY_RULE: Final = {
@@ -55,11 +47,11 @@ _KEY_RULE: Final = {
     "resourceNames": [WORKER_KEY_SECRET],
     "verbs": ["get", "patch"],
 }
-"""For backups, and optional too. Without `create`, which would let a worker ask for another account's token."""
+"""For backups. Without `create`, which would let a worker ask for another account's token."""
 _LOGIN_RULE: Final = {**_KEY_RULE, "resourceNames": [LOGIN_RECORD_SECRET]}
-"""For the count of failed logins, and optional too."""
+"""For the count of failed logins."""
 _ACTIVITY_RULE: Final = {**_KEY_RULE, "resourceNames": [ACTIVITY_SECRET]}
-"""For the turns between several network workers, and optional too."""
+"""For the turns between several network workers."""
 _NAMED_RULES: Final = {
     "network-management-read-only": (_KEY_RULE, _LOGIN_RULE),
     "network-management-read-write": (_KEY_RULE, _LOGIN_RULE, _ACTIVITY_RULE),
@@ -79,11 +71,6 @@ WORKER_PERMISSIONS: Final[Mapping[str, Permissions]] = MappingProxyType(
     }
 )
 """Keyed by role name without its prefix."""
-
-
-def has_resource(role: JsonObject, resource: tuple[str, str]) -> bool:
-    """Return True if a cluster role has a rule for the resource."""
-    return any(resource[1] in get_list(rule, "resources") for rule in get_objects(role, "rules"))
 
 
 def check_role(live: JsonObject | None, name: str) -> str:
@@ -109,10 +96,12 @@ def check_role(live: JsonObject | None, name: str) -> str:
     missing = [
         f"{verb} {resource}"
         for key, verbs in desired.items()
-        if key not in (*_OPTIONAL_PERMISSIONS, _SYNCS)
         for resource in key[1:]
         for verb in verbs - granted.get(key, set())
     ]
+    for rule in _NAMED_RULES.get(name, ()):
+        if rule not in get_objects(live, "rules"):
+            missing.append(f"get and patch secrets/{rule['resourceNames'][0]}")
     parts = [
         f"it {label} {format_list(sorted(permissions), limit=5)}"
         for label, permissions in (("also grants", extra), ("does not grant", missing))

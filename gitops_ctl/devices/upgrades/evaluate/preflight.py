@@ -1,32 +1,12 @@
 """Interprets a worker's preflight results for a target."""
 
 from dataclasses import replace
-from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.model.device import Device, PreflightCheck
+from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
-
-_REASONS: Final = {
-    "Netconf": "NetconfUnavailable",
-    "Gnoi": "GnoiUnavailable",
-    "Source": "SourceUnreachable",
-    "Spool": "SpoolFull",
-    "FlashSpace": "FlashSpaceInsufficient",
-    "InstallMode": "NotInstallMode",
-    "Quiescent": "DeviceNotQuiescent",
-    "SavedConfiguration": "UnsavedConfiguration",
-}
-_SPECIFIC_REASONS: Final = (
-    "NotProvisioned",
-    "TargetAlreadyRuns",
-    "SourceDigestMismatch",
-    "SourceFileMissing",
-    "ReleaseUnsupported",
-)
-"""For checks with several reasons."""
 
 
 def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) -> Blocker | None:
@@ -39,16 +19,8 @@ def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) ->
     failed = [check for check in preflight.checks if check.status in {"Fail", "Unknown"}]
     by_message = {item.message: [other.name for other in failed if other.message == item.message] for item in failed}
     summary = format_list([f"{', '.join(checks)} ({message})" for message, checks in by_message.items()]) or "no check"
-    reason = _get_reason(failed[0]) if failed else ""
+    reason = failed[0].reason if failed else ""
     return Blocker(RolloutBlockReason.PREFLIGHT, f"the preflight of {name} failed: {summary}", check=reason)
-
-
-def _get_reason(check: PreflightCheck) -> str:
-    if check.reason:
-        return check.reason
-    # A worker of 0.1.0, or one with the CRD of 0.1.0, stores the reason only at the start of the message.
-    reason = check.message.partition(":")[0]
-    return reason if reason in _SPECIFIC_REASONS else _REASONS.get(check.name, check.name)
 
 
 def add_preflight_result(progress: TargetProgress, device: Device | None, rollout: FrozenRollout) -> TargetProgress:

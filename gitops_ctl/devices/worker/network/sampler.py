@@ -10,7 +10,7 @@ from dataclasses import replace
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_str
 from gitops_ctl.devices.access.netconf.client import NetconfSession, NetconfSessionFactory
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
 from gitops_ctl.devices.access.operational.network_sample import (
@@ -20,7 +20,7 @@ from gitops_ctl.devices.access.operational.network_sample import (
     build_sample,
     encode_addressing,
 )
-from gitops_ctl.devices.access.suppression import log_and_suppress, log_device_event
+from gitops_ctl.devices.access.suppression import log_device_event
 from gitops_ctl.devices.drivers.operations import (
     STATE,
     AddressingReader,
@@ -30,7 +30,7 @@ from gitops_ctl.devices.drivers.operations import (
 )
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
-from gitops_ctl.devices.model.names import TOPOLOGY_READY, UNHASHED_SAMPLE_FIELDS
+from gitops_ctl.devices.model.names import TOPOLOGY_READY
 from gitops_ctl.devices.model.port_lists import encode_learned_vlans
 from gitops_ctl.devices.worker.change_progress import MAX_ROUTINE_DELAY_S
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
@@ -44,7 +44,6 @@ from gitops_ctl.devices.worker.network.rollout_requests import (
 )
 from gitops_ctl.devices.worker.network.routing import RoutingPoller
 from gitops_ctl.devices.worker.network.session_source import SessionSourcePoller
-from gitops_ctl.kube.errors import ServerRefused
 
 OPTIONAL_FIELDS = (
     "unknownReason",
@@ -113,7 +112,7 @@ class NetworkSampler:
             self._mac_table = MacTablePoller(self._deps.clock)
         previous = self._get_previous(device)
         sample = await self._collect(device, credentials, requirements)
-        await self._write_what_fits(device, sample)
+        await self._write(device, sample)
         requests.note_sample(now_s, old=previous, new=sample)
         self._latest = sample
         self._has_routing = requirements.has_routing
@@ -250,27 +249,6 @@ class NetworkSampler:
         stored = device.health.network if device.health is not None else None
         return max(get_int(stored or {}, "sampleSequence"), get_int(self._latest, "sampleSequence")) + 1
 
-    async def _write_what_fits(self, device: Device, sample: JsonObject) -> None:
-        """Write a sample. An old CRD refuses all of it for one field that it lacks; `doctor` names that CRD."""
-        if "routing" in sample:  # the CRD of 0.6.0 lacks only that
-            with log_and_suppress(ServerRefused, action="store the routes of a sample", device=device.name):
-                await self._write(device, sample)
-                return
-            sample = {key: value for key, value in sample.items() if key != "routing"}
-
-        # The CRD of 0.5.0 lacks the capability and the lists of ports. Those before it also lack the far ports.
-        for dropped in (("capability",), ("capability", "remoteInterface")):
-            try:
-                await self._write(device, sample)
-            except ServerRefused as error:
-                sample = _drop_newer_fields(sample, dropped)
-                log_device_event(
-                    "the sample is stored without its newer fields", device=device.name, cause=error.message
-                )
-            else:
-                return
-        await self._write(device, sample)
-
     async def _write(self, device: Device, sample: JsonObject) -> None:
         network: JsonObject = {**dict.fromkeys(OPTIONAL_FIELDS), **sample}
         await self._deps.patch_device_status(device, {"healthObservation": {"network": network}})
@@ -278,15 +256,6 @@ class NetworkSampler:
 
 def _list_gaps(connectivity: DeviceReading[Connectivity], serial: DeviceReading[str]) -> set[str]:
     return {*connectivity.gaps, *serial.gaps}
-
-
-def _drop_newer_fields(sample: JsonObject, of_neighbors: tuple[str, ...]) -> JsonObject:
-    lists: dict[str, JsonValue] = {
-        key: [{name: value for name, value in item.items() if name not in of_neighbors} for item in neighbors]
-        for key in ("neighbors", "lastNeighbors")
-        if (neighbors := get_objects(sample, key))
-    }
-    return {key: value for key, value in {**sample, **lists}.items() if key not in UNHASHED_SAMPLE_FIELDS}
 
 
 def _needs_samples(device: Device) -> bool:

@@ -181,18 +181,6 @@ def test_a_grant_carries_the_verdict_only_for_the_version_that_was_judged(run):
     run([config], steps)
 
 
-def test_an_older_crd_gets_no_verdict_even_with_a_grant_and_the_metrics_still_have_it(run):
-    config = an_object("IOSXEConfig", "fail")
-
-    async def steps(manager):
-        version = manager.get(config)["metadata"]["resourceVersion"]
-        patch = manager.controllers.verdicts.add_verdict("IOSXEConfig", NamespacedName.from_object(config), version, {})
-        assert (patch, manager.count_writes()) == ({}, 0)
-        assert [labels["reason"] for labels, _ in manager.read_metric("not_ready_reason")] == ["EditRefused"]
-
-    run([config], steps, crds=[build_open_crd(resources.IOSXE_CONFIG, has_verdict=False)])
-
-
 def test_the_objects_of_another_programs_crd_are_left_alone(run):
     async def steps(manager):
         await asyncio.sleep(300)
@@ -268,23 +256,16 @@ def test_a_switch_that_only_waits_for_its_turn_in_a_large_change_gets_no_write(r
     run([an_object("IOSXEConfig")], steps)
 
 
-@pytest.mark.parametrize("has_consents", [True, False])
-def test_a_consent_is_stored_until_it_is_given_and_the_crd_of_0_5_0_gets_the_rest(run, has_consents):
-    crd = build_open_crd(resources.SYNC)
-    if not has_consents:
-        status = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["status"]
-        fields = {"ready": "string", "reason": "string", "message": "string", "observedGeneration": "integer"}
-        verdict = {"type": "object", "properties": {name: {"type": kind} for name, kind in fields.items()}}
-        status["properties"]["verdict"] = verdict
+def test_a_consent_is_stored_until_it_is_given(run):
     blocked = an_object("Sync", "fail", blockedPruneDigest="sha256:1")
 
     async def steps(manager):
-        assert ("consents" in manager.get_verdict(blocked), manager.count_writes()) == (has_consents, 1)
+        assert ("consents" in manager.get_verdict(blocked), manager.count_writes()) == (True, 1)
         manager.put(an_object("Sync"))
         await asyncio.sleep(600)
         assert ("consents" in manager.get_verdict(blocked), manager.count_writes()) == (False, 2)
 
-    run([blocked], steps, crds=[crd])
+    run([blocked], steps, crds=[build_open_crd(resources.SYNC)])
 
 
 def a_holding_sync(obj, reason="ConsentMissing", count=1):
@@ -338,16 +319,15 @@ def test_a_source_says_why_it_is_not_delivered(run):
     run([source], steps)
 
 
-@pytest.mark.parametrize("has_verdict", [True, False])
-def test_the_reconcile_of_a_proposal_stores_the_verdict_with_its_phase(run, has_verdict):
+def test_the_reconcile_of_a_proposal_stores_the_verdict_with_its_phase(run):
     proposal = an_object("Proposal")
 
     async def steps(manager):
         status = {"phase": "Open", "conditions": [condition("True", "Open")]}
         manager.put(proposal)
         stored = await manager.controllers.proposals.reconciler._swap_status(manager.get(proposal), status)
-        assert manager.read_columns(proposal) == (("True", "Open") if has_verdict else ("", ""))
+        assert manager.read_columns(proposal) == ("True", "Open")
         assert stored["metadata"]["resourceVersion"] == manager.get(proposal)["metadata"]["resourceVersion"]
 
     proposal["status"] = {}
-    run([], steps, crds=[build_open_crd(resources.PROPOSAL, has_verdict=has_verdict)])
+    run([], steps, crds=[build_open_crd(resources.PROPOSAL)])

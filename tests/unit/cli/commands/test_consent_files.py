@@ -23,7 +23,7 @@ spec:
   cni:
     kubeProxy: enabled
 """
-SWITCH = ["consent", "switch", "replaced", "north.yaml"]
+SWITCH = ["consent", "kube-proxy", "replaced", "north.yaml"]
 CHANGE = ["consent", "change", "--verb", "policy", "--path"]
 
 
@@ -35,7 +35,7 @@ def _checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(root)
 
 
-@pytest.mark.parametrize("command", [SWITCH, ["approve", "north.yaml", "a=b"], [*CHANGE, "north.yaml"]])
+@pytest.mark.parametrize("command", [SWITCH, ["rollout", "approve", "north.yaml", "a=b"], [*CHANGE, "north.yaml"]])
 def test_a_link_is_neither_followed_nor_replaced(
     command: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -48,7 +48,7 @@ def test_a_link_is_neither_followed_nor_replaced(
     assert outside.read_text() == CLUSTER
 
 
-@pytest.mark.parametrize("command", [SWITCH, ["approve", "north.yaml", "a=b"], [*CHANGE, "north.yaml"]])
+@pytest.mark.parametrize("command", [SWITCH, ["rollout", "approve", "north.yaml", "a=b"], [*CHANGE, "north.yaml"]])
 def test_a_pipe_is_rejected_and_not_waited_for(command: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     os.mkfifo("north.yaml")
     assert run(command) == 1

@@ -23,7 +23,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.jobs.registry import get_description
-from gitops_ctl.jobs.repository import summarize_object
+from gitops_ctl.jobs.repository import READY_BY_RESOLVED_FILES, summarize_object
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.sync.status import SyncOutcome, build_status
 from gitops_ctl.trust.attribution.declared import SyncOwner, find_declared_document, parse_owner
@@ -303,7 +303,7 @@ async def test_a_watch_of_nothing_reports_it(
         "resume gsync/main?dryRun=All -n lab",
         "status -n ../lab",
         "rights .. -n lab",
-        "propose reopen a#b -n lab",
+        "proposal reopen a#b -n lab",
         "explain rollout lab/a#b",
         "explain ConfigMap/../a",
     ],
@@ -337,7 +337,7 @@ def test_explain_reads_history_by_the_policy_path_and_from_the_root_of_the_sourc
 async def test_a_source_is_ready_only_once_its_resolved_files_are_known_to_be_current(
     monkeypatch, reason, code
 ) -> None:
-    conditions = [{**READY, "status": "True"}, {**READY, "type": "ResolvedFilesStale", "reason": reason}]
+    conditions = [{**READY, "status": READY_BY_RESOLVED_FILES.get(reason, "True"), "reason": reason}]
     item = get_description("GitSource").summarize({**SOURCE_TREE, "status": {"conditions": conditions}}, None)
     monkeypatch.setattr("gitops_ctl.cli.commands.status.connect", connect_to_nothing)
     monkeypatch.setattr("gitops_ctl.cli.commands.status.fetch_status", AsyncMock(return_value=([item], [])))

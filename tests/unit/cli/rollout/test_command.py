@@ -258,5 +258,5 @@ def test_a_reason_is_one_line(api, capsys):
 
 
 def test_approve_writes_the_hash_of_the_plan(api):
-    assert run(["approve", "rollout.yaml", f"planHash={DIGEST}"]) == 2
+    assert run(["rollout", "approve", "rollout.yaml", f"planHash={DIGEST}"]) == 2
     assert spec()["approval"] == {"planHash": DIGEST}

@@ -67,6 +67,17 @@ def test_resume_lets_a_write_go_on_only_with_yes_and_only_for_the_named_switch(s
     assert [pause.names for pause in list_pauses(site)] == [{"sw2"}]
 
 
+def test_a_pipe_does_not_confirm_the_writes_of_a_suspended_sync(site):
+    site.run("commit", "--enforce", "--push", "--yes")
+    site.run("suspend", "gsync/fabric", "-n", "network")
+    site.manager.drift = [{"operation": "update", "pointer": "/system/hostname", "desired": "sw1", "observed": "x"}]
+
+    assert "--yes" in site.refuse("resume", "gsync/fabric", "-n", "network").err
+    assert [sync["spec"]["suspend"] for sync in site.list_live(SYNC)] == [True]
+    site.run("resume", "gsync/fabric", "-n", "network", "--yes")
+    assert [sync["spec"].get("suspend", False) for sync in site.list_live(SYNC)] == [False]
+
+
 def test_only_retry_login_asks_to_send_a_rejected_password_again(site):
     site.run("reconcile", "sw1", "-n", "network", "--no-wait")
     site.run("reconcile", "sw2", "-n", "network", "--no-wait", "--retry-login")

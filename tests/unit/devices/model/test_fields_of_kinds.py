@@ -52,7 +52,8 @@ def test_the_order_of_a_sample_names_exactly_the_members_of_the_schema():
     (document,) = load(text, file="crd.yaml").documents
     obj = document.tree["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["status"]["properties"]
     sample = obj["healthObservation"]["properties"]["network"]["properties"]
-    assert set(sample) == {*names.SAMPLE_FIELDS, *names.UNHASHED_SAMPLE_FIELDS}
+    # No gate reads the other fields, so the hash leaves them out.
+    assert set(sample) == {*names.SAMPLE_FIELDS, "otherDownPorts", "learnedVlans", "sessionSource", "routing"}
     assert set(sample["interfaces"]["items"]["properties"]) == set(names.SAMPLE_INTERFACE_FIELDS)
     assert set(sample["neighbors"]["items"]["properties"]) == {
         *names.SAMPLE_NEIGHBOR_FIELDS,

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.names import LOGIN_RECORD_SECRET
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden
 from gitops_ctl.devices.nodes.admission_check import (
@@ -104,6 +105,7 @@ NODE_ROLE: Any = {
     "rules": [
         {"apiGroups": [""], "resources": ["nodes"], "verbs": ["get"]},
         {"apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]},
+        {"apiGroups": ["gitops-ctl.dev"], "resources": ["syncs"], "verbs": ["get"]},
     ]
 }
 MORE: Any = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "list"]}
@@ -115,7 +117,7 @@ MORE: Any = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "list
         (None, "does not exist"),
         ({**NODE_ROLE, "aggregationRule": {"clusterRoleSelectors": []}}, "aggregated"),
         ({"rules": [*NODE_ROLE["rules"], MORE]}, "also grants get secrets, list secrets"),
-        ({"rules": NODE_ROLE["rules"][:1]}, "does not grant patch nodes/status"),
+        ({"rules": NODE_ROLE["rules"][:1]}, "does not grant get syncs, patch nodes/status"),
         (changed(NODE_ROLE, "rules", 0, "verbs", to=["*"]), "also grants * nodes"),
         (changed(NODE_ROLE, "rules", 0, "apiGroups", to=["*"]), "also grants get nodes"),
         (
@@ -194,13 +196,10 @@ def test_a_room_on_a_server_that_refuses_nothing_writes_nothing_and_says_why() -
 
 
 class Installed:
-    """A cluster with the chart's roles and policies, but without one policy, and the rights to some resources."""
+    """A cluster with the chart's roles and policies, but without one policy."""
 
-    def __init__(self, policy: str, *without: str) -> None:
+    def __init__(self, policy: str) -> None:
         trees = [obj for obj in chart_objects(ON) if obj["metadata"]["name"] != policy]
-        for obj in trees:
-            if obj["kind"] == "ClusterRole":
-                obj["rules"] = [rule for rule in obj["rules"] if not rule["resources"][0].startswith(without)]
         self._trees = {(obj["kind"].lower(), obj["metadata"]["name"]): obj for obj in trees}
 
     async def find(self, path: str) -> Any:
@@ -208,15 +207,14 @@ class Installed:
         return self._trees.get((plural.replace("policies", "policy").removesuffix("s"), name))
 
 
-@pytest.mark.parametrize(
-    ("policy", "resources"),
-    [("gitops-ctl-config-status", ("iosxeconfigs", "events")), ("gitops-ctl-device-operations", ("deviceoperations",))],
-)
-async def test_the_policy_for_a_newer_kind_is_required_exactly_when_workers_may_write_it(
-    monkeypatch: pytest.MonkeyPatch, policy: str, resources: tuple[str, ...]
-) -> None:
+@pytest.mark.parametrize("policy", ["gitops-ctl-config-status", "gitops-ctl-device-operations"])
+async def test_a_missing_policy_is_named(monkeypatch: pytest.MonkeyPatch, policy: str) -> None:
     monkeypatch.setattr("gitops_ctl.devices.nodes.admission_check.build_probes", lambda _namespace: ())
-    await verify_policies(Installed(policy, *resources), "gitops-ctl-system")
     with pytest.raises(BlockedError) as caught:
         await verify_policies(Installed(policy), "gitops-ctl-system")
     assert caught.value.subject == f"ValidatingAdmissionPolicy/{policy}"
+
+
+def test_a_role_without_the_right_to_a_secret_of_the_workers_is_no_proof() -> None:
+    devices = {"apiGroups": ["cisco.vk"], "resources": ["ciscodevices"], "verbs": ["list", "watch"]}
+    assert f"secrets/{LOGIN_RECORD_SECRET}" in check_role({"rules": [devices]}, "app-hosting-device-read")

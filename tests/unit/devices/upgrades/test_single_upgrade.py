@@ -162,7 +162,7 @@ def test_it_needs_the_verbs_of_a_rollout(history, commits, refused):
 def test_approve_writes_its_block_into_the_upgrade(tmp_path):
     file = tmp_path / "upgrade.yaml"
     file.write_text(UPGRADE)
-    assert run(["approve", str(file), f"planHash={DIGEST}"]) == 2
+    assert run(["rollout", "approve", str(file), f"planHash={DIGEST}"]) == 2
     assert yaml.safe_load(file.read_text()) == yaml.safe_load(APPROVED)
 
 

@@ -1,13 +1,9 @@
 """What a worker's sample says of the ports of a simulated switch, as the model of consequences reads it."""
 
-import pytest
-
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.consequences.cabling import read_sample
 from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.neighbors import Capability
-from gitops_ctl.devices.worker.device_context import NetworkWorkerDependencies
-from gitops_ctl.kube.errors import ServerRefused
 from tests.support.devices.access.workers import in_planes
 
 TABLE = [
@@ -84,21 +80,4 @@ def test_a_table_that_cannot_be_read_leaves_the_sample_complete_and_is_not_asked
         assert (sample["complete"], "learnedVlans" in sample, len(calls)) == (True, False, 1)
 
     monkeypatch.setattr(queries, "read_learned_vlans", fail)
-    in_planes(tmp_path, scenario)
-
-
-@pytest.mark.parametrize("field", ["capability", "lastSeen"])
-def test_the_crd_of_0_5_0_still_gets_the_far_ports(tmp_path, monkeypatch, field):
-    patch_status = NetworkWorkerDependencies.patch_device_status
-
-    async def refuse(self, device, patch):
-        if f"'{field}'" in str(patch):
-            raise ServerRefused("strict decoding error", status=400)
-        await patch_status(self, device, patch)
-
-    async def scenario(planes):
-        await start(planes, cdp=[{"id": "core-1", "interface": "TenGigabitEthernet1/1/1", "port": "Te1/0/1"}], lldp=[])
-        assert [item.far_port for item in (await read_ports(planes)).neighbors] == ["Te1/0/1"]
-
-    monkeypatch.setattr(NetworkWorkerDependencies, "patch_device_status", refuse)
     in_planes(tmp_path, scenario)

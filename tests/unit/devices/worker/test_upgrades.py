@@ -14,10 +14,9 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.identity import WorkerShare, mutation_lease_name
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
-from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
+from gitops_ctl.devices.worker.device_context import DeviceContext
 from gitops_ctl.devices.worker.network import maintenance
 from gitops_ctl.devices.worker.network.journal_check import UNKNOWN_JOURNAL_ID
-from gitops_ctl.kube.errors import ServerRefused
 from tests.support.api.rollouts import an_upgrade
 from tests.support.api.upgrades import an_admission
 from tests.support.devices.access.workers import JOURNAL_ID, WorkerHarness, in_planes
@@ -433,29 +432,4 @@ def test_a_worker_serves_only_the_devices_of_its_share_and_their_upgrades(
         assert set(planes.executor.steps) == {f"{name}: leaf-1" for name in served}
         assert bool(planes.writes) == bool(served)
 
-    in_planes(tmp_path, scenario)
-
-
-def test_the_crd_of_an_earlier_release_gets_the_sample_without_its_far_ports(tmp_path: Path, monkeypatch) -> None:
-    patch_status = NetworkWorkerDependencies.patch_device_status
-    refused = []
-
-    async def refuse_far_ports(self, device, patch) -> None:
-        if "remoteInterface" in str(patch):
-            refused.append(patch)
-            raise ServerRefused("strict decoding error", status=400)
-        await patch_status(self, device, patch)
-
-    async def scenario(planes: WorkerHarness) -> None:
-        await planes.switch()
-        await planes.node()
-        await planes.network()
-        await planes.harness.ready()
-        assert [item["id"] for item in (await planes.sample())["neighbors"]] == [
-            "core-1.example.net",
-            "core-2.example.net",
-        ]
-        assert refused
-
-    monkeypatch.setattr(NetworkWorkerDependencies, "patch_device_status", refuse_far_ports)
     in_planes(tmp_path, scenario)

@@ -154,6 +154,5 @@ async def test_doctor_is_not_green_beside_a_hung_process(group, tmp_path, monkey
     assert await list_errors(tmp_path, status) == [is_error]
 
 
-async def test_doctor_finds_a_hung_supervisor_unless_it_is_of_an_earlier_release(group, tmp_path):
+async def test_doctor_finds_a_hung_supervisor(group, tmp_path):
     assert await list_errors(tmp_path, group.statuses["worker"], is_heartbeat_old=True) == [True]
-    assert await list_errors(tmp_path, {"pid": group.pids["worker"], "restarts": 0}, is_heartbeat_old=True) == []

@@ -45,7 +45,7 @@ def check_preconditions(
     if cilium is None:
         return []  # `check_cilium` reports it
 
-    problems = [*check_survey(observed), *_check_containers(observed, cilium)]
+    problems = [*check_survey(observed), *_check_containers(cilium)]
     problems += check_api_address(cilium, tolerated=_list_accepted_routes(cluster))
     ports = {client.port for client in cilium.api_clients if client.route == "Loopback"}
     for machine in observed.machines.values():
@@ -63,7 +63,7 @@ def check_before_change(cluster: Cluster, observed: ClusterObservation) -> Itera
     if cilium is None:
         return
     yield from check_survey(observed)
-    yield from _check_containers(observed, cilium)
+    yield from _check_containers(cilium)
 
     helm = cluster.helm
     yield from _check_denied_versions(cluster, observed, cilium=helm.version if helm is not None else cilium.version)
@@ -112,9 +112,7 @@ def _check_denied_versions(cluster: Cluster, observed: ClusterObservation, *, ci
 def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:
     """Yield a problem unless each control plane of the cluster is known to have a TalosMachine."""
     survey = observed.survey
-    if survey is None:
-        yield ClusterProblem(UNKNOWN, "the cluster worker is too old to report the preconditions; upgrade it")
-    elif not survey.control_planes_known:
+    if survey is None or not survey.control_planes_known:
         yield ClusterProblem(UNKNOWN, "the control planes are unknown; allow the cluster worker to list Nodes")
     elif survey.undeclared_control_planes:
         yield ClusterProblem(
@@ -124,10 +122,8 @@ def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:
         )
 
 
-def _check_containers(observed: ClusterObservation, cilium: ObservedCilium) -> Iterator[ClusterProblem]:
+def _check_containers(cilium: ObservedCilium) -> Iterator[ClusterProblem]:
     """Yield a problem for each workload whose container was not found, and therefore not checked."""
-    if observed.survey is None:
-        return  # a worker up to 0.2.0, which `check_survey` reports
     found = {client.container for client in cilium.api_clients}
     for name, workload in (("cilium-agent", cilium.agents), ("cilium-operator", cilium.operator)):
         if workload is not None and name not in found:

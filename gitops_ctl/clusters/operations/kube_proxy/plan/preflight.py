@@ -74,7 +74,7 @@ def run_preflight_checks(
 def _check_way_back(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
     if (blocked := check_features(cluster, observed)) is not None:
         yield blocked
-    # kube-proxy may be urgently needed, so a worker up to 0.2.0 or a missing permission does not block.
+    # kube-proxy may be urgently needed, so a missing permission does not block.
     if observed.survey is not None and observed.survey.control_planes_known:
         yield from check_survey(observed)
 

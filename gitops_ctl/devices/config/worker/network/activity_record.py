@@ -14,7 +14,7 @@ from typing import Final
 import msgspec
 
 from gitops_ctl.api.names import ACTIVITY_SECRET, FIELD_MANAGER_DEVICE_WORKER
-from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Unavailable
+from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.devices.access.suppression import describe_cause, log_and_suppress, log_device_event
@@ -60,15 +60,9 @@ class _Announcement(msgspec.Struct, frozen=True):
 
 
 class ActivityRecord:
-    """Exchanges the activity of this worker for that of the others, one request at a time, while `run` is running.
-
-    Attributes:
-        exists: False while the Secret is missing or has always been forbidden, as with a chart up to 0.3.0. The
-            others then seem idle.
-    """
+    """Exchanges the activity of this worker for that of the others, one request at a time, while `run` is running."""
 
     def __init__(self, client: KubeClient, namespace: str, share: WorkerShare) -> None:
-        self.exists = True
         self._client = client
         self._path = SECRET.path(namespace, ACTIVITY_SECRET)
         self._share = share
@@ -76,7 +70,6 @@ class ActivityRecord:
         self._stored_s = -math.inf
         self._failed_s = -math.inf
         self._last_failure = ""
-        self._was_allowed = False
         self._first_seen: dict[int, tuple[str, float]] = {}
         """For each other worker, its present value in the Secret and when this worker first read that."""
         self._due = asyncio.Event()
@@ -127,14 +120,8 @@ class ActivityRecord:
             secret = await run_with_timeout(self._send(own), seconds=_REQUEST_S, clock=clock)
         except (GitopsError, TimeoutError) as error:
             self._note_failure(error)
-            # An API server that has just started forbids everything for a moment.
-            if isinstance(error, NotFound) or (isinstance(error, Forbidden) and not self._was_allowed):
-                self.exists = False
-                return WorkerActivity()
             return error if isinstance(error, GitopsError) else Unavailable("the API server did not answer in time")
 
-        self.exists = True
-        self._was_allowed = True
         self._last_failure = ""
         return self._read_others(secret)
 

@@ -73,13 +73,7 @@ class ManagedNeighbors:
         ignored = (self._find_devices(own.entries) - seen).union(ignore)
 
         devices = self._deps.devices
-        workers = self._deps.other_workers
-        site = self._deps.site_maps.build(
-            self._deps.worker.namespace,
-            devices.list_served(),
-            devices.others,
-            asks_others=workers is not None and workers.are_known,
-        )
+        site = self._deps.site_maps.build(self._deps.worker.namespace, devices.list_served(), devices.others)
         is_host_change = _changes_only_hosts(impact, own)
         scope = plan_scope(site, self._write.device, neighbors=seen, ignored=ignored, is_host_change=is_host_change)
 
@@ -109,7 +103,6 @@ class ManagedNeighbors:
         self._gaps.add("NoAnswer", answers.keys() - self._answered)
         self._gaps.add("NoAccess", asked - answers.keys())
         self._gaps.add("StateUnreadable", (self._answered & scope.neighbors) - self._before.keys())
-        self._gaps.add("OtherWorker", scope.elsewhere)
         self._gaps.add("TooMany", scope.too_many)
         self._gaps.add("NotManaged", [entry.name for entry in self._own.entries if self._is_unmanaged(entry)])
         self._gaps.add_count("Sampled", len(scope.unsampled))

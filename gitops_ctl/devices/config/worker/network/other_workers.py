@@ -37,11 +37,6 @@ class OtherWorkers:
         self._own_logins: dict[str, str] = {}
         self._their_writes: dict[str, LiveWrite] = {}
 
-    @property
-    def are_known(self) -> bool:
-        """False while their writes cannot be known. A check could then blame its change for one of them."""
-        return self._record.exists
-
     async def run(self) -> None:
         """Keep in touch with the other workers until cancelled."""
         await self._record.run(

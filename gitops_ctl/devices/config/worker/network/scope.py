@@ -23,12 +23,10 @@ class SiteMap(NamedTuple):
     Attributes:
         links: the neighbors of each device, and of each other switch or router that several devices see.
         addresses: the management address of each device that can be asked.
-        elsewhere: the devices of other workers, while the writes of those are unknown.
     """
 
     links: Mapping[str, Set[str]]
     addresses: Mapping[str, str]
-    elsewhere: Set[str]
 
 
 class CheckScope(NamedTuple):
@@ -38,15 +36,13 @@ class CheckScope(NamedTuple):
         neighbors: those that the changed device sees. Their routing sessions are compared too.
         behind: those that are further away, on one of its smaller sides.
         distant: the others, or a sample of them.
-        elsewhere, too_many: neighbors and devices behind it that are in `SiteMap.elsewhere`, or exceed the limit.
-            In a small network, `elsewhere` has such distant devices too.
+        too_many: neighbors and devices behind it that exceed the limit.
         unsampled: the distant devices of a large network that are not asked.
     """
 
     neighbors: frozenset[str] = frozenset()
     behind: frozenset[str] = frozenset()
     distant: frozenset[str] = frozenset()
-    elsewhere: frozenset[str] = frozenset()
     too_many: frozenset[str] = frozenset()
     unsampled: frozenset[str] = frozenset()
 
@@ -93,10 +89,10 @@ def plan_scope(
     asked = frozenset(dependents[:MAX_DEPENDENTS])
 
     # The worker may reach any other device through this one too. Each costs a login, so many are only sampled.
-    others = sorted({*site.addresses, *site.elsewhere} - near - may_be_lost, key=rank)
+    others = sorted(site.addresses.keys() - near - may_be_lost, key=rank)
     if is_host_change:
         others = [name for name in others if not site.links.get(name)]
-    distant = _sample_subnets([name for name in others if name in site.addresses], site.addresses)
+    distant = _sample_subnets(others, site.addresses)
     is_small = len(others) <= MAX_DISTANT
 
     # Those that are not asked are returned too, so that the check can report its gaps.
@@ -104,7 +100,6 @@ def plan_scope(
         neighbors=asked & neighbors,
         behind=asked - neighbors,
         distant=distant,
-        elsewhere=frozenset(near.union(others if is_small else ()) & site.elsewhere),
         too_many=frozenset(dependents[MAX_DEPENDENTS:]),
         unsampled=frozenset(() if is_small else others) - distant,
     )

@@ -23,10 +23,8 @@ class SiteMapBuilder:
     def __init__(self) -> None:
         self._parsed: dict[str, _ParsedDevice] = {}
 
-    def build(
-        self, namespace: str, served: Iterable[tuple[str, JsonObject]], others: OtherDevices, *, asks_others: bool
-    ) -> SiteMap:
-        """Return the map of the `served` CiscoDevices and those of the other workers, which it may or may not ask."""
+    def build(self, namespace: str, served: Iterable[tuple[str, JsonObject]], others: OtherDevices) -> SiteMap:
+        """Return the map of the `served` CiscoDevices and those of the other workers."""
         parsed = {}
         for name, obj in served:
             parsed[name] = self._find_parsed(name, get_str(obj, "metadata", "resourceVersion")) or _parse(obj)
@@ -36,9 +34,8 @@ class SiteMapBuilder:
 
         cabling = build_cabling({NamespacedName(namespace, name): item.state for name, item in parsed.items()}, {})
         links = {key.name: {peer.name for peer in peers} for key, peers in cabling.links.items()}
-        elsewhere = set() if asks_others else set(others.versions)
-        addresses = {name: item.address for name, item in parsed.items() if name not in elsewhere}
-        return SiteMap(links, addresses, elsewhere)
+        addresses = {name: item.address for name, item in parsed.items()}
+        return SiteMap(links, addresses)
 
     def _find_parsed(self, name: str, version: str) -> _ParsedDevice | None:
         known = self._parsed.get(name)

@@ -53,7 +53,6 @@ class WriteGuard:
             return
 
         if not check.impact.is_harmless:
-            await self._retry_other_workers()
             check.neighbors = ManagedNeighbors(self._device.deps, self._write, self._gaps)
         check.on_wait = self._show_wait
 
@@ -128,12 +127,6 @@ class WriteGuard:
         if settings.outages == "report":  # nothing has asked which losses its preview names
             return ExpectedNeeds()
         return ExpectedNeeds(tuple(self._device.deps.worker.site_needs.list_needs()) or (RouteNeed("", WAY_OUT),))
-
-    async def _retry_other_workers(self) -> None:
-        """Ask again for the other workers if they are unknown, so that an earlier refusal leaves no device out."""
-        workers = self._device.deps.other_workers
-        if workers is not None and not workers.are_known:
-            await workers.refresh()
 
     async def _start_postponed(self, check: NetworkCheck) -> None:
         """Read the network for a check that only reports. If that fails, the write goes on without it."""

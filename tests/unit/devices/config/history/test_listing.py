@@ -10,10 +10,8 @@ from lxml import etree
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.history.model import (
-    HistoryAnswer,
     HistoryEntry,
     StateOrigin,
-    describe_missing_commands,
     group_matches,
 )
 from gitops_ctl.devices.config.history.queries import search_configurations
@@ -224,11 +222,6 @@ def test_a_configuration_that_cannot_be_listed_is_compared_by_its_stored_lines(m
     new = build_state("<hostname>b</hostname>")
     assert diff_commands(build_state("<hostname>a</hostname>"), new) == ["- hostname a", "+ hostname b"]
     assert diff_commands(None, new) == ["+ hostname b"]
-
-
-def test_the_answer_of_a_worker_that_knows_no_commands_gets_a_note():
-    assert describe_missing_commands([HistoryAnswer(searched=(SWITCH,))])
-    assert not describe_missing_commands([HistoryAnswer(searched=(SWITCH,), line_count=1)])
 
 
 def test_an_index_that_is_outdated_or_damaged_is_built_again_and_masking_deletes_it(tmp_path):

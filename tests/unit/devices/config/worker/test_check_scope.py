@@ -17,7 +17,7 @@ def build_campus():
             links[near].add(far)
             links[far].add(near)
         addresses |= {name: f"10.0.{block}.{host}" for host, name in enumerate((*pair, *access, f"desk-{block}"), 1)}
-    return SiteMap(links, addresses, set())
+    return SiteMap(links, addresses)
 
 
 def plan(device, *, site=None, ignored=frozenset(), is_host_change=False):

@@ -56,10 +56,13 @@ async def test_a_new_volume_gets_no_new_key_while_the_secret_cannot_be_read(tmp_
     assert file.load() == IN_SECRET
 
 
-@pytest.mark.parametrize("error", [Forbidden("no rule"), NotFound("no Secret")])
-async def test_a_worker_of_an_earlier_chart_goes_on_without_a_copy(tmp_path, error):
+async def test_a_missing_right_is_reported_and_a_deleted_secret_is_not(tmp_path):
     file = MaskKeyFile(tmp_path)
-    await MaskKeyCopy(file, SecretClient(error=error), "campus").update()
+    with pytest.raises(Forbidden):
+        await MaskKeyCopy(file, SecretClient(error=Forbidden("no rule")), "campus").update()
+    assert not file.exists()
+
+    await MaskKeyCopy(file, SecretClient(error=NotFound("no Secret")), "campus").update()
     assert len(file.load()) == 32
 
 

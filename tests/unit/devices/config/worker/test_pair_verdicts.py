@@ -53,7 +53,7 @@ def build_neighbors(name, writers, clock, *, is_group):
         ),
         other_workers=None,
         worker=SimpleNamespace(clock=clock, namespace="campus"),
-        site_maps=SimpleNamespace(build=lambda *_devices, **_options: SiteMap({}, dict.fromkeys(writers, ""), set())),
+        site_maps=SimpleNamespace(build=lambda *_devices, **_options: SiteMap({}, dict.fromkeys(writers, ""))),
     )
     write = LiveWrite(name, "pair", concurrent=[LiveWrite("dist-2", "pair")] if is_group else [])
     neighbors = ManagedNeighbors(deps, write, GapList())

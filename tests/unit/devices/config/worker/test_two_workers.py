@@ -191,13 +191,14 @@ def test_a_request_that_was_denied_at_the_start_leaves_no_neighbor_out_of_the_ne
     run_with_worker(tmp_path, scenario)
 
 
-def test_with_an_earlier_chart_the_devices_of_the_other_worker_are_named_as_not_asked(tmp_path):
+def test_without_the_secret_of_the_workers_nothing_is_written_and_status_names_it(tmp_path):
     async def scenario(rig):
         await rig.admin.delete(f"{SECRETS}/{ACTIVITY_SECRET}")
         await rig.restart()
-        await cable(rig, (DEVICE, "a"))
+        switches = await cable(rig, (DEVICE, "a"))
         await declare(rig, DEVICE)
-        assert (await finish(rig), await read_gaps(rig)) == (APPLIED, {"OtherWorker": ["a"]})
+        await rig.wait_for(lambda status: ACTIVITY_SECRET in str(status["conditions"]))
+        assert "edit-config" not in switches[DEVICE].requests
 
     run_with_worker(tmp_path, scenario)
 

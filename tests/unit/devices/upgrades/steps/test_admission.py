@@ -358,32 +358,18 @@ async def test_a_preflight_that_passed_or_warned_lets_the_target_in(harness: Adm
     assert isinstance(await admitting(harness), AdmittedTarget)
 
 
+NO_SPACE = {"name": "FlashSpace", "status": "Fail", "reason": "FlashSpaceInsufficient", "message": "12 of 900 MiB"}
+NOT_KNOWN = {"name": "SavedConfiguration", "status": "Unknown", "reason": "UnsavedConfiguration"}
+
+
 @pytest.mark.parametrize(
     ("changes", "reason", "part"),
     [
         ({"planHash": f"sha256:{'3' * 64}"}, "PreflightPending", "has not run yet"),
-        (
-            {"result": "Failed", "checks": [{"name": "FlashSpace", "status": "Fail", "message": "12 of 900 MiB"}]},
-            "FlashSpaceInsufficient",
-            "12 of 900 MiB",
-        ),
-        (
-            {"result": "Failed", "checks": [{"name": "SavedConfiguration", "status": "Unknown", "message": ""}]},
-            "UnsavedConfiguration",
-            "SavedConfiguration",
-        ),
-        (
-            {"result": "Failed", "checks": [{"name": "Source", "status": "Fail", "reason": "SourceFileMissing"}]},
-            "SourceFileMissing",
-            "Source",
-        ),
-        (
-            {"result": "Failed", "checks": [{"name": "Source", "status": "Fail", "message": "SourceFileMissing: a"}]},
-            "SourceFileMissing",
-            "Source",
-        ),
+        ({"result": "Failed", "checks": [NO_SPACE]}, "FlashSpaceInsufficient", "12 of 900 MiB"),
+        ({"result": "Failed", "checks": [NOT_KNOWN]}, "UnsavedConfiguration", "SavedConfiguration"),
     ],
-    ids=["another plan", "flash", "unknown", "reason", "reason of an earlier release"],
+    ids=["another plan", "flash", "unknown"],
 )
 async def test_a_missing_or_failed_preflight_blocks_only_this_target(
     harness: AdmissionHarness, changes: dict[str, object], reason: str, part: str
