@@ -4,12 +4,14 @@ As within one worker, only the later one of two waits. `activity_record` decides
 """
 
 import itertools
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Collection
 from contextlib import asynccontextmanager
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.suppression import log_and_suppress
+from gitops_ctl.devices.config.reasons import TransactionReason
+from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.config.worker.network.activity_record import (
     EXPIRY_S,
     ActivityRecord,
@@ -45,16 +47,22 @@ class OtherWorkers:
 
     @asynccontextmanager
     async def track(self, write: LiveWrite) -> AsyncIterator[list[LiveWrite]]:
-        """Like `LiveWrites.track`, for the earlier writes of the other workers. Raises GitopsError if they are unknown."""
+        """Like `LiveWrites.track`, for the earlier writes of the other workers. Raises ConfigBlocked if they are unknown."""
         write_id = next(self._ids)
         self._own_writes[write_id] = write
         try:
-            announced = (await self._record.exchange()).writes
+            announced = await self._fetch_writes()
             earlier = (other for key, other in self._their_writes.items() if key in announced)
             yield [other for other in earlier if write.waits_for(other)]
         finally:
             del self._own_writes[write_id]
             self._record.trigger()
+
+    async def _fetch_writes(self) -> Collection[str]:
+        try:
+            return (await self._record.exchange()).writes
+        except GitopsError as error:
+            raise ConfigBlocked(TransactionReason.NETWORK_UNREADABLE, error.message, retry_s=CLUSTER_RETRY_S) from error
 
     async def announce_start(self, write: LiveWrite) -> None:
         """Tell the checks of the other workers that a write may disrupt its device from now on. Raises GitopsError."""
