@@ -1,7 +1,7 @@
 # `make` lists the main targets. Each one creates .venv from the lock file when needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-routers demo-controllers test test-ci test-all test-files test-slow test-rest test-gate test-changed durations test-newest test-pods test-tools check sim faults bench soak peers conformance docs dist
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-routers demo-controllers test test-ci test-all test-files test-slow durations test-newest test-pods test-tools check sim faults bench soak peers conformance docs dist
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -117,9 +117,6 @@ test-slow: test-tools .venv/.synced
 
 test-newest: test-tools .venv/.synced
 	@$(TESTS) -n 4 --newest $(OPTIONS)
-
-# Earlier names of targets.
-test-rest test-gate test-changed: test-ci
 
 durations:
 	@$(MAKE) test-all OPTIONS=--durations=100

@@ -31,7 +31,7 @@ validation:
   anchors: warn
   links:
     not_found: warn
-# The maintainers' book has its own index, develop/README.md. The pages that only forward a released link are left out too.
+# The maintainers' book has its own index, develop/README.md.
 not_in_nav: |
   /adr/*.md
   /develop/*.md
@@ -41,28 +41,6 @@ not_in_nav: |
   /errors/*.md
   /reference/kinds/*.md
   /reference/cli/*.md
-  /howto/older-releases.md
-  /howto/find-keys.md
-  /howto/fleet-policy.md
-  /howto/gnoi-certificate.md
-  /howto/managed-topology.md
-  /howto/one-switch-upgrade.md
-  /howto/topology-stops.md
-  /howto/waves.md
-  /howto/web-view.md
-  /reference/cabling.md
-  /reference/device-nodes.md
-  /reference/forges.md
-  /reference/history.md
-  /reference/network-checks.md
-  /reference/packed-storage.md
-  /reference/rehearsals.md
-  /reference/rollouts.md
-  /reference/switch-telemetry.md
-  /reference/upgrade-steps.md
-  /reference/waves.md
-  /reference/web-view.md
-  /reference/worker-accounts.md
 nav:
   - index.md
   - Start:

@@ -36,7 +36,6 @@ _SHOWS_ALL = f"{__name__}.shows_all"
 
 # Import path (from this package) and summary of each command. Summaries are here so that `--help` imports no command.
 COMMANDS: Mapping[str, tuple[str, str]] = {
-    "approve": (".rollout.approve:approve", "The same as `rollout approve`."),
     "backup": (".commands.backup:backup", "Save everything that is not in Git to one encrypted file."),
     "bootstrap": (".commands.bootstrap:bootstrap", "Tell the controller which repository to follow and trust."),
     "check": (".commands.check:check", "Validate the data and documents of a checkout, offline."),
@@ -67,7 +66,6 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "pause": (".commands.pause:pause", "Stop all writes to some devices or all, without a commit."),
     "plan": (".commands.plan:plan", "Show what `commit` would send to each switch; change nothing."),
     "proposal": (".commands.proposal:proposal", "Reopen a pull request that was declined or reverted."),
-    "propose": (".commands.proposal:propose", "The same as `proposal`."),
     "reconcile": (".commands.control:reconcile", "Fetch a repository, apply a Sync or compare a switch now."),
     "recover": (".commands.recover:recover", "Revert or ratify rejected commits, without a force push."),
     "render": (".render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
@@ -98,13 +96,6 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "verify": (".commands.verify:verify", "Verify the commits of a checkout, or the hashes of a rollout plan."),
     "version": (".commands.version:version", "Print the version."),
     "worker": (".run.cluster_worker:worker", "Run a worker, which holds device or cluster credentials."),
-}
-
-# The spellings up to 0.2.0, and what the help lists in their place. They keep working.
-OLD_SPELLINGS: Mapping[str, str] = {
-    "approve": "rollout approve",
-    "consent switch": "consent kube-proxy",
-    "propose": "proposal",
 }
 
 # The sections of `--help`, with their commands in the order of use.
@@ -215,8 +206,13 @@ def _build_unknown_error(name: str) -> Refused:
         hint = "to take a commit back, run `git revert --no-commit COMMIT`, then `gitops-ctl commit`"
         return Refused(message, code=ErrorCode.USAGE, hint=hint)
 
-    similar = dict.fromkeys(OLD_SPELLINGS.get(match, match) for match in get_close_matches(name, COMMANDS))
-    if similar:
+    if name == "approve":
+        hint = (
+            "for a colleague's change, run `gitops-ctl review approve`; for a rollout, `gitops-ctl upgrade --approve`"
+        )
+        return Refused(message, code=ErrorCode.USAGE, hint=hint)
+
+    if similar := get_close_matches(name, COMMANDS):
         message += f" Did you mean {' or '.join(map(repr, similar))}?"
     return Refused(message, code=ErrorCode.USAGE, hint="see `gitops-ctl --help-all`")
 

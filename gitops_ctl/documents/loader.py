@@ -81,10 +81,6 @@ class DocumentKey(NamedTuple):
     id: ObjectId
 
 
-Place = DocumentKey
-"""A former name; see docs/reference/python.md."""
-
-
 @dataclass(frozen=True, eq=False)
 class Document:
     """One object declared in Git.
@@ -162,10 +158,6 @@ class Document:
             severity=diagnostic.severity,
             object=self.id if self.tree else None,
         )
-
-    def problem(self, flaw: ObjectDiagnostic) -> Diagnostic:
-        """The former name of `to_diagnostic`."""
-        return self.to_diagnostic(flaw)
 
     def _redact_secret_key(self, diagnostic: ObjectDiagnostic) -> ObjectDiagnostic:
         """Hide the key in a diagnostic about a Secret's data entry without a value. Others are returned unchanged.

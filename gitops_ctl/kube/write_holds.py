@@ -20,7 +20,7 @@ async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: Names
     """Read `syncs` from the API server, and return the suspension or pause that blocks writes to `target`, or None.
 
     `syncs` are the Syncs that own `target` and the object that writes to it. A Sync that is missing, or that the client
-    may not read, blocks nothing. A worker with the role of 0.1.0 then relies on the manager's grants alone.
+    may not read, blocks nothing. A worker whose rights end at its namespace then relies on the manager's grants.
 
     Raises:
         GitopsError: a Sync cannot be read now, so nothing may be written.

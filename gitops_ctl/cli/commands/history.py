@@ -236,10 +236,8 @@ def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> 
     devices = format_list(sort_names({item.device.name for item in group}), limit=3)
     yield to_rfc3339(entry.at), devices, entry.id[:12] if len(group) == 1 else "", who, what
 
-    # Up to 0.2.0, the worker sends no listing.
-    lines = change.listing or change.lines
-    more = (change.listing_count or change.line_count) - len(lines)
-    for line in lines:
+    more = change.listing_count - len(change.listing)
+    for line in change.listing:
         yield "", "", "", "", f"  {line}"
     if more:
         yield "", "", "", "", f"  and {more} more lines"

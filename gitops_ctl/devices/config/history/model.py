@@ -208,9 +208,6 @@ def group_matches(matches: Iterable[LineMatch]) -> dict[NamespacedName, list[tup
 
 def describe_missing_commands(answers: Sequence[HistoryAnswer]) -> str:
     """Return a note on the lines in which a search cannot find a command, or "" if there are none."""
-    if any(answer.searched and not answer.line_count for answer in answers):
-        return "A worker of 0.2.0 or older has searched only the YANG names. Upgrade it to find IOS commands."
-
     missing = sum(answer.without_command for answer in answers)
     total = sum(answer.line_count for answer in answers)
     if not missing:

@@ -4,8 +4,7 @@ A *notice* is a grant that only tells an object to wait, or that it is done. Tel
 four status writes, and most devices of a large change get permission to write soon. To delay it is safe, because an
 object without that permission for its generation is not written to either way.
 
-A halt is never delayed. `Completed` is delayed only if the worker has marked its permission as used, because a worker
-of 0.1.0 would use it again for a repair.
+A halt is never delayed. `Completed` is delayed only if the worker has marked its permission as used.
 """
 
 from collections.abc import Mapping
