@@ -26,6 +26,8 @@ class SystemOptions:
 
     Only `endpoints` is no key. It is the new content of the file of notification endpoints, which are secrets. None
     keeps that file, and an empty value removes it.
+
+    `packed_storage` is None, and so off, until an option or the first `onboard` chooses.
     """
 
     devices: str = ""
@@ -37,7 +39,7 @@ class SystemOptions:
     port: int = 0
     names: tuple[str, ...] = ()
     history: str = ""
-    packed_storage: bool = False
+    packed_storage: bool | None = None
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     metrics_address: str = ""
@@ -78,7 +80,11 @@ class SystemOptions:
         return replace(self, history=HISTORY_LOCAL) if self.devices and not (earlier.devices or self.history) else self
 
     def to_json(self) -> str:
-        return json.dumps({name: value for name, value in asdict(self).items() if name != "endpoints"})
+        stored = asdict(self)
+        del stored["endpoints"]
+        if self.packed_storage is None:
+            del stored["packed_storage"]  # releases up to 0.6.0 refuse a null here
+        return json.dumps(stored)
 
     def has_endpoints(self, directory: SystemDirectory) -> bool:
         """Return True if the system has notification endpoints once these options are saved."""
@@ -122,7 +128,7 @@ class SystemOptions:
             devices=devices,
             controllers=controllers,
             history=self.history,
-            packed_storage=self.packed_storage,
+            packed_storage=bool(self.packed_storage),
             image_source_allow=self.image_source_allow,
             image_source_ca=self.image_source_ca,
             metrics_address=self.metrics_address,

@@ -155,6 +155,7 @@ class Onboarding:
         files = self.draft_files(read)
         secrets = self._plan_secrets(read, communities)
         schemas = self._plan_schemas()
+        self._setup.choose_storage()
         if steps := [*self._describe_steps(files, secrets), *schemas.describe()]:
             echo("", "This will:", *(f"  - {step}" for step in steps), "", err=True)
             if not self._request.access.confirmed:
@@ -265,7 +266,12 @@ class Onboarding:
             with open_progress(sys.stderr) as progress, open_checkout(self._repository.checkout) as checkout:
                 progress.update("setting up the comparison")
                 if self._setup.needs_installing:
-                    await install_product(client, image=self._request.setup.image, namespace=self.layout.namespace)
+                    await install_product(
+                        client,
+                        image=self._request.setup.image,
+                        namespace=self.layout.namespace,
+                        packs=self._setup.system.turns_packing_on,
+                    )
                 await follow_repository(
                     client, checkout, self._setup.tenant, self._setup.live, secrets, kinds=self._list_kinds()
                 )

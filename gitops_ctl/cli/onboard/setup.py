@@ -18,12 +18,14 @@ from gitops_ctl.cli.tenant_options import GitAccess, TenantOptions, parse_tenant
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.server.cluster_install import plan_device_crds
+from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.workflows.bootstrap.install import Tenant
 from gitops_ctl.workflows.checkout.cluster import choose_cluster, read_checkout_cluster, record_checkout_cluster
 from gitops_ctl.workflows.checkout.repository import push_branch
+from gitops_ctl.workflows.doctor.packing import does_packing_pay, measure_data
 from gitops_ctl.workflows.onboarding.installation import LiveState
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
-from gitops_ctl.workflows.onboarding.repository import DraftRepository
+from gitops_ctl.workflows.onboarding.repository import DraftRepository, read_contents
 
 _LOCAL_INTERVAL: Final = "5s"
 """A fetch from the same machine costs almost nothing."""
@@ -111,6 +113,21 @@ class SystemSetup:
 
     def _is_recorded(self) -> bool:
         return read_checkout_cluster(self._repository.checkout) == self.system.build_record(self.layout.namespace)
+
+    def choose_storage(self) -> None:
+        """Plan packed storage for a new installation, if it pays for the configurations of the draft.
+
+        A system that has had devices or an option for it keeps its setting. So does one that we cannot restart.
+        """
+        if (local := self.system.local) is None:
+            is_new = self.needs_installing
+        else:
+            # Each device has a Secret with its login, whichever GitSource declares it.
+            is_unused = not self.live.existing.source and not self.live.secrets
+            is_new = is_unused and SystemOptions.load(local).packed_storage is None
+        if is_new:
+            sizes = [measure_data(config.tree) for config in read_contents(self._repository.draft).configs]
+            self.system = replace(self.system, turns_packing_on=does_packing_pay(sizes))
 
     def describe_commit(self, commits: CommitPlan, files: Mapping[str, bytes]) -> Iterator[str]:
         """Yield a phrase for each step up to the commit of `files`."""

@@ -49,12 +49,14 @@ class TargetSystem:
     Attributes:
         local: set only for the local system.
         workers: what is onboarded, and so which workers it needs.
+        turns_packing_on: this run gives the system packed storage.
     """
 
     kubeconfig: Path
     context: str
     local: SystemDirectory | None
     workers: Workers = "devices"
+    turns_packing_on: bool = False
 
     @property
     def worker_noun(self) -> str:
@@ -80,11 +82,18 @@ class TargetSystem:
         return CheckoutCluster(self.kubeconfig, self.context, namespace)
 
     def describe_start(self) -> Iterator[str]:
-        """Yield a phrase for the user if `start` would start or restart the local system."""
+        """Yield a phrase for the user if `start` would start or restart the local system, and one for packed storage."""
         if self.local is not None and (state := self.get_running_state()) is None:
             yield f"start the local system, which compares the {self.workers} with Git, in {self.local.path}"
         elif self.local is not None and state and not self._get_served_namespace(state):
             yield f"restart the local system with its {self.worker_noun}"
+        elif self.local is not None and self.turns_packing_on:
+            yield "restart the local system"
+        if self.turns_packing_on:
+            yield (
+                "turn packed storage on, which makes changes of this much data faster; kubectl then shows "
+                "`spec.source.inline` compressed (docs/performance.md#packed-storage)"
+            )
 
     async def start_if_stopped(self, namespace: str) -> None:
         """Start the local system if it is stopped. A running one is left alone, even without the worker."""
@@ -92,15 +101,16 @@ class TargetSystem:
             await self.start(namespace)
 
     async def start(self, namespace: str) -> None:
-        """Start the local system with the worker, or restart it to add the worker. For a cluster, do nothing.
+        """Start the local system with the worker, or restart it to add the worker or packed storage.
 
-        Its data and its other parts are kept.
+        Its data and its other parts are kept. For a cluster, do nothing.
         """
         if self.local is None:
             return
         earlier = SystemOptions.load(self.local)
-        options = earlier
-        if (state := self.get_running_state()) and not self._get_served_namespace(state) and state.kind == "processes":
+        options = replace(earlier, packed_storage=True) if self.turns_packing_on else earlier
+        state = self.get_running_state()
+        if state and state.kind == "processes" and (self.turns_packing_on or not self._get_served_namespace(state)):
             options = replace(options, nodes=state.nodes, audit=bool(state.audit_log), forge=bool(state.forge))
             options = replace(options, devices=state.devices, controllers=state.controllers)
             await take_down(self.local, purge=False)

@@ -42,6 +42,16 @@ async def check_packing(installation: CheckedInstallation, workers: Sequence[Jso
     return [*_list_still_packed(configs), *_recommend_packing(installation, configs)]
 
 
+def does_packing_pay(sizes: Sequence[int]) -> bool:
+    """Return True if packed storage is recommended for configurations with these results of `measure_data`."""
+    return len(sizes) >= MANY_CONFIGS or sum(sizes) >= MUCH_DATA_BYTES
+
+
+def measure_data(config: JsonObject) -> int:
+    """Return the bytes of a configuration's data, as JSON."""
+    return len(msgspec.json.encode(get_object(config, "spec", "source", "inline")))
+
+
 def _has_setting(worker: JsonObject) -> bool:
     containers = get_objects(worker, "spec", "template", "spec", "containers")
     return any({"name": ENV_PACKED_STORAGE, "value": "true"} in get_objects(item, "env") for item in containers)
@@ -60,9 +70,8 @@ async def _list_configs(installation: CheckedInstallation) -> list[_StoredConfig
 
 
 def _summarize(config: JsonObject) -> _StoredConfig:
-    data = msgspec.json.encode(get_object(config, "spec", "source", "inline"))
     is_packed = bool(get_packed_text(config)) or has_packed_history(config)
-    return _StoredConfig(format_subject(config), get_namespace(config), len(data), is_packed)
+    return _StoredConfig(format_subject(config), get_namespace(config), measure_data(config), is_packed)
 
 
 def _list_still_packed(configs: Sequence[_StoredConfig]) -> Iterator[DoctorFinding]:
@@ -72,12 +81,12 @@ def _list_still_packed(configs: Sequence[_StoredConfig]) -> Iterator[DoctorFindi
 
 
 def _recommend_packing(installation: CheckedInstallation, configs: Sequence[_StoredConfig]) -> Iterator[DoctorFinding]:
-    data_bytes = sum(config.data_bytes for config in configs)
-    if len(configs) < MANY_CONFIGS and data_bytes < MUCH_DATA_BYTES:
+    sizes = [config.data_bytes for config in configs]
+    if not does_packing_pay(sizes):
         return
 
     message = (
-        f"packed storage would make changes faster, with {data_bytes // 1024:,} KiB of data in "
+        f"packed storage would make changes faster, with {sum(sizes) // 1024:,} KiB of data in "
         f"{pluralize(len(configs), 'device configuration')}"
     )
     fix = (

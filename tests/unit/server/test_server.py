@@ -160,9 +160,15 @@ def test_options_keep_their_stored_form(tmp_path):
     assert (tmp_path / "options.json").read_text() == (
         '{"devices": "campus", "controllers": "wan", "forge": false, "audit": false, "nodes": 0, '
         '"address": "127.0.0.1", "port": 7443, "names": ["gitops.example.net"], "history": "", '
-        '"packed_storage": false, "image_source_allow": [], "image_source_ca": "", "metrics_address": "", '
+        '"image_source_allow": [], "image_source_ca": "", "metrics_address": "", '
         '"network_workers": 0, "history_sessions": null}'
     )
+
+
+@pytest.mark.parametrize("setting", [None, False, True])
+def test_packed_storage_that_was_turned_off_is_told_from_none_that_was_chosen(tmp_path, setting):
+    SystemOptions(packed_storage=setting).save(SystemDirectory(tmp_path))
+    assert SystemOptions.load(SystemDirectory(tmp_path)).packed_storage is setting
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"nodes": "1"}', '{"address": "nowhere"}'])
