@@ -24,7 +24,7 @@ def check_commit(request: StaleRequest) -> StaleReport:
 
     The report also carries the resolver's cache for the next request, unless that is too large.
     """
-    cache = msgspec.json.decode(request.cache, type=ResolveCache) if request.cache else ResolveCache()
+    cache = msgspec.json.decode(request.cache, type=ResolveCache) if request.cache else ResolveCache(validates=False)
     with ObjectStore.open(Path(request.repository)) as store:
         stale = find_stale_in_tree(open_commit_tree(store, request.commit), cache)
     messages = tuple(truncate(item.message, limit=MESSAGE_LIMIT) for item in stale[:LIST_LIMIT])

@@ -78,8 +78,8 @@ def plan_update(
     The changes are those of a full resolve, whatever `cache` holds. Of `options`, only `enforces` may be set.
     """
     key = target.cache_key
-    result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options)
-    result = result or _plan_changed(files, target, KnownResult(), options)
+    result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options, validates=cache.validates)
+    result = result or _plan_changed(files, target, KnownResult(), options, validates=cache.validates)
     assert result is not None  # without an earlier result, all devices are resolved
     update, known = result
     if known is not None:
@@ -88,7 +88,7 @@ def plan_update(
 
 
 def _plan_changed(
-    files: ProjectFiles, target: ResolveTarget, known: KnownResult, options: ExportOptions
+    files: ProjectFiles, target: ResolveTarget, known: KnownResult, options: ExportOptions, *, validates: bool
 ) -> tuple[DirectoryUpdate, KnownResult | None] | None:
     """Plan the update by resolving only the devices that changed since `known`.
 
@@ -121,7 +121,7 @@ def _plan_changed(
     )
     if kept and (plan.created or plan.removed or plan.problems or gains_secret):
         return None
-    findings = tuple(list_findings(project))
+    findings = tuple(list_findings(project)) if validates else ()
     problems = (*describe_findings(project, findings), *plan.problems)
     if any(problem.is_error for problem in problems):
         return DirectoryUpdate(target, project, problems, plan), None

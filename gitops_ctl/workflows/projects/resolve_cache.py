@@ -40,11 +40,12 @@ class ResolveCache:
     """Earlier results of resolving Network as Code data, by project and output directory.
 
     An entry can be used with any commit, because it records the digests of its inputs. `program` identifies the code
-    that wrote it.
+    that wrote it. Without `validates`, the values of devices are not checked, so it only serves to find stale files.
     """
 
     program: str = ""
     results: dict[str, KnownResult] = field(default_factory=dict)
+    validates: bool = True
 
 
 @contextmanager

@@ -7,11 +7,13 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.app.checks import pull_request
+from gitops_ctl.app.checks.stale_files import check_commit
 from gitops_ctl.app.controllers import STALE_CHECK_MODULE
 from gitops_ctl.cli.commands.status import warn_of_edited_data
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.workflows.projects import resolve
 from gitops_ctl.workflows.projects.resolve_cache import is_checkout_unchanged
 from gitops_ctl.workflows.projects.stale import find_stale_in_checkout, find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
@@ -121,6 +123,16 @@ async def test_the_managers_child_process_finds_stale_files_and_is_stopped_at_it
     assert report.configs == ("sw1", "sw2")
     assert (len(report.messages), "staff" in report.cache, "sw2" in report.cache) == (1, False, True)
     assert await StaleSandbox(STALE_CHECK_MODULE, deadline_s=0).find_stale_files(request) is None
+
+
+def test_the_manager_finds_stale_files_without_validating_the_devices(forge, monkeypatch):
+    monkeypatch.delattr(resolve, "list_findings")
+    repository = str(forge.scenario.repo.git_dir)
+
+    first = check_commit(StaleRequest(repository, forge.base))
+    second = check_commit(StaleRequest(repository, forge.accept(RENAMED), first.cache))
+
+    assert (first.configs, second.configs) == ((), ("sw1", "sw2"))
 
 
 def test_status_warns_of_an_uncommitted_edit_in_an_onboarded_checkout(resolved, capsys):
