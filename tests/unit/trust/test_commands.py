@@ -63,6 +63,19 @@ def test_verify_of_a_range_starts_after_its_first_commit(scenario: TrustScenario
     assert [reported["commit"] for reported in result["commits"]] == [second]
 
 
+def test_verify_shows_its_progress_only_for_a_long_range(
+    scenario: TrustScenario, team: Team, capsys, monkeypatch
+) -> None:
+    monkeypatch.setattr("gitops_ctl.cli.commands.verify._MANY_COMMITS", 3)
+    shown = []
+    for number in range(3):
+        scenario.repo.commit({A: config_map("a", x=str(number))}, signer=team["ann"])
+        assert run(["verify", "-C", str(scenario.repo.path), "-o", "json"]) == 0
+        out, err = capsys.readouterr()
+        shown.append((len(json.loads(out)["commits"]), "1 of 3" in err))
+    assert shown == [(1, False), (2, False), (3, True)]
+
+
 def _clone(scenario: TrustScenario, directory: Path) -> RepoBuilder:
     clone = RepoBuilder(directory)
     clone.git("remote", "add", "origin", scenario.repo.url)
