@@ -4,6 +4,7 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.drivers.iosxe.config.listing import builder
 from gitops_ctl.devices.drivers.iosxe.config.listing.builder import _ListingBuilder
 from gitops_ctl.devices.drivers.iosxe.config.listing.ports import PortTemplates
 from gitops_ctl.devices.drivers.iosxe.config.listing.vlans import list_with_vlan_templates
@@ -49,6 +50,23 @@ def test_new_and_kept_templates_give_the_same_lines_in_the_same_order(case):
     templates = PortTemplates()
     for _ in range(2):
         assert templates.build_listing(parse(ports), PROFILE, list_lines) == expected
+
+
+@pytest.mark.ci
+def test_a_new_vlan_and_a_new_description_are_listed_without_reading_the_rest_again(monkeypatch):
+    def build_switch(description, *numbers):
+        native = parse(build_series(1, f"<description>{description}</description><shutdown/>"))
+        section = vlans(*(vlan(number, f"v{number}") for number in numbers))
+        native.extend(section)
+        return native
+
+    builder.build_listing(build_switch("desk", 10, 20), PROFILE)
+    monkeypatch.delattr(builder, "_ListingBuilder")
+
+    paths = [line.path for line in builder.build_listing(build_switch("printer", 10, 20, 30), PROFILE)]
+
+    assert ("vlan 30", "name v30") in paths
+    assert ("interface GigabitEthernet1/0/4", "description printer") in paths
 
 
 VLAN_CASES = {

@@ -1,13 +1,15 @@
 """Builds the listing of a masked configuration. Each value of the device is in a command, or is shown as it is."""
 
 import hashlib
+import zlib
 from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Final
 
+import msgspec
 from lxml import etree
 
 from gitops_ctl import __version__
@@ -32,9 +34,11 @@ from gitops_ctl.devices.yang.encoding.masking import find_child_schema
 from gitops_ctl.devices.yang.listing import LinePath, ListedLine
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.sections import SectionCache
 
 _OPEN_TRUNK: Final = "switchport trunk allowed vlan all"
 _PORT_TEMPLATES: Final = PortTemplates()
+_KNOWN_LISTINGS: Final = SectionCache[bytes](16 * 2**20)
 
 
 @dataclass(slots=True, eq=False)
@@ -65,10 +69,23 @@ def build_listing(
     if defaults is not None:
         return _ListingBuilder(native, profile).build(defaults)
 
-    def list_lines(part: Element) -> list[ListedLine]:
-        return _ListingBuilder(part, profile).build(None)
-
+    list_lines = partial(_list_once, profile=profile)
     return _PORT_TEMPLATES.build_listing(native, profile, lambda part: list_with_vlan_templates(part, list_lines))
+
+
+def _list_once(native: Element, *, profile: DeviceProfile) -> list[ListedLine]:
+    """List a configuration, unless that was done before.
+
+    Its ports and VLANs are placeholders by now, so it stays the same after most changes.
+    """
+    key = (profile, hashlib.sha256(etree.tostring(native)).digest())
+    if packed := _KNOWN_LISTINGS.find(key):
+        return msgspec.json.decode(zlib.decompress(packed), type=list[ListedLine])
+
+    lines = _ListingBuilder(native, profile).build(None)
+    packed = zlib.compress(msgspec.json.encode(lines))
+    _KNOWN_LISTINGS.keep(key, packed, size=len(packed))
+    return lines
 
 
 @cache

@@ -20,7 +20,10 @@ from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
 
 Element: TypeAlias = etree._Element
 _TRACE: Final = "$trace"
-"""The key under which a mapping of the data has the nodes that it was read from, each with its key's shape."""
+"""The key under which a mapping of the data has the number of its trace. The data must stay plain JSON, or the search
+for secrets in it would print each node."""
+_Trace: TypeAlias = tuple[tuple[Shape, ConfigNode], ...]
+"""The nodes that a mapping was read from, each with its key's shape."""
 
 
 @dataclass(slots=True)
@@ -43,11 +46,12 @@ class DataTracer:
         self._tables = profile.dialect.tables
         self._elements: defaultdict[ConfigNode, list[Element]] = defaultdict(list)
         self._fingerprints: dict[str, str] = {}
+        self._traces: list[_Trace] = [()]
         self._root = ConfigNode(profile.schema)
         self._parse(native, self._root)
 
     def read(self) -> TracedData:
-        reader = _TracingReader()
+        reader = _TracingReader(self._traces)
         tables = {key: self._tables.load(key) for key in self._tables.keys}
         data = {key: reader.read(table.variants, table.shape, (), (self._root,)) for key, table in tables.items()}
         _assume_switch_ports(data["interfaces"] or {})
@@ -94,7 +98,7 @@ class DataTracer:
                     yield (pointer if is_method else below), node
         elif isinstance(value, dict):
             keys = {shape.children[key]: key for key in value if key in shape.children}
-            for child, node in value.get(_TRACE, ()):
+            for child, node in self._traces[value.get(_TRACE, 0)]:
                 yield (f"{pointer}/{keys[child]}" if child in keys else pointer), node
             for child, key in keys.items():
                 yield from self._list_traces(value[key], child, f"{pointer}/{key}")
@@ -122,13 +126,14 @@ class _ClaimLog(set[ConfigNode]):
 
 
 class _TracingReader(TableReader):
-    """A reader that adds `_TRACE` to each mapping."""
+    """A reader that adds `_TRACE` to each mapping, and the trace itself to `traces`, whose first one is empty."""
 
     _claimed: _ClaimLog
 
-    def __init__(self) -> None:
+    def __init__(self, traces: list[_Trace]) -> None:
         super().__init__()
         self._claimed = _ClaimLog()
+        self._traces = traces
 
     def read(
         self, variants: Iterable[TableRow | TableGroup], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
@@ -160,7 +165,9 @@ class _TracingReader(TableReader):
     def _credit(self, shape: Shape, scopes: Scopes, start: int) -> None:
         if scopes and (nodes := self._claimed.pending[start:]):
             del self._claimed.pending[start:]
-            scopes[-1][_TRACE] = (*scopes[-1].get(_TRACE, ()), *((shape, node) for node in nodes))
+            earlier = self._traces[scopes[-1].get(_TRACE, 0)]
+            scopes[-1][_TRACE] = len(self._traces)
+            self._traces.append((*earlier, *((shape, node) for node in nodes)))
 
 
 @cache
