@@ -35,7 +35,7 @@ from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, log, table
 from tools.bench.first_write import measure_first_write
-from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth
+from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth, measure_product_alone
 from tools.bench.fleet_storage import measure_first_comparison, measure_packed_change, measure_stacks
 from tools.bench.history import measure_history
 from tools.bench.image_size import measure_image_size
@@ -232,6 +232,11 @@ async def fleet_packed(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_packed_change, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
 
 
+async def fleet_real(report: Report, sizes: Sizes, directory: Path) -> None:
+    measure = partial(measure_product_alone, variants=["vlan"], is_packed=True, is_real=True)
+    await asyncio.to_thread(measure, directory, report, devices=sizes.of(20), rounds=sizes.rounds)
+
+
 async def stacks(report: Report, sizes: Sizes, directory: Path, *, is_packed: bool) -> None:
     await asyncio.to_thread(
         measure_stacks, directory, report, devices=sizes.of(50), rounds=sizes.rounds, is_packed=is_packed
@@ -319,6 +324,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "fleet-change": fleet_change,
     "first-write": first_write,
     "fleet-packed": fleet_packed,
+    "fleet-real": fleet_real,
     "stacks": partial(stacks, is_packed=False),
     "stacks-packed": partial(stacks, is_packed=True),
     "first-comparison": first_comparison,

@@ -8,9 +8,10 @@ import time
 from pathlib import Path
 
 from gitops_ctl.server.state import find_lock_holder
-from tests.support.devices.config.backups import build_text, save_as_oxidized
+from tests.support.devices.config.backups import save_as_oxidized
 from tools.bench.figures import Report
 from tools.bench.process import rss_mib
+from tools.bench.real_switches import build_text
 from tools.bench.scaling import FACTOR, Costs, compare_growth
 
 _COMMAND = (sys.executable, "-m", "gitops_ctl", "lab")
@@ -18,14 +19,14 @@ _COMMAND = (sys.executable, "-m", "gitops_ctl", "lab")
 
 def measure_backups(directory: Path, report: Report, *, files: int) -> None:
     usual, large = (_start_twins(directory / str(count), count) for count in (files, files * FACTOR))
-    report.add(*compare_growth("backups of 48 ports", files, usual, large))
+    report.add(*compare_growth("backups of real size", files, usual, large))
 
 
 def _start_twins(directory: Path, count: int) -> Costs:
     folder = directory / "backups"
     folder.mkdir(parents=True)
     for number in range(count):
-        (folder / f"sw{number}").write_text(save_as_oxidized(build_text(f"sw{number}", ports=48, number=number)))
+        (folder / f"sw{number}").write_text(save_as_oxidized(build_text(number)))
     environment = {**os.environ, "XDG_STATE_HOME": str(directory)}
 
     began = time.monotonic()

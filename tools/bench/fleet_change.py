@@ -8,7 +8,8 @@ writes at once as a policy can. After the push, the GitSource is asked to fetch,
 are counted until the product is idle again. That is after the last save, when each grant is `Completed` and the
 resolved files are checked. Each round is a further change on the same server.
 
-A switch has 48 ports and 50 VLANs. The index of the search is built later, and is not counted.
+A switch has 48 ports and 50 VLANs, or with `--real` the 2,500 to 3,900 lines of `real_switches`. The index of the
+search is built later, and is not counted.
 """
 
 import argparse
@@ -464,12 +465,22 @@ def measure_fleet_change(
 
 
 def measure_product_alone(
-    directory: Path, report: Report, *, devices: int, variants: Sequence[str], rounds: int, is_packed: bool = False
+    directory: Path,
+    report: Report,
+    *,
+    devices: int,
+    variants: Sequence[str],
+    rounds: int,
+    is_packed: bool = False,
+    is_real: bool = False,
 ) -> None:
     """Measure each variant without a reference, for a comparison with another size."""
-    with serve_switches(devices) as fleet, start_product(directory, fleet, is_packed=is_packed) as product:
+    with (
+        serve_switches(devices, is_real=is_real) as fleet,
+        start_product(directory, fleet, is_packed=is_packed) as product,
+    ):
         for changes in build_changes(variants, rounds):
-            what = describe_change(changes[0], devices) + (", packed" if is_packed else "")
+            what = describe_change(changes[0], devices) + ", real size" * is_real + ", packed" * is_packed
             ours = [product.apply(change) for change in changes]
             report.add(Figure(what, "s", list_totals(ours)))
             report_outcomes(report, what, ours, devices=devices)
@@ -516,11 +527,13 @@ def main() -> None:
     parser.add_argument("variants", nargs="+", choices=VARIANTS, help="one commit for each; may be repeated")
     parser.add_argument("--alone", action="store_true", help="leave Nornir out")
     parser.add_argument("--packed", action="store_true", help="with --alone: use packed storage")
+    parser.add_argument("--real", action="store_true", help="with --alone: use switches of 2,500 to 3,900 lines")
     options = parser.parse_args()
-    if options.packed and not options.alone:
-        parser.error("--packed needs --alone")
+    if (options.packed or options.real) and not options.alone:
+        parser.error("--packed and --real need --alone")
 
-    measure = partial(measure_product_alone, is_packed=options.packed) if options.alone else measure_fleet_change
+    alone = partial(measure_product_alone, is_packed=options.packed, is_real=options.real)
+    measure = alone if options.alone else measure_fleet_change
     run_one_size(partial(measure, variants=options.variants), options)
 
 

@@ -3,6 +3,7 @@
 import gc
 import os
 import resource
+import tempfile
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
@@ -12,17 +13,22 @@ from functools import partial
 from itertools import count, cycle
 from multiprocessing import get_context
 from multiprocessing.managers import BaseManager
+from pathlib import Path
 from typing import Literal
 
 from lxml import etree
 
+from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.drivers.iosxe.config.facts import RELEASES
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, render_xml
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.state import new_member
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
 from gitops_ctl.lab.simulators.netconf.tree import NETCONF
+from gitops_ctl.workflows.twins.reading import plan_twin
 from tools.bench.onboarding import build_switch
+from tools.bench.real_switches import build_text, count_members
 
 PORTS = range(1, 49)
 _MODELS = NATIVE.removesuffix("native")
@@ -65,17 +71,34 @@ class _TimedRequests(deque[str]):
         self.times.setdefault(name, []).append(time.time())
 
 
-class SwitchFleet:
-    """Access switches with 50 VLANs and 48 ports in each stack member, in equal shares of every supported release."""
+def build_real_switch(number: int, release: str) -> SimulatedSwitch:
+    """Return a switch that has all lines of its text in `real_switches`."""
+    with tempfile.TemporaryDirectory() as directory:
+        file = Path(directory, f"sw{number}.cfg")
+        file.write_text(build_text(number, release=release))
+        twin = plan_twin(read_backups(file).backups[0])
+    assert not twin.left_out, twin.left_out
 
-    def __init__(self, size: int, cables: Sequence[tuple[int, int]], members: int) -> None:
+    switch = SimulatedSwitch(f"sw{number}", serial=f"FOC{number:08}", release=release)
+    others = range(2, count_members(number) + 1)
+    switch.operational["members"] = [new_member(f"FOC{n}{number:07}", number=n) for n in others]
+    switch.edit(twin.native)
+    return switch
+
+
+class SwitchFleet:
+    """Access switches in equal shares of every supported release.
+
+    They have 50 VLANs and 48 ports in each of their `members`, or with `is_real` the configurations of `real_switches`.
+    """
+
+    def __init__(self, size: int, cables: Sequence[tuple[int, int]], members: int, is_real: bool) -> None:
         """`cables` join the switches with these numbers, on their first free ports. Then all of them run LLDP."""
         _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
         self._server = SwitchServer().__enter__()
-        self._switches = [
-            build_switch(number, release, members=members) for number, release in zip(range(size), cycle(RELEASES))
-        ]
+        build = build_real_switch if is_real else partial(build_switch, members=members)
+        self._switches = [build(number, release) for number, release in zip(range(size), cycle(RELEASES))]
         free_ports = [(f"GigabitEthernet1/0/{port}" for port in count(1)) for _ in self._switches]
         for near, far in cables:
             connect_devices(self._switches[near], next(free_ports[near]), self._switches[far], next(free_ports[far]))
@@ -160,7 +183,9 @@ _FleetProcess.register("SwitchFleet", SwitchFleet)
 
 
 @contextmanager
-def serve_switches(size: int, cables: Sequence[tuple[int, int]] = (), *, members: int = 1) -> Iterator[SwitchFleet]:
+def serve_switches(
+    size: int, cables: Sequence[tuple[int, int]] = (), *, members: int = 1, is_real: bool = False
+) -> Iterator[SwitchFleet]:
     """Yield a proxy of the fleet."""
     with _FleetProcess(ctx=get_context("spawn")) as process:
-        yield process.SwitchFleet(size, cables, members)
+        yield process.SwitchFleet(size, cables, members, is_real)

@@ -1,13 +1,12 @@
 """`try` on a folder of backups, beside the way through twins to the same verdict: `lab --from`, `onboard` and `plan`.
 
-The folder has one distribution switch, closets with 48 ports each, and a sheet of cables. The ticket cuts one closet
-off. Each command is a new process, and its time includes its start. A first run of `try` has an empty cache. The
+The folder has one distribution switch, the closets of `real_switches`, and a sheet of cables. The ticket cuts one
+closet off. Each command is a new process, and its time includes its start. A first run of `try` has an empty cache. The
 reference has the programs of the control plane downloaded already, and its `ticket` is not counted.
 """
 
 import json
 import os
-import re
 import subprocess
 import sys
 import time
@@ -16,11 +15,11 @@ from pathlib import Path
 
 from gitops_ctl.core.json_value import JsonObject, get_objects
 from gitops_ctl.documents.check.cache import get_cache_directory
-from tests.support.devices.config.backups import SECRETS, build_text
 from tools.bench.figures import Figure, Report, Target
+from tools.bench.real_switches import GATEWAY, MANAGEMENT_VLAN, SECRETS, VLANS, build_text
 from tools.bench.scaling import FACTOR
 
-_TICKET = ("dist", "interface Te1/0/1", "switchport trunk allowed vlan 20")
+_TICKET = ("dist", "interface Te1/0/1", f"switchport trunk allowed vlan {VLANS[0]}")
 _EXIT_OUTAGE = 2
 
 
@@ -51,16 +50,15 @@ def _write_campus(folder: Path, switches: int) -> Path:
     folder.mkdir(parents=True)
     closets = range(1, switches)
     for number in closets:
-        text = build_text(f"sw{number}", ports=48, number=number)
-        text = re.sub(r"(?m)^(?:ip routing|router eigrp 1)\n(?: .*\n)*", "", text)  # a closet does not route
-        (folder / f"sw{number}.cfg").write_text(text)
+        (folder / f"sw{number}.cfg").write_text(build_text(number))
 
     ports = {number: f"{(number - 1) // 48 + 1}/0/{(number - 1) % 48 + 1}" for number in closets}
     trunks = "".join(f"interface TenGigabitEthernet{port}\n switchport mode trunk\n" for port in ports.values())
-    gateway = "interface Vlan10\n ip address 198.51.100.254 255.255.255.0\ninterface Vlan20\n ip address 203.0.113.1 255.255.255.0\n"
-    (folder / "dist.cfg").write_text(
-        f"version 17.15\nhostname dist\nip routing\nvlan 10\nvlan 20\n{trunks}{gateway}end\n"
-    )
+    vlans = "".join(f"vlan {vlan}\n" for vlan in VLANS)
+    subnets = {vlan: f"172.{16 + vlan // 256}.{vlan % 256}.1 255.255.255.0" for vlan in VLANS}
+    subnets[MANAGEMENT_VLAN] = f"{GATEWAY} 255.255.0.0"
+    gateways = "".join(f"interface Vlan{vlan}\n ip address {subnet}\n" for vlan, subnet in subnets.items())
+    (folder / "dist.cfg").write_text(f"version 17.15\nhostname dist\nip routing\n{vlans}{trunks}{gateways}end\n")
     rows = "".join(f"dist,Te{port},sw{number},Te1/1/1\n" for number, port in ports.items())
     (folder / "cables.csv").write_text(f"device,port,neighbor,neighbor port\n{rows}")
     return folder

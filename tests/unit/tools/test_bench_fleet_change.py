@@ -4,10 +4,14 @@ import json
 from collections import Counter
 from contextlib import closing
 
+import pytest
+
 from tools.bench.__main__ import BENCHMARKS, parse, select_benchmarks
 from tools.bench.campus import build_campus, count_overlaps
 from tools.bench.figures import Figure, Report
 from tools.bench.fleet_change import AuditTail, describe_request, is_heartbeat
+from tools.bench.fleet_change_switches import build_real_switch
+from tools.bench.real_switches import build_text
 
 MANAGER = "system:serviceaccount:gitops-ctl-system:manager"
 
@@ -61,3 +65,15 @@ def test_the_default_is_a_part_of_all_benchmarks():
 def test_a_figure_is_printed_as_soon_as_it_is_added(capsys):
     Report().add(Figure("one VLAN", "s", (12.0,), (4.0,), "Nornir"))
     assert "one VLAN | 12 s | 4 s, Nornir | 3.00" in capsys.readouterr().err
+
+
+def test_a_closet_has_2500_lines_and_each_fifth_switch_3900():
+    assert [round(build_text(number).count("\n"), -2) for number in range(5)] == [2500, 2500, 2500, 2500, 3900]
+
+
+@pytest.mark.ci
+def test_a_simulated_stack_of_real_size_has_its_vlans_and_authenticates_each_port():
+    native = build_real_switch(4, "17.15").read()
+
+    assert len(native.findall("{*}vlan/{*}vlan-list")) == 300
+    assert len(native.findall("{*}interface/{*}GigabitEthernet/{*}mab")) == 192
