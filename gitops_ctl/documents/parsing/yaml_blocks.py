@@ -12,7 +12,6 @@ import hashlib
 import re
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from threading import Lock
 from typing import Any, Final
 
 import msgspec
@@ -33,7 +32,6 @@ _ANCHOR: Final = re.compile(rb"&(?<!\w&)[\w-]")
 _ACROSS_BLOCKS: Final = (b"<<", b"\n---", b"\n...", b"\n%", b"\r", *(end.encode() for end in "\x85\u2028\u2029"))
 """Merge keys, markers and directives act beyond their block, as anchors do. The others start a line that is not seen."""
 
-_lock: Final = Lock()
 _known: Final = LruCache[tuple[bytes, int], tuple[bytes, int]](_CACHE_BYTES)
 """The JSON and the size of a block, by its digest and depth limit. As JSON, no two documents share a mutable value."""
 
@@ -52,7 +50,12 @@ class _NotSeparableError(Exception):
 def parse_in_blocks(text: bytes, *, limits: ParseLimits) -> ParsedDocument:
     """Return what `parse_yaml` does for a UTF-8 text, without parsing the blocks that this process has seen."""
     first = _FIRST_ENTRY.match(text)
-    if len(text) < MIN_CUT_BYTES or first is None or _ANCHOR.search(text) or any(map(text.__contains__, _ACROSS_BLOCKS)):
+    if (
+        len(text) < MIN_CUT_BYTES
+        or first is None
+        or _ANCHOR.search(text)
+        or any(map(text.__contains__, _ACROSS_BLOCKS))
+    ):
         return parse_yaml(text, limits=limits)
 
     try:
@@ -105,16 +108,13 @@ def _read_entries(text: bytes, limits: ParseLimits) -> _Block:
 
 def _parse_once(text: bytes, limits: ParseLimits) -> _Block:
     key = (hashlib.sha256(text).digest(), limits.depth)
-    with _lock:
-        known = _known.get(key)
-
+    known = _known.get(key)
     if known is None:
         parsed = parse_yaml(text, limits=limits, keeps_nulls=True)
         if parsed.diagnostics or parsed.remarks:
             raise _NotSeparableError
         known = (msgspec.json.encode(parsed.value), parsed.size)
-        with _lock:
-            _known.put(key, known, weight=len(known[0]) + _ENTRY_BYTES)
+        _known.put(key, known, weight=len(known[0]) + _ENTRY_BYTES)
 
     encoded, size = known
     return _Block(msgspec.json.decode(encoded), size, b"null" in encoded)
