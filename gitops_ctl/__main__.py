@@ -8,8 +8,10 @@ import sys
 
 _INTERRUPTED = 130
 _TERMINATED = 143
-_WITHOUT_COLLECTOR = ("commit", "plan")
+_WITHOUT_COLLECTOR = ("check", "commit", "plan", "ticket")
 """These pause the garbage collector for their work. Resumed, it would search all that they built just before they end."""
+_RARE_COLLECTIONS = (200_000, 50, 100)
+"""For `try`, which may read many switches. By default, the collector would search their data again and again."""
 
 
 def main() -> None:
@@ -23,6 +25,8 @@ def main() -> None:
         sys.stdout.reconfigure(encoding="utf-8")
     if sys.argv[1:] and sys.argv[1] in _WITHOUT_COLLECTOR:
         gc.disable()
+    elif sys.argv[1:2] == ["try"]:
+        gc.set_threshold(*_RARE_COLLECTIONS)
 
     try:
         from gitops_ctl.cli.main import run  # noqa: PLC0415 - a tenth of a second, in which somebody may give up

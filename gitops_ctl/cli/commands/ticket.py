@@ -28,7 +28,7 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import read_ticket
 from gitops_ctl.devices.yang.data.diff import format_data_changes, format_data_json
 from gitops_ctl.workflows.tickets.editing import TicketEdit, TicketPlanner
 from gitops_ctl.workflows.tickets.facts import CheckoutFacts
-from gitops_ctl.workflows.tickets.sections import list_sections, select_targets
+from gitops_ctl.workflows.tickets.sections import select_targets
 
 
 @click.command()
@@ -94,7 +94,7 @@ def _require_untracked(file: Path, checkout: Path) -> None:
 def _create_planner(data: ProjectData, names: list[str]) -> TicketPlanner:
     # Resolving no device reads the files.
     report_problems([problem for problem in data.resolve({}, ()).problems if problem.is_error], data.checkout)
-    sections = list_sections(data.contents)
+    sections = data.get_sections("iosxe")
     targets = select_targets(names, sections)
 
     resolved = data.resolve({}, [build_object_name(name) for name in targets.devices])

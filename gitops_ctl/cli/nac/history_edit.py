@@ -1,13 +1,12 @@
 """What `nac restore` and `nac adopt` share: finding the device's data, and writing and reporting the edit."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
 import click
 
-from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.cli.nac.history_source import HistorySource, source_options
 from gitops_ctl.cli.nac.options import report_problems, select_device, show_path
 from gitops_ctl.cli.output import echo
@@ -19,9 +18,10 @@ from gitops_ctl.devices.yang.data.diff import diff_data, format_data_changes
 from gitops_ctl.documents.edit.location import replace_file
 from gitops_ctl.documents.nac.files import DirectoryFiles, RecordingFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
-from gitops_ctl.documents.nac.resolve import DeviceSelection
+from gitops_ctl.documents.nac.sections import DataSection
+from gitops_ctl.workflows.projects.named_devices import NamedResolver
 from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
-from gitops_ctl.workflows.projects.resolve import resolve_files
+from gitops_ctl.workflows.projects.resolve_cache import open_resolve_cache
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree
 
 T = TypeVar("T")
@@ -45,14 +45,6 @@ class AdoptOptions:
     is_partial: bool
 
 
-class _NamedDevices(DeviceSelection):
-    def __init__(self, names: Collection[str]) -> None:
-        self._names = names
-
-    def includes(self, name: str, /) -> bool:
-        return build_object_name(name) in self._names
-
-
 class ProjectData:
     """Finds, resolves and edits the Network as Code data in the working tree: of the device `name`, or else of all."""
 
@@ -61,6 +53,8 @@ class ProjectData:
         self.checkout = find_checkout(project or directory)
         self._root = find_root(project) if project else self._find_root()
         self._files = RecordingFiles(DirectoryFiles(self.checkout))
+        with open_resolve_cache(self.checkout) as cache:
+            self._resolver = NamedResolver(self._root, cache)
 
     @property
     def contents(self) -> Files:
@@ -71,7 +65,11 @@ class ProjectData:
         """Resolve the devices with these object names, or all, with some files replaced."""
         files = RecordingFiles(self._files)
         files.contents.update(edited)
-        return resolve_files(files, self._root, selection=None if names is None else _NamedDevices(names))
+        return self._resolver.resolve(files, names)
+
+    def get_sections(self, product: str) -> Sequence[DataSection]:
+        """Return the places of the devices and groups in the files that were last resolved."""
+        return self._resolver.get_sections(product)
 
     def resolve_valid(self) -> ResolvedProject:
         """Resolve the data as it is. An error is printed, and ends the command."""

@@ -18,6 +18,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
+from gitops_ctl.documents.nac.resolve import DeviceSelection
 from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
 from gitops_ctl.workflows.projects.resolve import resolve_files
 
@@ -33,13 +34,15 @@ product_option = click.option(
 )
 
 
-def load_project(path: Path, *, validate: bool = True, files: ProjectFiles | None = None) -> ResolvedProject:
+def load_project(
+    path: Path, *, validate: bool = True, files: ProjectFiles | None = None, selection: DeviceSelection | None = None
+) -> ResolvedProject:
     """Resolve the Network as Code project at `path`, and print its problems. An error ends the command.
 
     With `validate`, the data is also checked against the drivers' mapping tables. `files` stand in for those on disk.
     """
     checkout = find_checkout(path)
-    project = resolve_files(files or DirectoryFiles(checkout), find_root(path))
+    project = resolve_files(files or DirectoryFiles(checkout), find_root(path), selection=selection)
     report_problems(validate_project(project) if validate else project.problems, checkout)
     return project
 

@@ -9,7 +9,6 @@ from gitops_ctl.cli.output import format_device_heading
 from gitops_ctl.cli.trial.summary import describe_lost, summarize_verdict
 from gitops_ctl.core.conditions import format_list, group_by_cause, pluralize
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.explain.text import format_commands
 from gitops_ctl.devices.consequences.encoding import encode_consequence
 from gitops_ctl.devices.consequences.filters.text import describe_list_edits, encode_list_edit
 from gitops_ctl.devices.consequences.text import describe_consequences
@@ -157,7 +156,7 @@ def _describe_changes(changes: Sequence[SwitchChange]) -> Iterator[str]:
     names_by_lines: dict[tuple[str, ...], list[str]] = {}
     for change in changes:
         # All commands of a new switch would only repeat its file.
-        commands = (format_commands(change.diff) or ["! no change of the data"]) if change.before else []
+        commands = (change.commands or ["! no change of the data"]) if change.before else []
         notes = [*change.notes, *(f"not judged: {line}" for line in change.unjudged)]
         names_by_lines.setdefault((*commands, *(f"! {note}" for note in notes)), []).append(change.name)
     for lines, names in names_by_lines.items():
@@ -166,7 +165,7 @@ def _describe_changes(changes: Sequence[SwitchChange]) -> Iterator[str]:
 
 def _list_entered_modes(change: SwitchChange) -> set[str]:
     """Return the global commands of a change, such as the line of each interface that it edits."""
-    return {command for command in format_commands(change.diff) if not command.startswith(" ")}
+    return {command for command in change.commands if not command.startswith(" ")}
 
 
 def _describe_obstacles(verdict: TrialVerdict) -> Iterator[str]:
@@ -188,7 +187,7 @@ def _count_switches(count: int) -> str:
 def _encode_change(change: SwitchChange) -> JsonObject:
     return {
         "name": change.name,
-        "commands": list(format_commands(change.diff)),
+        "commands": list(change.commands),
         "notes": list(change.notes),
         "notJudged": list(change.unjudged),
     }

@@ -8,13 +8,16 @@ project whose devices can see each other, such as through `GLOBAL`, or that has 
 import hashlib
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from functools import cache
 from typing import Any, Final
 
+from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.documents.nac.inventory import DataInventory, read_name
 from gitops_ctl.documents.nac.model import NacError, Node, Origin
 from gitops_ctl.documents.nac.resolve import DeviceSelection, load_data
+from gitops_ctl.documents.nac.sections import DataSection, list_sections
 from gitops_ctl.documents.nac.terraform import ProjectInputs
 
 _READ_METHODS: Final = ("is_file", "is_directory", "list_directory", "read_file")
@@ -35,6 +38,14 @@ class DataSummary:
     shared: str = ""
     devices: dict[str, str] = field(default_factory=dict)
     has_unnamed: bool = False
+    sections: tuple[DataSection, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class _ParsedFile:
+    documents: list[Node]
+    problems: list[Diagnostic]
+    summary: DataSummary
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +85,7 @@ class ChangedDevices(DeviceSelection):
         self._current = InputDigests()
         self._reads: dict[tuple[str, str], str] = {}
         self._global: _WatchedNode | None = None
+        self._parsed: dict[tuple[str, str, str], _ParsedFile] = {}
         self.names: set[str] | None = None
 
     @property
@@ -110,18 +122,20 @@ class ChangedDevices(DeviceSelection):
     def load_data(
         self, files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagnostic], product: str
     ) -> list[Node]:
-        loaded: dict[str, list[Node]] = {}
+        digests = {path: _digest_read(files, "read_file", path) for path in inputs.data_files}
 
-        def load(path: str) -> list[Node]:
-            if path not in loaded:
-                loaded[path] = load_data(files, ProjectInputs(inputs.base, (path,)), problems, product=product)
-            return loaded[path]
+        @cache
+        def load(path: str) -> _ParsedFile:
+            key = (product, path, digests[path])
+            if key not in self._parsed:
+                self._parsed[key] = _parse_file(files, ProjectInputs(inputs.base, (path,)), digests[path], product)
+            problems.extend(self._parsed[key].problems)
+            return self._parsed[key]
 
         summaries = {}
-        for path in inputs.data_files:
-            content = _digest_read(files, "read_file", path)
+        for path, content in digests.items():
             known = self._before.files.get(path)
-            summaries[path] = known if known and known.content == content else _summarize(content, load(path), product)
+            summaries[path] = known if known and known.content == content else load(path).summary
             if not (summaries[path].shared or summaries[path].devices):
                 files.contents.pop(path, None)  # a manifest among the data is no input
         model = [inputs.model] if inputs.model else []
@@ -133,7 +147,7 @@ class ChangedDevices(DeviceSelection):
             for path in inputs.data_files
             if names is None or summaries[path].shared or not names.isdisjoint(summaries[path].devices)
         ]
-        documents = [*(document for path in needed for document in load(path)), *model]
+        documents = [*(document for path in needed for document in load(path).documents), *model]
         if names is None:
             return documents
         # Groups and filters name devices, so the others must exist.
@@ -155,6 +169,55 @@ class ChangedDevices(DeviceSelection):
         names = {name for name, digest in current.devices.items() if before.devices[name] != digest}
         names.update(self._also)
         return None if names and before.is_connected else names
+
+
+class NamedDevices(ChangedDevices):
+    """Selects devices by name, for one call of `resolve_project` after another.
+
+    Of the other devices, it reads those that had changed at the first call, since their entries may have errors.
+
+    Attributes:
+        wanted: the object names of the devices to resolve; None for all.
+        sections: those of all data files, by product.
+    """
+
+    def __init__(self, before: InputDigests) -> None:
+        super().__init__(before)
+        self._has_compared = False
+        self._changed: set[str] | None = None
+        self.wanted: Collection[str] | None = None
+        self.sections: dict[str, list[DataSection]] = {}
+
+    def widen(self) -> DeviceSelection:
+        """Read all files from now on."""
+        self._before = InputDigests()
+        self._changed = None
+        return self
+
+    def includes(self, name: str, /) -> bool:
+        return self.wanted is None or build_object_name(name) in self.wanted
+
+    def load_data(
+        self, files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagnostic], product: str
+    ) -> list[Node]:
+        documents = super().load_data(files, inputs, problems, product)
+        self.sections[product] = [section for summary in self._current.files.values() for section in summary.sections]
+        return documents
+
+    def _select(self, files: ProjectFiles) -> set[str] | None:
+        if not self._has_compared:
+            self._changed = super()._select(files)
+            self._has_compared = True
+        if self._changed is None or self._before.is_connected:
+            return None
+        return self._changed.union(filter(self.includes, self._current.devices))
+
+
+def _parse_file(files: RecordingFiles, inputs: ProjectInputs, content: str, product: str) -> _ParsedFile:
+    problems: list[Diagnostic] = []
+    documents = load_data(files, inputs, problems, product=product)
+    sections = tuple(section for document in documents for section in list_sections(document, product))
+    return _ParsedFile(documents, problems, replace(_summarize(content, documents, product), sections=sections))
 
 
 def _summarize(content: str, documents: list[Node], top_key: str) -> DataSummary:

@@ -30,18 +30,21 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import (
 )
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import find_unsendable
+from gitops_ctl.devices.yang.data.changed_keys import list_changed_keys, select_changed, select_keys
 from gitops_ctl.devices.yang.data.diff import diff_data
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree
+from gitops_ctl.devices.yang.tables.branches import select_affected
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import SpliceRefused
 from gitops_ctl.documents.nac.model import VARIABLE_ADVICE, ResolvedDevice, ResolvedProject
 from gitops_ctl.documents.nac.secrets import build_env_marker
+from gitops_ctl.documents.nac.sections import DataSection
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.workflows.tickets.layers import DataPart, carry_change
 from gitops_ctl.workflows.tickets.rewriting import read_configuration, write_configuration
-from gitops_ctl.workflows.tickets.sections import DataSection, TicketTargets
+from gitops_ctl.workflows.tickets.sections import TicketTargets
 
 Resolver = Callable[[Files, Collection[str] | None], ResolvedProject]
 """Resolves the devices with these object names, or all, with some files replaced."""
@@ -120,10 +123,13 @@ class TicketPlanner:
     def _carry(self, kind: str, name: str, project: ResolvedProject, members: Sequence[str], *, adds: bool) -> None:
         """Edit the sections of one device or group towards the results of `members`."""
         devices = [device for device in project.devices if device.name in members]
-        if not devices:
+        pairs = [(_mark_secrets(device), self._results[device.name].configuration) for device in devices]
+        keys = {key for pair in pairs for key in list_changed_keys(*pair)}
+        if not keys:
             return
-        before = [DataPart.build(_mark_secrets(device)) for device in devices]
-        after = [DataPart.build(self._results[device.name].configuration) for device in devices]
+
+        before = [DataPart.build(select_keys(present, keys)) for present, _ in pairs]
+        after = [DataPart.build(select_keys(result, keys)) for _, result in pairs]
         sections = [section for section in self._sections if (section.kind, section.name) == (kind, name)]
         sections.sort(key=lambda section: section.has_configuration)
 
@@ -150,8 +156,9 @@ class TicketPlanner:
     def _require_result(self, device: ResolvedDevice) -> None:
         """Raise Refused unless a device resolves to the result of the ticket, and `commit` would take that."""
         result = self._results[device.name]
-        tree = build_data_tree(TABLES, _mark_secrets(device))
-        if difference := next(diff_data(tree, build_data_tree(TABLES, result.configuration)), None):
+        marked = _mark_secrets(device)
+        tree, wanted = (build_data_tree(TABLES, data) for data in select_changed(marked, result.configuration))
+        if difference := next(diff_data(tree, wanted), None):
             repeated = _find_repeated_entry(device.configuration, tree.find(difference.steps), result.configuration)
             raise self._explain_difference(self._devices[device.name], repeated or difference.steps)
 
@@ -162,15 +169,16 @@ class TicketPlanner:
         fixes = list_ticket_hints(earlier.configuration, device.configuration)
         errors += [(item.pointer, item.message, fixes.get(item.pointer, item.hint)) for item in unsafe]
         errors += [(item.pointer, item.message, item.hint) for item in _list_ineffective(earlier, device)]
+        if not errors:
+            return
+
+        tree = build_data_tree(TABLES, marked)
         problems = [
             (result.find_line(tree.find_by_pointer(pointer).key), message.removesuffix(f" (device {device.name})"))
             for pointer, message, _ in errors[:MAX_NAMED_LINES]
         ]
-        if problems:
-            hints = dict.fromkeys(hint for _, _, hint in errors[:MAX_NAMED_LINES] if hint)
-            raise build_refusal(
-                problems, subject=device.name, hint="; ".join(("nothing was changed", *list(hints)[:3]))
-            )
+        hints = dict.fromkeys(hint for _, _, hint in errors[:MAX_NAMED_LINES] if hint)
+        raise build_refusal(problems, subject=device.name, hint="; ".join(("nothing was changed", *list(hints)[:3])))
 
     def _explain_difference(self, device: ResolvedDevice, key: DataKey) -> Refused:
         """Say which layer keeps a key from getting its value. `device` is as it was before the ticket."""
@@ -187,12 +195,7 @@ class TicketPlanner:
         return build_refusal([(line, problem)], subject=device.name, hint=hint)
 
     def _describe(self, project: ResolvedProject, secrets: SecretNames) -> TicketEdit:
-        changes = {
-            device.name: list(
-                diff_data(*(build_device_tree(item, TABLES) for item in (self._devices[device.name], device)))
-            )
-            for device in project.devices
-        }
+        changes = {device.name: _list_changes(self._devices[device.name], device) for device in project.devices}
         notes: dict[tuple[int, str], list[str]] = {}
         for name, result in self._results.items():
             for note in result.notes:
@@ -205,25 +208,35 @@ class TicketPlanner:
 
     def _list_new_warnings(self, project: ResolvedProject) -> Iterator[Diagnostic]:
         """Yield each new warning once, although each port of a range may have it."""
-        known = {problem.message for problem in validate_project(self._project)}
-        for problem in validate_project(project):
+        found = validate_project(project)
+        known = {problem.message for problem in validate_project(self._project)} if found else set()
+        for problem in found:
             if problem.message not in known:
                 known.add(problem.message)
                 yield problem
 
 
+def _list_changes(before: ResolvedDevice, after: ResolvedDevice) -> list[DataChange]:
+    keys = list_changed_keys(_mark_secrets(before), _mark_secrets(after))
+    narrowed = (replace(device, configuration=select_keys(device.configuration, keys)) for device in (before, after))
+    return list(diff_data(*(build_device_tree(device, TABLES) for device in narrowed)))
+
+
 def _list_ineffective(before: ResolvedDevice, after: ResolvedDevice) -> Iterator[MappingDiagnostic]:
     """Yield the new values that would not reach the device, for which `check` only warns."""
-    known = Counter(item.message for item in _validate_mapping(before))
-    for item in _validate_mapping(after):
+    old, new = select_affected(before.configuration, after.configuration, Profile())
+    found = _validate_mapping(after, new)
+    known = Counter(item.message for item in _validate_mapping(before, old)) if found else Counter()
+    for item in found:
         known[item.message] -= 1
         if known[item.message] < 0:
             yield replace(item, hint="take the line out of the ticket, or send it with a CLI template")
 
 
-def _validate_mapping(device: ResolvedDevice) -> list[MappingDiagnostic]:
-    pointers = [secret.pointer for secret in device.secrets]
-    return validate_configuration(device.configuration, Profile(), secret_pointers=pointers)
+def _validate_mapping(device: ResolvedDevice, part: JsonObject) -> list[MappingDiagnostic]:
+    """Return the errors and warnings of some top-level keys of a device."""
+    pointers = [pointer for pointer in device.secret_pointers if parse_pointer(pointer)[0] in part]
+    return validate_configuration(part, Profile(), secret_pointers=pointers)
 
 
 def _find_repeated_entry(configuration: JsonObject, node: DataNode | None, wanted: JsonObject) -> DataKey:
@@ -249,7 +262,8 @@ def _find_repeated_entry(configuration: JsonObject, node: DataNode | None, wante
 
 def _mark_secrets(device: ResolvedDevice) -> JsonObject:
     """Return a device's data with a marker for each reference to a secret, so that two references differ."""
-    configuration: Any = deepcopy(device.configuration)
+    keys = {parse_pointer(pointer)[0] for pointer in device.secret_pointers}
+    configuration: Any = {**device.configuration, **deepcopy(select_keys(device.configuration, keys))}
     for secret in device.secrets:
         above, _, step = secret.pointer.rpartition("/")
         parent = get_value(configuration, above)

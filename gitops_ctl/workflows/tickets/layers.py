@@ -9,6 +9,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.history.data_edit import get_value
 from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS, format_vlans, is_vlan_set, parse_vlans
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
+from gitops_ctl.devices.yang.data.changed_keys import select_keys
 from gitops_ctl.devices.yang.data.tree import DataNode, DataStep, build_data_tree
 
 
@@ -44,7 +45,8 @@ def carry_change(own: JsonObject, before: _Parts, after: _Parts, *, adds: bool) 
     """
     edited = deepcopy(dict(own))
     # Look everything up in the original, since a removal moves the entries behind it.
-    _carry_members(edited, DataPart.build(deepcopy(edited)), before, after, adds=adds)
+    keys = {key for part in (*before, *after) if part for key in part.configuration}
+    _carry_members(edited, DataPart.build(select_keys(own, keys)), before, after, adds=adds)
     return edited
 
 

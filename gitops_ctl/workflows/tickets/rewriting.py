@@ -11,8 +11,8 @@ from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, YamlReader
 from gitops_ctl.documents.edit.env_tags import build_env_placeholder, hide_env_tags, restore_env_tags
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal, splice_replacement
 from gitops_ctl.documents.nac.secrets import build_env_marker, find_secret_key
+from gitops_ctl.documents.nac.sections import DataSection
 from gitops_ctl.documents.pointer import parse_pointer
-from gitops_ctl.workflows.tickets.sections import DataSection
 
 _ROUNDS: Final = 4
 """A value that cannot be replaced in place is removed in one round, and added in the next."""
@@ -26,7 +26,8 @@ def read_configuration(text: bytes, section: DataSection) -> JsonObject:
         found = _PLACEHOLDER.fullmatch(value)
         return (found and build_env_marker(found[1])) or value
 
-    configuration: JsonObject = _map_texts(_read_own(hide_env_tags(text), section) or {}, mark)
+    _, own = _read_own(hide_env_tags(text), section)
+    configuration: JsonObject = _map_texts(own or {}, mark)
     return configuration
 
 
@@ -40,19 +41,22 @@ def write_configuration(text: bytes, section: DataSection, configuration: JsonOb
     wanted = _map_texts(configuration, hide)
     text = hide_env_tags(text)
     for _ in range(_ROUNDS):
-        own = _read_own(text, section)
+        document, own = _read_own(text, section)
         if (own or {}) == wanted:
             break
         pointer = f"{section.pointer}/configuration"
-        text = _apply(text, list(_list_edits(section.document, pointer, (), own, wanted or None)))
+        text = _apply(text, list(_list_edits(document, pointer, (), own, wanted or None)))
     return restore_env_tags(text)
 
 
-def _read_own(text: bytes, section: DataSection) -> Any:
-    value: Any = YamlReader(text).read_documents(keeps_spelling=True)[section.document]
+def _read_own(text: bytes, section: DataSection) -> tuple[int, Any]:
+    """Return the number of the file's only document that is not empty, and the section's data in it."""
+    documents = YamlReader(text).read_documents(keeps_spelling=True)
+    number = next(index for index, document in enumerate(documents) if document is not None)
+    value: Any = documents[number]
     for step in parse_pointer(section.pointer):
         value = value[int(step)] if isinstance(value, list) else value.get(step, {})
-    return value.get("configuration")
+    return number, value.get("configuration")
 
 
 def _map_texts(value: Any, convert: Callable[[str], str]) -> Any:

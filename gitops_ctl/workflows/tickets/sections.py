@@ -1,36 +1,12 @@
-"""Finds the places in the data files that hold the configuration of a device, of a group, or of all devices."""
+"""Finds the devices and groups that a ticket is given to."""
 
 import difflib
-from collections.abc import Collection, Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from typing import Final, Literal
 
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object
-from gitops_ctl.devices.config.history.data_edit import Files
-from gitops_ctl.documents.edit.editor import SpliceRefused, YamlReader
-
-GLOBAL: Final = "global"
-_ROOT: Final = "iosxe"
-
-
-@dataclass(frozen=True, slots=True)
-class DataSection:
-    """An item of `devices` or `device_groups`, or `global`. Several files can each have one with the same name.
-
-    Attributes:
-        links: the groups that a device names, or the devices that a group names.
-    """
-
-    kind: Literal["device", "group", "global"]
-    name: str
-    file: str
-    document: int
-    pointer: str
-    links: Sequence[str]
-    has_configuration: bool
+from gitops_ctl.documents.nac.sections import GLOBAL, DataSection
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,34 +22,6 @@ class TicketTargets:
     devices: Sequence[str]
     groups: dict[str, list[str]]
     named: Sequence[str]
-
-
-def list_sections(files: Files) -> list[DataSection]:
-    """Return the sections of IOS XE in all data files that can be edited."""
-    sections: list[DataSection] = []
-    for file, text in files.items():
-        if file.endswith((".yaml", ".yml")):
-            # The resolver has reported a file that is not valid.
-            with suppress(SpliceRefused):
-                for number, document in enumerate(YamlReader(text).read_documents(keeps_spelling=True)):
-                    sections += _list_in_document(file, number, document if isinstance(document, dict) else {})
-    return sections
-
-
-def _list_in_document(file: str, number: int, document: JsonObject) -> Iterator[DataSection]:
-    if shared := get_object(document, _ROOT, GLOBAL):
-        yield DataSection("global", GLOBAL, file, number, f"/{_ROOT}/{GLOBAL}", (), bool(shared.get("configuration")))
-
-    kinds: dict[Literal["device", "group"], tuple[str, str]] = {
-        "device": ("devices", "device_groups"),
-        "group": ("device_groups", "devices"),
-    }
-    for kind, (key, other_key) in kinds.items():
-        for index, item in enumerate(get_list(document, _ROOT, key)):
-            if isinstance(item, dict):
-                links = [str(name) for name in get_list(item, other_key)]
-                pointer = f"/{_ROOT}/{key}/{index}"
-                yield DataSection(kind, str(item.get("name")), file, number, pointer, links, "configuration" in item)
 
 
 def select_targets(names: Sequence[str], sections: Sequence[DataSection]) -> TicketTargets:

@@ -3,9 +3,11 @@
 import difflib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Final
+
+import msgspec
 
 from gitops_ctl.api.names import CONFIG_GROUP
 from gitops_ctl.api.object_names import build_object_name
@@ -14,9 +16,10 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject
-from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle, forecast_obstacles
+from gitops_ctl.devices.config.explain.text import format_commands
 from gitops_ctl.devices.config.validation.configuration import check_mapping
 from gitops_ctl.devices.consequences.cabling import NetworkCabling
 from gitops_ctl.devices.consequences.facts import HiddenFacts, add_facts
@@ -31,10 +34,12 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, 
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import list_origins
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import UnsendableEdit, find_unsendable
+from gitops_ctl.devices.yang.data.changed_keys import select_changed
 from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data
 from gitops_ctl.devices.yang.data.tree import build_data_tree
+from gitops_ctl.devices.yang.tables.branches import select_affected
+from gitops_ctl.documents.nac.sections import GLOBAL
 from gitops_ctl.documents.shape import ObjectDiagnostic
-from gitops_ctl.workflows.tickets.sections import GLOBAL
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.twins.seed import find_secrets
 
@@ -65,10 +70,17 @@ class SwitchChange:
     unjudged: Sequence[str] = ()
 
     @cached_property
+    def _changed_sections(self) -> bytes:
+        return msgspec.json.encode(select_changed(self.before.configuration if self.before else {}, self.after))
+
+    @property
     def diff(self) -> DataDiff:
-        before = build_data_tree(TABLES, self.before.configuration if self.before else {})
-        after = build_data_tree(TABLES, self.after)
-        return DataDiff(before, after, tuple(diff_data(before, after)), IOS_XE)
+        """Its trees have only the top-level keys that change."""
+        return _compare_sections(self._changed_sections)
+
+    @property
+    def commands(self) -> Sequence[str]:
+        return _list_commands(self._changed_sections)
 
     @cached_property
     def switch(self) -> Switch:
@@ -80,16 +92,39 @@ class SwitchChange:
         has_same_facts = self.before is None or self.before.summary.facts == self.facts
         return has_same_facts and not self.diff.changes and not self.unjudged
 
-    def list_obstacles(self) -> list[WriteObstacle]:
-        """Return the consents that `plan` would forecast, apart from that to an outage."""
-        if self.before is None:
-            return []
-        old, new = (_declare(self.before, data) for data in (self.before.configuration, self.after))
-        network = Network({self.name: self.before.summary.switch}, NetworkCabling())
-        management = find_management(network, self.name)
-        addresses = management.interface.ipv4 if management and management.is_certain else ()
-        device: JsonObject = {"spec": {"address": addresses[0].ip}} if addresses else EMPTY
-        return list(forecast_obstacles(PlannedWrite(old, new, compare_specs(old, new), EMPTY, device)))
+
+@lru_cache(maxsize=256)  # switches that get one ticket often have the same sections
+def _compare_sections(encoded: bytes) -> DataDiff:
+    before, after = (build_data_tree(TABLES, data) for data in msgspec.json.decode(encoded))
+    return DataDiff(before, after, tuple(diff_data(before, after)), IOS_XE)
+
+
+@lru_cache(maxsize=256)
+def _list_commands(encoded: bytes) -> Sequence[str]:
+    return format_commands(_compare_sections(encoded))
+
+
+def find_obstacles(changes: Sequence[SwitchChange]) -> dict[str, list[WriteObstacle]]:
+    """Return by switch the consents that `plan` would forecast, apart from that to an outage."""
+    known = [(change.name, change.before, change.after) for change in changes if change.before]
+    before = [_declare(switch, switch.configuration) for _, switch, _ in known]
+    after = [_declare(switch, data) for _, switch, data in known]
+    # What the reader has taken from a text is valid, and the changed keys are rendered anyway.
+    diffs = {diff.name: diff for diff in compare_fleets(before, after, valid_files={spec.file for spec in after})}
+
+    obstacles = {}
+    for (name, switch, _), old, new in zip(known, before, after, strict=True):
+        diff = diffs.get(new.id.name) or DeviceDiff(new.id.namespace, new.id.name, new.device)
+        if own := list(forecast_obstacles(PlannedWrite(old, new, diff, EMPTY, _describe_device(name, switch)))):
+            obstacles[name] = own
+    return obstacles
+
+
+def _describe_device(name: str, switch: BackupSwitch) -> JsonObject:
+    """Return a CiscoDevice with the address at which the switch is certainly managed, if there is one."""
+    management = find_management(Network({name: switch.summary.switch}, NetworkCabling()), name)
+    addresses = management.interface.ipv4 if management and management.is_certain else ()
+    return {"spec": {"address": addresses[0].ip}} if addresses else EMPTY
 
 
 def _declare(switch: BackupSwitch, configuration: JsonObject) -> DeclaredSpec:
@@ -181,18 +216,19 @@ def _apply_to_switch(
 
 def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
     """Return what `check` would report for the new data, and not for the old."""
-    found = _check_data(after, profile)
-    known = {item.message for item in _check_data(before, profile)} if found else set()
+    before, after = map(drop_hidden_ports, (before, after))
+    old, new = select_affected(before, after, profile)
+    found = _check_data(after, new, profile)
+    known = {item.message for item in _check_data(before, old, profile)} if found else set()
     return [item for item in found if item.message not in known]
 
 
-def _check_data(configuration: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
-    configuration = drop_hidden_ports(configuration)
-    secrets = find_secrets(configuration)
-    found = list(check_mapping(configuration, secret_pointers=secrets, profile=profile))
+def _check_data(configuration: JsonObject, part: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
+    """Check the values of the top-level keys in `part`, and how all settings fit together."""
+    found = check_mapping(part, secret_pointers=find_secrets(part), profile=profile)
     # A definition with an error would make each of its uses look dangling.
     if all(item.severity != "error" for item in found):
-        found += IOS_XE.check_data(configuration, profile, secrets)
+        found += IOS_XE.check_data(configuration, profile, find_secrets(configuration))
     return found
 
 

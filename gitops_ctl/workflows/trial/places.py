@@ -63,11 +63,12 @@ class LineFinder:
             file = str(switch.backup.file)
             return build_data_tree(TABLES, switch.configuration), _list_lines(switch.origins, file), file
 
+        tree = build_data_tree(TABLES, change.after)
         changed = list(_list_changed(change))
         if change.is_ticket and change.before:
             file = str(change.before.backup.file)
-            return change.diff.after, [*_list_lines(change.before.origins, file), *changed], file
-        return change.diff.after, [*_list_lines(change.origins, change.source), *changed], change.source
+            return tree, [*_list_lines(change.before.origins, file), *changed], file
+        return tree, [*_list_lines(change.origins, change.source), *changed], change.source
 
 
 def _list_lines(origins: Sequence[KeyOrigin], source: str) -> list[_Line]:

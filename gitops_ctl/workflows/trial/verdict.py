@@ -19,7 +19,7 @@ from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fa
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
-from gitops_ctl.workflows.trial.changes import SwitchChange, compare_switches, pair_switches
+from gitops_ctl.workflows.trial.changes import SwitchChange, compare_switches, find_obstacles, pair_switches
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.trial.skipped import is_lost_backup
 from gitops_ctl.workflows.trial.versions import BackupVersions
@@ -121,7 +121,7 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     versions = BackupVersions(before, after)
     judgement = judge_network(versions, versions.build_question(site.build_cabling()))
 
-    obstacles = {change.name: own for change in changes if (own := change.list_obstacles())}
+    obstacles = find_obstacles(changes)
     found = list(judgement.consequences)
     unjudged = [_find_unjudged(change, found) for change in changes]
     lockouts = [_find_lockout(change, obstacles.get(change.name, ()), found) for change in changes]

@@ -20,6 +20,7 @@ from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.objects import list_signed_entries, name_entries
+from gitops_ctl.devices.yang.data.changed_keys import list_changed_keys, select_keys
 from gitops_ctl.devices.yang.data.diff import DataDiff, chain_changes, diff_data, fold_entries
 from gitops_ctl.devices.yang.data.tree import DataChange, build_data_tree
 from gitops_ctl.devices.yang.plan.changes import diff_trees
@@ -283,7 +284,7 @@ class _FleetComparer:
             return None
 
         keys = old.configuration.keys() | new.configuration.keys()
-        changed = {key for key in keys if not is_same_json(old.configuration.get(key), new.configuration.get(key))}
+        changed = list_changed_keys(old.configuration, new.configuration)
         if not changed:
             return None
 
@@ -313,7 +314,7 @@ class _FleetComparer:
 
 def _select_keys(spec: DeclaredSpec, keys: Collection[str]) -> DeclaredSpec:
     """Return a spec with only these top-level keys of its configuration."""
-    return replace(spec, configuration={key: value for key, value in spec.configuration.items() if key in keys})
+    return replace(spec, configuration=select_keys(spec.configuration, keys))
 
 
 def find_ignored_types(old: DeclaredSpec, new: DeclaredSpec) -> list[MappingDiagnostic]:

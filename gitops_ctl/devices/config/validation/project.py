@@ -19,7 +19,7 @@ from gitops_ctl.devices.config.validation.configuration import (
     check_release,
     find_unresolved_values,
 )
-from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
+from gitops_ctl.devices.yang.tables.repeated import IncrementalValidator
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -89,7 +89,7 @@ def select_new_findings(
         for name, diagnostic in finding.by_device.items():
             new[name].add(_identify(diagnostic))
 
-    validator = RepeatedValidator()
+    validator = IncrementalValidator()
     for name in new.keys() & earlier.keys():
         for diagnostic in _list_old_diagnostics(earlier[name], validator):
             new[name].discard(_identify(diagnostic))
@@ -103,7 +103,7 @@ def select_new_findings(
     return [item for item in narrowed if item.by_device]
 
 
-def _list_old_diagnostics(device: ResolvedDevice, validator: RepeatedValidator) -> Iterator[ObjectDiagnostic]:
+def _list_old_diagnostics(device: ResolvedDevice, validator: IncrementalValidator) -> Iterator[ObjectDiagnostic]:
     """Yield the diagnostics of data that was valid. Most warnings come from the cheap checks, so those go first."""
     profile = read_profile(device.driver, device.declared_profile)
     yield from profile.dialect.check_data(device.configuration, profile, frozenset(device.secret_pointers))
@@ -117,14 +117,14 @@ def _identify(diagnostic: ObjectDiagnostic) -> _Identity:
 
 @pause_gc()
 def _validate_devices(devices: Sequence[ResolvedDevice]) -> list[list[tuple[ObjectDiagnostic, Origin]]]:
-    validator = RepeatedValidator()
+    validator = IncrementalValidator()
     return [
         [(found, _find_origin(device, found.pointer)) for found in _validate_device(device, validator)]
         for device in devices
     ]
 
 
-def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> Iterator[ObjectDiagnostic]:
+def _validate_device(device: ResolvedDevice, validator: IncrementalValidator) -> Iterator[ObjectDiagnostic]:
     configuration = device.configuration
     secrets = frozenset(device.secret_pointers)
     profile = read_profile(device.driver, device.declared_profile)

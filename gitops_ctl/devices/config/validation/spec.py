@@ -31,7 +31,7 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _INLINE: Final = "/spec/source/inline"
 _SECRET_HINT: Final = f'write "{SECRET_PLACEHOLDER}" instead, and refer to a Secret in spec.secretRefs'
-_VALIDATOR: Final = IncrementalValidator(limit=50_000, digest_bytes=8 * 2**20)
+_VALIDATOR: Final = IncrementalValidator(limit=50_000)
 """Reuses results between commits, and between the devices of a commit, which all wait for the last."""
 
 

@@ -85,14 +85,39 @@ def admits_nothing(access_list: AccessList) -> bool:
 
 def _list_decisions(access_list: AccessList, packets: PacketSet) -> Iterator[Decision]:
     remaining = packets
-    for entry in access_list.entries:
+    for entry in _select_near(access_list, packets):
         if not remaining:
             return
-        if entry.is_rare:
-            continue
         if matched := remaining & select_matching(entry.matches):
             yield Decision(entry, matched)
             if not entry.condition:
                 remaining -= matched
     if remaining:
         yield Decision(None, remaining)
+
+
+def _select_near(access_list: AccessList, packets: PacketSet) -> list[Entry]:
+    """Return the entries that may match some ordinary packets. Most entries of a long list name other addresses."""
+    if not packets:
+        return []
+    sources, destinations = packets.find_bounds()
+    return [
+        entry
+        for entry, own_sources, own_destinations in _list_bounds(access_list)
+        if own_destinations[0] <= destinations[1]
+        and destinations[0] <= own_destinations[1]
+        and own_sources[0] <= sources[1]
+        and sources[0] <= own_sources[1]
+    ]
+
+
+@lru_cache(maxsize=256)
+def _list_bounds(access_list: AccessList) -> list[tuple[Entry, tuple[int, int], tuple[int, int]]]:
+    """Return each entry for ordinary packets with the lowest and highest of its sources, and of its destinations."""
+    bounds = []
+    for entry in access_list.entries:
+        sources = [end for match in entry.matches for item in match.sources for end in item]
+        destinations = [end for match in entry.matches for item in match.destinations for end in item]
+        if sources and destinations and not entry.is_rare:
+            bounds.append((entry, (min(sources), max(sources)), (min(destinations), max(destinations))))
+    return bounds

@@ -85,7 +85,7 @@ class Entry(SummaryPart, frozen=True):
         return self.permits, self.matches, self.condition
 
 
-class AccessList(SummaryPart, frozen=True):
+class AccessList(SummaryPart, frozen=True, cache_hash=True):
     """A standard or extended list, with its entries in the order in which they are tried.
 
     IOS admits everything through a list that has no entries, or does not exist. `pointer` is empty if the data lacks it.

@@ -46,6 +46,16 @@ class PacketSet:
     def __sub__(self, other: "PacketSet") -> "PacketSet":
         return PacketSet(_combine(_in_first_only, self._root, other._root))
 
+    def find_bounds(self) -> tuple[tuple[int, int], tuple[int, int]]:
+        """Return the lowest and the highest source, and the same for the destinations. The set must not be empty."""
+        nodes = [self._root]
+        bounds = []
+        for every in _FIELDS[:3]:
+            ranges = [item for node in nodes for item in _list_ranges(node, every) if item[2] is not False]
+            bounds.append((min(first for first, _, _ in ranges), max(last for _, last, _ in ranges)))
+            nodes = [child for _, _, child in ranges]
+        return bounds[1], bounds[2]
+
     def list_matches(self) -> Iterator[Match]:
         """Yield matches that do not overlap, and together are this set."""
         for protocols, sources, destinations, destination_ports, source_ports, states in _list_paths(self._root, 0):
@@ -241,6 +251,13 @@ def _to_branches(node: _Node) -> _Branches:
     return ((0,), (node,)) if isinstance(node, bool) else node
 
 
+def _list_ranges(node: _Node, every: Ranges) -> Iterator[tuple[int, int, _Node]]:
+    """Yield the first and the last value of each range of a field, with what follows for it."""
+    starts, children = _to_branches(node)
+    lasts = [*(start - 1 for start in starts[1:]), every[0][1]]
+    return zip(starts, lasts, children, strict=True)
+
+
 def _list_paths(node: _Node, depth: int) -> Iterator[tuple[Ranges, ...]]:
     """Yield the values of the fields from `depth` on, once for each way through the diagram."""
     if isinstance(node, bool):
@@ -248,10 +265,8 @@ def _list_paths(node: _Node, depth: int) -> Iterator[tuple[Ranges, ...]]:
             yield _FIELDS[depth:]
         return
 
-    starts, children = node
-    lasts = [*(start - 1 for start in starts[1:]), _FIELDS[depth][0][1]]
     by_child: dict[_Node, list[tuple[int, int]]] = defaultdict(list)
-    for start, last, child in zip(starts, lasts, children, strict=True):
+    for start, last, child in _list_ranges(node, _FIELDS[depth]):
         by_child[child].append((start, last))
 
     for child, ranges in by_child.items():

@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
@@ -104,8 +104,14 @@ def find_filter(switch: Switch, interface: str, direction: str) -> Filter | None
     """Return the list on an interface; None if it has none, or one without entries, which admits everything."""
     for use in switch.list_uses:
         if use.place == interface and use.direction == direction and switch.access_lists[use.name].entries:
-            return Filter(switch.access_lists[use.name], use)
+            return Filter(_share_list(switch.access_lists[use.name]), use)
     return None
+
+
+@lru_cache(maxsize=1024)
+def _share_list(access_list: AccessList) -> AccessList:
+    """Return one object for equal lists, so that a look-up of their results need not compare all entries."""
+    return access_list
 
 
 class Segments:

@@ -21,6 +21,7 @@ import msgspec
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.yang.data.changed_keys import list_changed_keys, select_keys
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.sections import SectionCache
@@ -44,6 +45,14 @@ def select_overlapping(keys: Iterable[str], changed: Collection[str], profile: D
     root = profile.schema
     branches = {branch for key in changed for branch in _list_branches(load(key), root)}
     return {*changed, *(key for key in keys if not branches.isdisjoint(_list_branches(load(key), root)))}
+
+
+def select_affected(before: JsonObject, after: JsonObject, profile: DeviceProfile) -> tuple[JsonObject, JsonObject]:
+    """Return both configurations with only the keys that differ, and those that must be rendered with them."""
+    changed = list_changed_keys(before, after)
+    groups = _group_overlapping(frozenset((*before, *after)), profile)
+    keys = changed.union(*(group for group in groups if not group.isdisjoint(changed)))
+    return select_keys(before, keys), select_keys(after, keys)
 
 
 @cache

@@ -10,7 +10,7 @@ configuration is rendered, so every error comes from the renderer.
 import sys
 from collections.abc import Hashable, Iterable
 from functools import partial
-from typing import Any, Literal, TypeAlias
+from typing import Any, Final, Literal, TypeAlias
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
@@ -27,6 +27,8 @@ _Targets: TypeAlias = tuple[tuple[YangNode, ...], ...]
 """For each value in document order, the leaves that it is copied into; none if it is examined."""
 _Accepted: TypeAlias = dict[tuple[Any, ...], tuple[list[Any], list[MappingDiagnostic]]]
 """All values and the warnings of a configuration, by its examined values."""
+_ACCEPTED_GROUPS: Final = SectionCache[bool](8 * 2**20)
+"""By the digest of some keys without findings: whether the types of their secrets were checked too."""
 
 
 class RepeatedValidator:
@@ -76,13 +78,13 @@ class RepeatedValidator:
 class IncrementalValidator(RepeatedValidator):
     """Also skips the top-level keys whose data had no error, warning or secret reference in an earlier configuration.
 
-    So a change of one VLAN does not render the ports of a stack again. The data must be JSON. Digests of such keys are
-    kept up to about `digest_bytes`.
+    So a change of one VLAN does not render the ports of a stack again. By default, the validators of a process
+    share what they have accepted, since the data of a device is also checked in its resolved file.
     """
 
-    def __init__(self, limit: int, *, digest_bytes: int) -> None:
+    def __init__(self, limit: int = sys.maxsize, *, accepted_groups: SectionCache[bool] = _ACCEPTED_GROUPS) -> None:
         super().__init__(limit)
-        self._accepted_groups = SectionCache[bool](digest_bytes)
+        self._accepted_groups = accepted_groups
 
     def validate(
         self,
@@ -94,9 +96,14 @@ class IncrementalValidator(RepeatedValidator):
     ) -> list[MappingDiagnostic]:
         pointers = tuple(secret_pointers)
         validate = partial(super().validate, profile=profile, secret_pointers=pointers, mistyped=mistyped)
-        groups = digest_key_groups(configuration, profile, dict.fromkeys(pointers))
-        accepted = [keys for keys, digest in groups.items() if self._accepted_groups.find((digest, mistyped))]
-        skipped = frozenset[str]().union(*accepted)
+        try:
+            groups = digest_key_groups(configuration, profile, dict.fromkeys(pointers))
+        except UnicodeEncodeError:  # the renderer names the value
+            return validate(configuration)
+
+        checks_types = mistyped is not None
+        known = {keys: self._accepted_groups.find(digest) for keys, digest in groups.items()}
+        skipped = frozenset[str]().union(*(keys for keys, found in known.items() if found in (True, checks_types)))
 
         found = validate({key: value for key, value in configuration.items() if key not in skipped})
         if any(diagnostic.severity == "error" for diagnostic in found):
@@ -106,8 +113,8 @@ class IncrementalValidator(RepeatedValidator):
         # A warning that names no key could come from any of them.
         if noted <= configuration.keys():
             for keys, digest in groups.items():
-                if keys.isdisjoint(noted):
-                    self._accepted_groups.keep((digest, mistyped), True)
+                if keys.isdisjoint(noted) and keys.isdisjoint(skipped):
+                    self._accepted_groups.keep(digest, checks_types)
         return found
 
 

@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES, Profile
 from gitops_ctl.devices.selftest.rows.cases import generate_cases
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
+from gitops_ctl.devices.yang.sections import SectionCache
 from gitops_ctl.devices.yang.tables import repeated
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.repeated import IncrementalValidator, RepeatedValidator
@@ -69,7 +70,7 @@ def test_two_values_for_one_leaf_are_compared_again():
 
 def build_incremental_validator():
     """It remembers no similar configuration, so each key that it does not skip is rendered."""
-    return IncrementalValidator(0, digest_bytes=2**20)
+    return IncrementalValidator(0, accepted_groups=SectionCache(2**20))
 
 
 def build_vlans(*numbers):
