@@ -8,6 +8,8 @@ import pytest
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.documents.nac.files import ListedFiles
+from gitops_ctl.documents.nac.loader import YamlLoader
+from gitops_ctl.workflows.projects.named_devices import NamedResolver
 from gitops_ctl.workflows.projects.resolve import plan_update, resolve_files
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.trees import ResolveTarget
@@ -163,3 +165,54 @@ def test_the_first_secret_of_a_device_is_read_from_the_secret_of_the_others():
         project.contents["site/a.yaml"] = project.contents["site/a.yaml"].replace(b"nac-secrets", b"campus")
         project.update()
     assert b"name: campus" in project.contents["site/b.yaml"]
+
+
+@pytest.fixture
+def parsed(monkeypatch):
+    """The device files that were parsed, in order."""
+    texts = []
+    load = YamlLoader.load_documents
+
+    def record(loader, text):
+        texts.extend(name for name in "abc" if f"- name: {name}\n" in text)
+        return load(loader, text)
+
+    monkeypatch.setattr(YamlLoader, "load_documents", record)
+    return texts
+
+
+def test_a_named_device_is_resolved_without_the_files_of_the_others(parsed):
+    project = Project()
+    resolver = NamedResolver("", project.cache)
+    parsed.clear()
+
+    resolver.resolve(project.files, ["a"])
+    project.edit("data/groups.yaml", "users", "staff")
+    (device,) = resolver.resolve(project.files, ["a"]).devices
+
+    assert parsed == ["a"]
+    assert device.configuration == resolve_files(project.files, "").find_device("a").configuration
+    assert {section.name for section in resolver.get_sections("iosxe")} == {*ALL, "spare", "access", "global"}
+
+
+@pytest.mark.parametrize(
+    ("path", "old", "new"),
+    [
+        ("data/sw-c.yaml", "iosxe:", "iosxe: ["),
+        ("data/sw-c.yaml", "variables:", "device_groups: [unknown]\n      variables:"),
+        ("data/sw-a.yaml", "'10'", """'${[for item in GLOBAL.devices : item.variables.host][2]}'"""),
+        ("data/groups.yaml", "[a, b]", "[a, b, e]"),
+        ("data/routers.yaml", "", "iosxr: {devices: [{name: r}]}"),
+    ],
+)
+def test_a_named_device_has_the_data_and_the_errors_of_a_full_resolve(path, old, new):
+    project = Project()
+    project.edit(path, old, new)
+
+    named = NamedResolver("", project.cache).resolve(project.files, ["a"])
+
+    full = resolve_files(project.files, "")
+    assert named.problems == full.problems
+    assert [item.configuration for item in named.devices] == [
+        item.configuration for item in full.devices if item.name == "a"
+    ]

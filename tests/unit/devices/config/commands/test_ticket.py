@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from gitops_ctl.workflows.projects.resolve_cache import is_checkout_unchanged
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 
 SECRET = "amberlantern"
@@ -200,3 +201,21 @@ def test_a_ticket_with_a_secret_is_refused_while_git_tracks_its_file(site):
     refused = site.run("ticket", "sw1", "-f", "change.txt")
     assert (refused.code, "GC1024" in refused.err, read_data(site)) == (1, True, before)
     assert site.run("ticket", "sw1", "-f", "untracked.txt").code == 0
+
+
+def test_nac_resolve_leaves_its_result_for_the_next_command(site):
+    assert is_checkout_unchanged(site.root)
+
+    site.resolve()
+    assert is_checkout_unchanged(site.root)
+
+    site.edit("site/sw2.yaml", "users", "guests")
+    assert not is_checkout_unchanged(site.root)
+
+
+def test_a_data_file_may_start_with_an_empty_document(site):
+    site.write({DEVICES: f"---\n---\n{PORTS}"})
+
+    assert site.run("ticket", "sw1", "int gi1/0/1", "description core").code == 0
+
+    assert read_data(site)[DEVICES] == f"---\n---\n{PORTS}".replace("uplink", "core")

@@ -124,3 +124,13 @@ def test_words_are_those_of_the_yang_models():
     assert [set(member["names"]) for member in enumerations if "dod-net-prohibited" in member["names"]] == [
         set(ICMP_MESSAGES)
     ]
+
+
+@pytest.mark.parametrize("side", ["source", "destination"])
+@pytest.mark.parametrize(("first", "last"), [(0, 9), (0, 10), (15, 15), (20, 30), (21, 29), (40, 50), (41, 50)])
+def test_an_entry_decides_the_packets_at_the_ends_of_its_addresses(side, first, last):
+    own = ((10, 20), (30, 40))
+    access_list = AccessList("A", entries=(Entry(10, 0, True, (Match(**{f"{side}s": own}),)),))
+    packets = build_packets(**{side: ((first, last),)})
+
+    assert filter_packets(access_list, packets).admitted == packets & build_packets(**{side: own})
