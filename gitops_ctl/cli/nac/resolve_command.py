@@ -21,10 +21,12 @@ from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, KIND_BY_PRO
 from gitops_ctl.documents.nac.controllers.products import list_products
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, build_group, sort_keys
 from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
+from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests
 from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.workflows.projects.merging import is_run_as_hook, stage_repaired_files
 from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root, plan_resolved_files, write_plan
+from gitops_ctl.workflows.projects.remember import remember_resolved
 
 if TYPE_CHECKING:
     from gitops_ctl.workflows.projects.staged import StagedFiles
@@ -242,7 +244,8 @@ def _resolve_devices(request: _ResolveRequest, staged: "StagedFiles | None") -> 
     path = request.path
     output = request.output
     directory = request.directory
-    project = load_project(path, validate=request.device is None, files=_get_files(staged))
+    selection = ChangedDevices(InputDigests())
+    project = load_project(path, validate=request.device is None, files=_get_files(staged), selection=selection)
     if request.device is not None:
         configuration = sort_keys(select_device(project, request.device).configuration)
         text = format_json(configuration) if output == "json" else format_yaml(configuration)
@@ -262,6 +265,7 @@ def _resolve_devices(request: _ResolveRequest, staged: "StagedFiles | None") -> 
         )
         keys = {secret.key for device in project.devices for secret in device.secrets}
         plan = plan_resolved_files(project, path, directory, options, _get_files(staged))
+        remember_resolved(project, selection.build_digests(), plan, path=path, directory=directory)
         _write_and_report(plan, request, directory, keys, staged)
 
 

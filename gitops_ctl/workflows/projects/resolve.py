@@ -127,7 +127,7 @@ def _plan_changed(
         return DirectoryUpdate(target, project, problems, plan), None
     digests = selection.build_digests()
     overrides = tuple(_list_overrides(project, known, kept, digests))
-    kept.update(_describe_files(files, plan))
+    kept.update(describe_files(files, plan))
     update = DirectoryUpdate(target, project, problems, plan, tuple(kept.values()), overrides, findings)
     return update, KnownResult(digests, kept, overrides)
 
@@ -145,7 +145,8 @@ def _list_overrides(
             yield override
 
 
-def _describe_files(files: ProjectFiles, plan: ExportPlan) -> Iterator[tuple[str, KnownFile]]:
+def describe_files(files: ProjectFiles, plan: ExportPlan) -> Iterator[tuple[str, KnownFile]]:
+    """Yield the name of each device of a plan, with its file as it is once the plan is written."""
     written = plan.created | plan.changed
     for name, (path, obj) in plan.documents.items():
         digest = compute_digest(written[path]) if path in written else digest_resolved_file(files, path)

@@ -16,6 +16,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import ALLOWED
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import Reading
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.tickets.sections import build_all_commands
 from gitops_ctl.devices.yang.data.diff import diff_data
 from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, DataStep, build_data_tree
 from gitops_ctl.documents.pointer import parse_pointer
@@ -97,8 +98,8 @@ class CommandEditor:
         self._index(self.render_all())
 
     def render_all(self) -> Sequence[DataLine]:
-        """Return the commands of all the data, built anew."""
-        return _DataView(self.configuration, (), self._entries).lines
+        """Return the commands of all the data as it is now."""
+        return list(_list_lines(build_all_commands(self.configuration)))
 
     def get_texts(self, parents: PlacedLine) -> Collection[str]:
         """Return the texts of the commands directly below these parent lines. An edit changes the result."""
