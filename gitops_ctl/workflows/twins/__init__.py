@@ -1,4 +1,5 @@
 """Turns a folder of backups into what a worker would read from the real switches, for `try` and `lab --from`.
 
-`reading` gives the configuration of each twin, with the made-up secrets of `seed`. `cabling` gives the cables.
+`reading` gives the configuration of each twin, and `cabling` the cables. `assembly` splits a text into `blocks`, and has
+`parts` read each distinct one once, with the made-up secrets of `seed`.
 """

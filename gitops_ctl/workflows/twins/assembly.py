@@ -57,9 +57,13 @@ def read_text(text: str, profile: Profile) -> TextReading:
 
         counts = Counter(map(identify_block, rest.headers))
         named_again = [block for block in alone if counts[identify_block(block.header)] != int(block in firsts)]
+        # The mode before a series may have taken its first line for its own, and would then take the next one too.
+        named_again += [
+            block for members in series if not counts[identify_block(members[0].header)] for block in members
+        ]
         if not named_again:
             break
-        for block in named_again:
+        for block in set(named_again):
             del alone[block]
 
     # How much of a line that is left out can be shown depends on the names of all parts.
@@ -92,13 +96,9 @@ def _read_separate_blocks(blocks: Sequence[Block], profile: Profile) -> dict[Blo
 
 def _is_one_entry(reading: PartReading, kind: BlockKind) -> bool:
     """Return False if a block has changed more than its own entry, as `channel-group` does."""
-    element = etree.fromstring(reading.native)
-    for _ in kind.parents:
-        if len(element) != 1:
-            return False
-        element = element[0]
     entries = get_objects(reading.configuration, *kind.key), get_objects(reading.imported, *kind.key)
-    return len(element) == 1 and len(reading.headers) == 1 and all(len(found) == 1 for found in entries)
+    is_one_element = reading.single_levels > len(kind.parents)
+    return is_one_element and len(reading.headers) == 1 and all(len(found) == 1 for found in entries)
 
 
 def _list_series(blocks: Sequence[Block], alone: Mapping[Block, PartReading]) -> Iterator[list[Block]]:

@@ -15,6 +15,8 @@ _NAME: Final = r"[A-Za-z][\w.-]*"
 _TEXT: Final = r"(?=[^\0]*[A-Za-z])(?![^\0]*(?:switchport|:[^ ]*:|  ))[\w*#=-][\w *#=.,:;/()+@|-]{0,150}"
 """A description that JSON and XML hold as it is, and that no rule for other lines or for IPv6 addresses can match."""
 _VLAN: Final = r"(?!1\0|100[2-5]\0)(?:[1-9]\d{0,2}|[1-3]\d{3}|40[0-8]\d|409[0-4])"
+_NO_RANGE: Final = r"(?!.*(?:\d ?- ?\d| rem| exc))"
+"""A range of VLANs, or its complement, could give the number that serves as a placeholder."""
 _PORT_TYPE: Final = r"(?:[A-Z][A-Za-z]+)?(?:Ethernet|GigE)"
 _OCTET: Final = r"(?:[1-9]?\d|1\d\d|2[0-4]\d|25[0-5])"
 _REMOVES_BLOCK: Final = re.compile(r"(?:no|def\w*) +(?:in\w*|vl\w*|vrf|ip +vrf|(?:ip +)?acc\w*-l\w*|obj\S*) ", re.I)
@@ -22,9 +24,10 @@ _REMOVES_BLOCK: Final = re.compile(r"(?:no|def\w*) +(?:in\w*|vl\w*|vrf|ip +vrf|(
 
 @dataclass(frozen=True)
 class BlockKind:
-    """Blocks of which each is one entry of a list. `header` matches their first line; its group is the XML tag, if any.
+    """Blocks of which each is one entry of a list.
 
     Attributes:
+        header: matches the first line. Its group is the type of a port.
         key: of the list in the data.
         parents: the XML elements above the entries.
     """
@@ -67,8 +70,8 @@ class _Placeholder:
 _IN_BLOCKS: Final = (
     _Placeholder("PlaceholderText", rf"\0 description ({_TEXT})"),
     _Placeholder("PlaceholderName", r"^vlan \d+\0 name ([A-Za-z][\w-]{0,31})"),
-    _Placeholder("3917", rf"^(?:vlan |interface Vlan)({_VLAN})"),
-    _Placeholder("3719", rf"\0 switchport access vlan ({_VLAN})"),
+    _Placeholder("3917", rf"^{_NO_RANGE}(?:vlan |interface Vlan)({_VLAN})"),
+    _Placeholder("3719", rf"^{_NO_RANGE}.*\0 switchport access vlan ({_VLAN})"),
     _Placeholder("7/9/71", rf"^interface {_PORT_TYPE}({_OCTET}(?:/{_OCTET}){{1,2}})"),
     # With such a mask, only the last part decides whether an address is valid.
     _Placeholder(

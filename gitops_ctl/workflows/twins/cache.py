@@ -6,8 +6,6 @@ from functools import cache
 from pathlib import Path
 from typing import Final, TypeVar
 
-import msgspec
-
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, get_cache_directory
 
 _Value = TypeVar("_Value")
@@ -30,7 +28,7 @@ class CacheEntry:
     def load(self, kind: type[_Value]) -> _Value | None:
         return self._file.load_as(kind)
 
-    def save(self, value: msgspec.Struct) -> None:
+    def save(self, value: object) -> None:
         self._file.save(value)
         _remove_old_entries(self._directory)
 

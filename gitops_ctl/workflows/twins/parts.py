@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence, Set
 from functools import lru_cache
+from itertools import takewhile
 from typing import Any, Final
 
 import msgspec
@@ -28,6 +29,7 @@ class PartReading(msgspec.Struct, frozen=True):
     Attributes:
         configuration, native, imported: the data of the lines, its XML, and the data that an import of that gives.
         names: the words of the XML that are known to be no secret.
+        single_levels: how many levels of the XML, from the top, have only one element.
         headers: each global command that was read, written in full.
         open_modes: after the last line.
         is_exact: the import has all of the XML, and it has no secret.
@@ -40,6 +42,7 @@ class PartReading(msgspec.Struct, frozen=True):
     left_out: tuple[TextOnlyLine, ...]
     origins: tuple[KeyOrigin, ...]
     names: tuple[str, ...]
+    single_levels: int
     headers: tuple[str, ...]
     open_modes: tuple[tuple[str, ...], ...]
     is_exact: bool
@@ -63,9 +66,10 @@ def read_part(lines: Sequence[TypedLine], profile: Profile, names: Set[str], *, 
 def _fill_template(
     template: Sequence[str], values: dict[str, str], lines: Sequence[TypedLine], profile: Profile, names: Set[str]
 ) -> PartReading:
-    used = sorted(word for word in set(" ".join(template).split()) & names if not is_plain_word(word))
+    words = " ".join(template).split()
+    used = sorted({word for word in words if word in names and not is_plain_word(word)})
     # Only the log of a session has lines with these marks.
-    marks = tuple((line.is_rejected, line.may_be_output, line.is_output) for line in lines)
+    marks = tuple([(line.is_rejected, line.may_be_output, line.is_output) for line in lines])
     filled = _read_template(tuple(template), marks, profile, tuple(used))
     for placeholder, value in values.items():
         filled = filled.replace(placeholder.encode(), value.encode())
@@ -107,6 +111,7 @@ def read_lines(lines: Sequence[TypedLine], profile: Profile, names: Sequence[str
         left_out=tuple(left_out),
         origins=lookup.origins,
         names=tuple(own_names),
+        single_levels=len(list(takewhile(lambda element: len(element) == 1, root.iter()))),
         headers=lookup.headers,
         open_modes=lookup.open_modes,
         is_exact=not (lookup.secrets or imported.unmapped or imported.partial_groups),

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from gitops_ctl.core.system.forks import count_processes, map_slices
+from gitops_ctl.core.system.forks import count_processes, map_items, map_slices
 
 pytestmark = [pytest.mark.ci, pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")]
 
@@ -19,6 +19,25 @@ def test_results_keep_their_order_and_no_child_is_left():
     for pid in children:
         with pytest.raises(ChildProcessError):
             os.waitpid(pid, os.WNOHANG)
+
+
+def test_progress_counts_the_items_of_the_children_too():
+    parent = os.getpid()
+    reading, writing = os.pipe()
+
+    def wait_for_the_child(item):
+        if item == "e":  # by now the child has finished "d"
+            os.write(writing, b".")
+        if item == "c" and os.getpid() == parent:
+            os.read(reading, 1)
+        return item.upper()
+
+    shown = []
+    assert map_items(wait_for_the_child, "abcde", shown.append, processes=2) == [*"ABCDE"]
+    os.close(reading)
+    os.close(writing)
+    assert shown[:2] == [0, 1]
+    assert shown[3] >= 4
 
 
 def test_the_slice_of_a_child_that_dies_is_done_by_the_parent():

@@ -4,6 +4,7 @@ import json
 import re
 import shutil
 import socket
+from types import SimpleNamespace
 
 import pytest
 
@@ -232,6 +233,35 @@ def test_a_second_run_reads_only_the_changed_text_and_no_secret_is_kept_or_shown
     edit(folder / "access-1.cfg", "name desks", "name users")
     try_json(code=0)
     assert read == ["access-1"]
+
+
+def test_an_interruption_another_folder_and_a_new_timestamp_lose_nothing(folder, monkeypatch):
+    read = []
+    plan_twin = reading.plan_twin
+
+    def interrupt_the_third(backup):
+        read.append(backup.name)
+        if len(read) == 3:
+            raise KeyboardInterrupt
+        return plan_twin(backup)
+
+    monkeypatch.setattr(reading, "plan_twin", interrupt_the_third)
+    edit(folder / "access-1.cfg", "\nend", "\nfrobnicate\nend")
+    shown = []
+    progress = SimpleNamespace(update=lambda text, done, total: shown.append(done))
+    with pytest.raises(KeyboardInterrupt):
+        reading.FolderReader(progress).read(folder)
+    before = reading.FolderReader(progress).read(folder).switches["access-1"]
+
+    night = shutil.copytree(folder, folder.with_name("night"))
+    edit(night / "access-1.cfg", "version ", "! Last configuration change at 02:00:00 UTC Tue Jan 5 2027\nversion ")
+    after = reading.FolderReader(progress).read(night).switches["access-1"]
+
+    assert read == ["access-1", "access-2", "dist-1", "dist-1"]
+    assert shown == [0, 1, 2, 0, 1]
+    assert after.origins == [(key, line + 1) for key, line in before.origins]
+    numbered = dict(enumerate((night / "access-1.cfg").read_text().split("\n"), start=1))
+    assert numbered[after.summary.left_out[-1].number] == "frobnicate"
 
 
 def list_levels(result):

@@ -8,7 +8,7 @@ the trees from before and after a change.
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any, Final, TypeAlias
 
@@ -59,7 +59,13 @@ class DataScope:
     def find(self, variable: TableVariable) -> DataNode | None:
         if not variable.is_key:
             return self.own
-        return self.mappings[-1 - variable.up].find(tuple(map(DataStep, variable.keys)))
+        node = self.mappings[-1 - variable.up]
+        for key in variable.keys:
+            # A plain tuple equals a `DataStep`, and is several times quicker to build.
+            if (member := node.members.get((key, 0))) is None:  # type: ignore[call-overload]
+                return None
+            node = member
+        return node
 
     def check(self, conditions: str) -> list[DataNode] | None:
         """Evaluate a template's conditions. Return the data values that they read, or None if one does not hold."""
@@ -84,7 +90,7 @@ class DataScope:
 
     def _fill_parts(self, parts: TemplateParts) -> tuple[str, list[DataNode]] | None:
         text = ""
-        read = list[DataNode]()
+        read: list[DataNode] = []
         for part in parts:
             if isinstance(part, str):
                 text += part.lstrip(" ") if text.endswith(" ") else part
@@ -94,8 +100,8 @@ class DataScope:
                     text += optional[0].lstrip(" ") if text.endswith(" ") else optional[0]
                     read += optional[1]
             elif (node := self.find(part.variable)) is not None and node.is_value:
-                text = text + _format_value(node, part)
-                read = [*read, node]
+                text += _format_value(node, part)
+                read.append(node)
             elif not part.word:
                 return None
         return text, read
@@ -241,7 +247,7 @@ def _add_members(group: Rule, scope: DataScope, commands: Commands, top: Command
     for rule in group.get("$command", ()):
         _add_line(rule, scope, commands)
     # A flag is also set by its options: `mab_eap` without `mab`.
-    options = {name[: found.start()] for name in members if "_" in name for found in re.finditer("_", name)}
+    options = {start for name in members for start in _list_starts(name)}
     positions, defaults = _index_group(group)
     for name in sorted(positions.keys() & {*members, *options, *defaults}, key=positions.__getitem__):
         for rule in group[name]:
@@ -252,6 +258,11 @@ def _add_members(group: Rule, scope: DataScope, commands: Commands, top: Command
                 _add_line(rule, DataScope(scope.mappings, own), commands)
     for inner in group.get("$inner", ()):
         _add_group(inner, scope, commands, top)
+
+
+@lru_cache(maxsize=4096)
+def _list_starts(name: str) -> list[str]:
+    return [name[: found.start()] for found in re.finditer("_", name)]
 
 
 def _index_group(group: Rule) -> tuple[Mapping[str, int], Sequence[str]]:
@@ -303,14 +314,19 @@ def _add_group(group: Rule, scope: DataScope, commands: Commands, top: Commands)
     _add_members(group, scope, commands, top)
 
 
+@cache
+def _split_template(template: str) -> tuple[str, str, bool]:
+    """Return the part of a template that names the setting, all of it, and whether a change must remove the line first."""
+    head, *rest = SEPARATOR.split(template.removeprefix("~"))
+    return head, " ".join([head, *rest[1:]]), rest[:1] == ["||"]
+
+
 def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
-    template = rule["$line"].removeprefix("~")
     own = scope.own
-    head, *rest = SEPARATOR.split(template)
-    read = scope.check(rule.get("$when", ""))
-    name = scope.fill(head)
-    line = scope.fill(" ".join([head, *rest[1:]]))
-    if read is None or name is None or line is None:
+    head, whole, is_replaced = _split_template(rule["$line"])
+    if (read := scope.check(rule.get("$when", ""))) is None or (line := scope.fill(whole)) is None:
+        return
+    if (name := line if head == whole else scope.fill(head)) is None:
         return
     text = line[0]
     undo = f"no {name[0]}"
@@ -321,7 +337,7 @@ def _add_line(rule: Rule, scope: DataScope, commands: Commands) -> None:
         undo = f"default {name[0]}"
     if "$undo" in rule:
         undo = (scope.fill(rule["$undo"]) or ("",))[0]
-    command = Command(text, undo, rule, [*line[1], *read, *filter(None, [own])], is_replaced=rest[:1] == ["||"])
+    command = Command(text, undo, rule, [*line[1], *read, *filter(None, [own])], is_replaced=is_replaced)
     command.pointer = scope.mappings[-1].pointer
     command.place = scope.mappings[-1].key
     earlier = commands.setdefault((name[0], sum({value.hidden for value in name[1]})), command)

@@ -36,7 +36,7 @@ class PlacedTemplate:
     def path(self) -> KeyPath:
         return (*self.mapping, self.own) if self.own else self.mapping
 
-    @property
+    @cached_property
     def parts(self) -> TemplateParts:
         return parse_command_template(self.text)
 

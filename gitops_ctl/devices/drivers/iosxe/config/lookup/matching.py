@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, lru_cache
 from typing import Final
 
 from gitops_ctl.core.redact import REDACTED
@@ -56,7 +56,8 @@ class LineMatch:
         return LineMatch(end, self.text + text, self.values, self.expanded, self.free_words, self.secrets)
 
     def bind(self, path: KeyPath, text: str) -> "LineMatch":
-        return replace(self, values={**self.values, path: (*self.values.get(path, ()), text)})
+        values = {**self.values, path: (*self.values.get(path, ()), text)}
+        return LineMatch(self.end, self.text, values, self.expanded, self.free_words, self.secrets)
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,12 +71,13 @@ class MatchStop:
 
 
 class TemplateMatcher:
-    """Finds all ways in which one line fits one template, and collects in `stops` where the others ended."""
+    """Finds all ways in which one line fits one template, and collects in `stops` where the longest others ended."""
 
     def __init__(self, template: PlacedTemplate, line: str, *, has_one_item: bool = False) -> None:
         self._template = template
         self._line = line
         self._has_one_item = has_one_item
+        self._farthest = 0
         self.stops: list[MatchStop] = []
 
     def match(self) -> list[LineMatch]:
@@ -84,8 +86,16 @@ class TemplateMatcher:
             if found.end == len(self._line):
                 matches.append(replace(found, text=found.text.strip()))
             else:
-                self.stops += [MatchStop(spaced, self._template) for spaced in self._match_space(found)]
+                for spaced in self._match_space(found):
+                    self._stop(spaced)
         return matches
+
+    def _stop(self, state: LineMatch, keyword: str = "", key: KeyPath = ()) -> None:
+        if state.end > self._farthest:
+            self._farthest = state.end
+            self.stops.clear()
+        if state.end == self._farthest:
+            self.stops.append(MatchStop(state, self._template, keyword, key))
 
     def _match_parts(self, parts: TemplateParts, start: LineMatch) -> list[LineMatch]:
         """Return each way in which the line, from `start` on, fits the parts of a template."""
@@ -114,7 +124,7 @@ class TemplateMatcher:
         """Match an option that starts with `keyword`. An ACL entry has dozens, so most are ruled out by one letter."""
         letter = self._line[state.end : state.end + 1]
         if letter.lower() != keyword[0].lower():
-            self.stops.append(MatchStop(state, self._template, keyword=keyword))
+            self._stop(state, keyword)
             return (state,)
         if isinstance(part, CommandPlaceholder):
             return self._match_placeholder(part, following, state)
@@ -156,7 +166,7 @@ class TemplateMatcher:
             return [state.advance(state.end + len(keyword), keyword)]
         if _is_abbreviation(word, keyword):
             return [replace(state.advance(state.end + len(word), keyword), expanded=(*state.expanded, keyword))]
-        self.stops.append(MatchStop(state, self._template, keyword=keyword))
+        self._stop(state, keyword)
         return []
 
     def _read_word(self, state: LineMatch) -> str:
@@ -174,7 +184,7 @@ class TemplateMatcher:
 
         matches = list(self._match_item(part, path, state))
         if not matches:
-            self.stops.append(MatchStop(state, self._template, key=path))
+            self._stop(state, key=path)
         if self._has_one_item or not shape.kinds & {"values", "mappings"}:
             return matches
 
@@ -193,7 +203,7 @@ class TemplateMatcher:
             for value in (full, *(alias for alias, name in INTERFACE_TYPES.items() if name == full)):
                 if accepts_value(path, value):
                     return [state.advance(named.end(), part.spellings.get(value, full)).bind(path, value)]
-        self.stops.append(MatchStop(state, self._template, key=path))
+        self._stop(state, key=path)
         return []
 
     def _match_item(self, part: CommandPlaceholder, path: KeyPath, state: LineMatch) -> Iterator[LineMatch]:
@@ -222,14 +232,14 @@ class TemplateMatcher:
             vlans = _VLANS.match(self._line, state.end)
             if vlans and is_vlan_set(vlans[0]):
                 yield state.advance(vlans.end(), str(format_vlans(vlans[0]))).bind(path, vlans[0])
-        elif _FREE_TEXT.search(".".join(path)) or state.text.endswith('"'):
+        elif _is_key_like(_FREE_TEXT, path) or state.text.endswith('"'):
             yield from self._match_free_text(path, state)
-        elif _INTERFACE_NAME.search(".".join(path)) and (name := self._match_interface(path, state)):
+        elif _is_key_like(_INTERFACE_NAME, path) and (name := self._match_interface(path, state)):
             yield name
         else:
             yield from self._match_word(path, word, state)
             # A template can have two values in one word, as in `{from}-{to}`.
-            for separator in re.findall(r"\}\[?([-/:,])", self._template.text):
+            for separator in _list_separators(self._template.text):
                 if separator in word:
                     yield from self._match_word(path, word.partition(separator)[0], state)
 
@@ -267,14 +277,30 @@ class TemplateMatcher:
                 yield replace(state.advance(end, word).bind(path, word), free_words=state.free_words + is_name)
         # In `eq 22 log`, the last word is not short for the port `login`.
         elif word.lower() not in list_keywords(self._template.text) or word.lower() in choices:
-            exact = [choice for choice in choices if choice.lower() == word.lower()]
-            for choice in exact or [choice for choice in choices if _is_abbreviation(word.lower(), choice)]:
+            for choice in _expand_choice(word.lower(), path):
                 yield replace(state.advance(end, choice).bind(path, choice), expanded=(*state.expanded, choice))
 
 
 @cache
 def _split_pieces(text: str) -> list[str]:
     return re.findall(r" +|[^ ]+", text)
+
+
+@cache
+def _list_separators(template: str) -> list[str]:
+    return re.findall(r"\}\[?([-/:,])", template)
+
+
+@cache
+def _is_key_like(pattern: re.Pattern[str], path: KeyPath) -> bool:
+    return pattern.search(".".join(path)) is not None
+
+
+@lru_cache(maxsize=4096)
+def _expand_choice(word: str, path: KeyPath) -> list[str]:
+    choices = list_choices(path)
+    exact = [choice for choice in choices if choice.lower() == word]
+    return exact or [choice for choice in choices if _is_abbreviation(word, choice)]
 
 
 def _find_opening_keyword(part: str | CommandPlaceholder | TemplateParts) -> str:
@@ -296,6 +322,7 @@ def list_choices(path: KeyPath) -> tuple[str, ...]:
     return tuple(sorted({name for member in find_types(IOS_XE, path) for name in member.names}))
 
 
+@lru_cache(maxsize=8192)
 def accepts_value(path: KeyPath, text: str) -> bool:
     """Return True if some release takes this text for the key."""
     if path[-1].endswith("interface_id") and not re.fullmatch(r"[0-9][0-9/.:]*", text):

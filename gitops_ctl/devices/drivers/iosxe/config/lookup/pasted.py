@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -51,6 +52,7 @@ _REJECTION: Final = re.compile(r"% ?(?:Invalid input|Incomplete command|Ambiguou
 _KEY_ANSWER: Final = re.compile(r"y|yes|512|1024|2048|3072|4096", re.IGNORECASE)
 """What is typed in reply to the questions of `crypto key generate`."""
 
+_STARTS_CONFIGURING: Final = re.compile(r"conf\w*(?: +t|$)", re.IGNORECASE)
 _CONFIGURE_ANSWER: Final = re.compile(r"t(?:e|er|erm|ermi|ermin|ermina|erminal)?", re.IGNORECASE)
 """What is typed when `configure` asks where the commands come from."""
 _POLICER_ACTION: Final = re.compile(r"(?:conf(?:orm)?|exc(?:eed)?|viol(?:ate)?)-a\w* ", re.IGNORECASE)
@@ -149,7 +151,7 @@ class _CommandSplitter:
         prompt = _PROMPT.match(raw)
         line = raw[prompt.end() if prompt else 0 :].replace("\t", " ")
         command = line.strip()
-        starts_configuring = re.match(r"conf\w*(?: +t|$)", command, re.IGNORECASE) is not None
+        starts_configuring = _STARTS_CONFIGURING.match(command) is not None
         if prompt or starts_configuring:
             self._is_in_output = self._is_in_message = self._is_in_shown_configuration = False
         if prompt and (prompt["host"] or starts_configuring):
@@ -165,8 +167,10 @@ class _CommandSplitter:
             has_later_prompt = number < self._last_prompt
             may_be_output = self._is_in_output or (self._is_in_message and has_later_prompt)
             is_output = self._is_in_output and (has_later_prompt or self._shows_configuration)
-            typed = TypedLine(number, indent, self._clean(command), self._host)
-            self.commands.append(replace(typed, may_be_output=may_be_output, is_output=is_output))
+            text = self._clean(command)
+            self.commands.append(
+                TypedLine(number, indent, text, self._host, may_be_output=may_be_output, is_output=is_output)
+            )
         if command and not _CONSOLE_TEXT.fullmatch(command):
             self._previous = command
 
@@ -193,8 +197,8 @@ class _CommandSplitter:
         """Return True if a line answers a question of the command before it."""
         if _KEY_ANSWER.fullmatch(text):
             return self._previous.startswith("cry") or _KEY_ANSWER.fullmatch(self._previous) is not None
-        is_after_configure = re.fullmatch(r"conf\w*", self._previous, re.IGNORECASE) is not None
-        return is_after_configure and _CONFIGURE_ANSWER.fullmatch(text) is not None
+        is_answer = _CONFIGURE_ANSWER.fullmatch(text) is not None
+        return is_answer and re.fullmatch(r"conf\w*", self._previous, re.IGNORECASE) is not None
 
     def _note_reply(self, reply: str) -> None:
         is_to_last_command = bool(self.commands) and self._previous.startswith(self.commands[-1].text)
@@ -211,6 +215,7 @@ class _CommandSplitter:
         return command if REMOVED_REST in command else _MASKS.sub(MASK, _strip_comment(command))
 
 
+@lru_cache(maxsize=4096)  # each line is asked for several times, and most lines repeat
 def _strip_comment(command: str) -> str:
     """Return a command without the comment after it."""
     if _ENDS_IN_TEXT.match(command) or len(command) > MAX_LINE_LENGTH:

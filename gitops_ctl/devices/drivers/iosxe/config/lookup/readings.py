@@ -48,6 +48,9 @@ _USUAL_PLACES: Final = (
     r"",
 )
 """Where a line without its parent most likely belongs, in that order."""
+_PORT: Final = re.compile(r"(interface [A-Za-z]*(?:Ethernet|GigE))([1-9][0-9]?(?:/(?:0|[1-9][0-9]?)){1,2})")
+_PORT_ID: Final = ("interfaces", "ethernets", "id")
+_ANY_PORT: Final = "1/0/1"
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -136,6 +139,8 @@ def search_line(text: str, parents: PlacedLine | None) -> LineSearch:
     """Find the readings of a line below its parent lines, or in any place if `parents` is None. Do not change the result."""
     if problem := _find_text_problem(text):
         return LineSearch(rejected=[problem])
+    if parents and (port := _PORT.fullmatch(parents[0])) and port[2] != _ANY_PORT:
+        return _move_search(search_line(text, (port[1] + _ANY_PORT, *parents[1:])), parents[0], port[2])
     matches = _match_forms(_select_forms(parents), text)
     search = LineSearch(stops=matches.stops)
     for form, found, is_head in matches.removals:
@@ -159,6 +164,22 @@ def search_line(text: str, parents: PlacedLine | None) -> LineSearch:
         search.readings = [readings[expanded] for readings in by_place.values() if expanded in readings]
         search.variants = [reading for reading in valid if reading.line == search.readings[0].line]
     return search
+
+
+def _move_search(search: LineSearch, port: str, number: str) -> LineSearch:
+    """Return the readings of a line on another port of the same type, whose number decides nothing."""
+
+    @cache  # the lists share their readings
+    def move(reading: Reading) -> Reading:
+        return replace(reading, line=(port, *reading.line[1:]), values={**reading.values, _PORT_ID: (number,)})
+
+    return replace(
+        search,
+        readings=list(map(move, search.readings)),
+        variants=list(map(move, search.variants)),
+        dependent=list(map(move, search.dependent)),
+        removals=[replace(item, values={**item.values, _PORT_ID: (number,)}) for item in search.removals],
+    )
 
 
 def search_spellings(text: str, parents: PlacedLine | None, sequence: int) -> tuple[str, LineSearch]:
@@ -191,23 +212,25 @@ def _find_text_problem(text: str) -> str:
     return ""
 
 
-@cache
-def _group_by_modes() -> dict[tuple[PlacedTemplate, ...], list[CommandForm]]:
-    groups: dict[tuple[PlacedTemplate, ...], list[CommandForm]] = {}
-    for form in list_forms():
-        groups.setdefault(form.modes, []).append(form)
-    return groups
+@lru_cache(maxsize=2048)
+def _select_groups(parents: PlacedLine) -> dict[tuple[PlacedTemplate, ...], list[CommandForm]]:
+    """Return the forms that are below these parent lines, at any depth, by their modes."""
+    if not parents:
+        groups: dict[tuple[PlacedTemplate, ...], list[CommandForm]] = {}
+        for form in list_forms():
+            groups.setdefault(form.modes, []).append(form)
+        return groups
+    depth = len(parents) - 1
+    above = _select_groups(parents[:-1]).items()
+    return {modes: forms for modes, forms in above if modes[depth:] and _match_parent(modes[depth], parents[-1])}
 
 
 @lru_cache(maxsize=2048)
 def _select_forms(parents: PlacedLine | None) -> tuple[CommandForm, ...]:
     if parents is None:
         return tuple(form for form in list_forms() if form.is_mode or "subinterfaces" not in form.line.path)
-    selected = []
-    for modes, forms in _group_by_modes().items():
-        if len(modes) == len(parents) and all(map(_match_parent, modes, parents)):
-            selected += forms
-    return tuple(selected)
+    groups = _select_groups(parents).items()
+    return tuple(form for modes, forms in groups if len(modes) == len(parents) for form in forms)
 
 
 def _match_parent(mode: PlacedTemplate, parent: str) -> LineMatch | None:
@@ -233,7 +256,7 @@ def _select_by_start(forms: tuple[CommandForm, ...], start: str) -> list[Command
     ]
 
 
-@lru_cache(maxsize=1024)  # the ports of a switch have the same lines
+@lru_cache(maxsize=4096)  # the ports of a switch have the same lines
 def _match_forms(forms: tuple[CommandForm, ...], text: str) -> _FormMatches:
     stops: list[MatchStop] = []
     possible = _select_by_start(forms, text[:3])

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Final
 
 from gitops_ctl.devices.drivers.iosxe.config.commands import INTERFACE_TYPES, load_command_table
@@ -60,6 +61,7 @@ def strip_no(text: str) -> str:
     return re.sub(r"(?i)^no +", "", text)
 
 
+@lru_cache(maxsize=4096)
 def modernize(text: str) -> str:
     """Return a command as IOS XE 17 shows it, if it has an older or shorter form."""
     command = text.removeprefix("no ").lstrip()
