@@ -91,6 +91,7 @@ def test_blocks_give_the_same_in_any_order_and_from_any_cache():
         f"{PORT}2.10; encapsulation dot1Q 10",
         "default interface Gi1/0/2",
         "no vlan 20",
+        f"{build_desk(3, ' no description')};{build_desk(4, ' spanning-tree port-priority 17')}",
         "vlan 20,30",
         "vlan 30; name a; name b",
         "ip access-list extended A; permit ip any any;ip access-list standard A; permit any",

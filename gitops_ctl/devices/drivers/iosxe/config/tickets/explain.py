@@ -14,7 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import Step, find_ne
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
 from gitops_ctl.devices.drivers.iosxe.config.tickets.walk import WalkResult, walk_commands
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
-from gitops_ctl.devices.yang.data.tree import build_data_tree
+from gitops_ctl.devices.yang.data.tree import DataKey, build_data_tree
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.documents.nac.secrets import build_env_marker, find_secret_key
@@ -83,7 +83,7 @@ def _walk_valid_lines(
         before = len(refused)
         for error in errors:
             key = tree.find_by_pointer(error.pointer).key
-            near = [step for step in suspects if step.changed[0][:1] == key[:1]]
+            near = [step for step in suspects if _find_owner(step.changed[0]) == _find_owner(key)]
             if step := find_nearest_step(near or walk.steps, key):
                 alone = step.search.rejected if step.search and near else ()
                 refused.setdefault(
@@ -91,6 +91,11 @@ def _walk_valid_lines(
                 )
         if len(refused) == before:
             return walk, secrets, found
+
+
+def _find_owner(key: DataKey) -> DataKey:
+    """Return the interface or the ACL that a key belongs to, or else its section. A line of one port is no cause in another."""
+    return key[:2] if key and key[0].text in ("interfaces", "access_lists") else key[:1]
 
 
 def _list_headers(steps: Sequence[Step]) -> Iterator[str]:
