@@ -54,9 +54,7 @@ def start_migration(released, site, cluster):
     repository.directory.mkdir()
     (repository.directory / "cilium.yaml").write_text(VALUES)
     (site.home / "talosconfig").write_text(cluster.talosconfig)
-    repository.enter(
-        "git init -qb main && git add . && git -c user.name=a -c user.email=a@example.net commit -qm Start"
-    )
+    repository.enter("git init -qb main && git add . && git commit -qm Start")
     repository.enter(
         "gitops-ctl cni import --talosconfig ~/talosconfig --talos-context north --no-forge --yes "
         f"--kubeconfig {cluster.api.kubeconfig}"
@@ -90,6 +88,7 @@ def list_worker_releases(site):
 
 def upgrade_site(home, cluster):
     released = open_terminal(home, programs=install_whole_release(LAST_RELEASE.name, home / "released"))
+    released.enter("git config --global user.name admin && git config --global user.email admin@example.net")
     switches = [SimulatedSwitch(name, serial=f"FOC-{name}") for name in NAMES]
     for switch in switches:
         switch.edit(SCP)

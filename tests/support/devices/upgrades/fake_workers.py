@@ -64,7 +64,12 @@ class FakeUpgradeWorkers:
         if known and (known[0]["planHash"], known[0]["result"]) == (plan_hash, result):
             return
         report = device["status"]["workerReport"]
-        failed = {"name": "FlashSpace", "status": "Fail", "message": "2048 bytes free, 1000000 needed"}
+        failed = {
+            "name": "FlashSpace",
+            "status": "Fail",
+            "reason": "FlashSpaceInsufficient",
+            "message": "2048 bytes free, 1000000 needed",
+        }
         entry = {
             "rolloutUID": uid,
             "planHash": plan_hash,

@@ -31,8 +31,9 @@ def test_current_crds_are_compatible(kind):
         (("status",), "firstSeen", "status.firstSeen"),
         (("status", "accepted"), "keySetDigest", "status.accepted.keySetDigest"),
         (("status", "firstSeen"), "tip", "status.firstSeen[].tip"),
+        (("status",), "verdict", "status.verdict"),
     ],
-    ids=["member", "nested", "in a list"],
+    ids=["member", "nested", "in a list", "verdict"],
 )
 def test_crd_without_a_field_is_rejected_with_its_path(path, field, shown):
     old = copy.deepcopy(build_crd(GitSource))

@@ -132,7 +132,14 @@ async def test_a_missing_preflight_and_a_failed_one_are_told_apart():
         "workerPodUID": "pod-uid",
         "workerRevision": REVISION,
         "result": "Failed",
-        "checks": [{"name": "FlashSpace", "status": "Fail", "message": "needs 2 GiB, has 1 GiB"}],
+        "checks": [
+            {
+                "name": "FlashSpace",
+                "status": "Fail",
+                "reason": "FlashSpaceInsufficient",
+                "message": "needs 2 GiB, has 1 GiB",
+            }
+        ],
     }
     harness.change(DEVICES, "edge-1", "status", "preflight", to=[failed])
     waits = target(await explained(harness), "edge-1")

@@ -12,7 +12,12 @@ from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 
 OUTDATED = ("False", "PlanOutdated")
 NAMES = ["edge-1", "edge-2", "edge-3"]
-FAILED = {"result": "Failed", "checks": [{"name": "FlashSpace", "status": "Fail", "message": "flash is full"}]}
+FAILED = {
+    "result": "Failed",
+    "checks": [
+        {"name": "FlashSpace", "status": "Fail", "reason": "FlashSpaceInsufficient", "message": "flash is full"}
+    ],
+}
 
 
 def report(rollout, name, **result):

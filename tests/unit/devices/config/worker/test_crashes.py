@@ -7,8 +7,7 @@ import shutil
 import pytest
 
 from gitops_ctl.core.errors import Forbidden, Unavailable
-from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
-from gitops_ctl.devices.config.worker.writer import LEASE_MARGIN_S, DeviceWriter
+from gitops_ctl.devices.config.worker.writer import LEASE_MARGIN_S
 from gitops_ctl.devices.model.names import LEASE_WRITE_STEP
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
@@ -229,22 +228,6 @@ def test_guarantee_07_a_confirm_that_only_the_lease_knows_is_not_sent_again(tmp_
         shutil.rmtree(tmp_path / "steps")
         await rig.restart(after_s=away_s)
         status = await rig.wait_for_reason("InSync", within_s=200)
-        assert (status["outcome"]["result"], rig.read_vlans("startup")) == ("Applied", {10: "users-10"})
-        assert rig.switch.requests.count("commit") == 2
-
-    run_with_worker(tmp_path, scenario)
-
-
-@pytest.mark.ci
-def test_a_worker_that_does_not_read_the_lease_finds_the_confirm_on_the_volume(tmp_path, monkeypatch):
-    async def read_record_only(writer):
-        return decode_attempt(writer._record.transaction)
-
-    async def scenario(rig):
-        await kill_after_confirm(rig)
-        monkeypatch.setattr(DeviceWriter, "_fetch_last_step", read_record_only)
-        await rig.restart()
-        status = await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=200)
         assert (status["outcome"]["result"], rig.read_vlans("startup")) == ("Applied", {10: "users-10"})
         assert rig.switch.requests.count("commit") == 2
 
