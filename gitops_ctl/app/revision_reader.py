@@ -6,11 +6,10 @@ from dataclasses import replace
 from threading import Lock
 from typing import Final
 
-from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.store import ObjectStore, TreeCache
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
-from gitops_ctl.devices.config.earlier_commits import EarlierCommits
+from gitops_ctl.devices.config.earlier_commits import CommitCache, EarlierCommits
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.documents.check.checker import check_own_source
 from gitops_ctl.documents.diagnostic import sort_diagnostics
@@ -22,7 +21,6 @@ from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revok
 
 _SHARED_TREE_ENTRIES: Final = 10_000
 """Size of the cache of Git trees. Each Sync reads the directories above its path, which can have an entry per Sync."""
-_CHANGED_PATHS: Final = 50_000
 
 
 class RevisionReader:
@@ -33,7 +31,7 @@ class RevisionReader:
         self._clones = clones
         self._lock = Lock()
         self._trees = TreeCache(_SHARED_TREE_ENTRIES)
-        self._paths = LruCache[str, frozenset[str]](_CHANGED_PATHS)
+        self._commits = CommitCache()
 
     def __call__(self, revision: AcceptedRevision, path: str, *, decrypts: bool = False) -> DocumentSet:
         """Load the documents under `path` in a revision. With `decrypts`, encrypted Secrets count as documents.
@@ -83,8 +81,8 @@ class RevisionReader:
 
     def list_earlier_commits(self, revision: AcceptedRevision, gaps: Sequence[RecordGap]) -> list[dict[str, bool]]:
         """Return for each gap the commits that its device lacks, and whether Git keeps their changes. Thread-safe."""
-        with self._lock, self.open_store(revision) as store:
-            return list(map(EarlierCommits(store, self.documents, self._paths).judge, gaps))
+        with self.open_store(revision) as store:
+            return list(map(EarlierCommits(store, self.documents, self._commits).judge, gaps))
 
     def read_file(self, revision: AcceptedRevision, path: str) -> bytes:
         """Return the content of a file in a revision, or b"" if it does not exist. Thread-safe."""

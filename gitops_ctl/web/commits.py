@@ -21,12 +21,10 @@ from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.verdict import find_stale_files
 from gitops_ctl.git.source.job import describe_rejection
 from gitops_ctl.git.source.restore import parse_evidence, parse_first_seen
-from gitops_ctl.kube.resources import DEVICE_CONFIGS
-from gitops_ctl.trust.chain import VerdictCache
-from gitops_ctl.trust.changes.model import SPEC, WHOLE
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, report_history
 from gitops_ctl.trust.report import to_row
@@ -217,13 +215,13 @@ def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, n
     request = replace(request, first_seen=parse_first_seen(status), reviews=parse_evidence(reviews))
     pending = set(list_commits_between(store, status.accepted.revision if status.accepted else root, tip))
     rows: list[CommitRow] = []
-    merged: list[CommitReport] = []
-    for report in report_history(store, request=request, cache=VerdictCache()):
+    merged: list[str] = []
+    for report in report_history(store, request=request, cache=checkout.build_verdict_cache()):
         row = _build_row(store, report, source, pending=pending)
-        brought = () if row.is_merged else merged
-        configs = _list_configs((*brought, report))
-        rows.append(replace(row, merged=tuple(item.commit for item in brought), configs=configs))
-        merged = [*merged, report] if row.is_merged else []
+        if row.verdict == "Accepted":
+            row = replace(row, configs=_list_configs(checkout, row.commit))
+        rows.append(row if row.is_merged else replace(row, merged=tuple(merged)))
+        merged = [*merged, row.commit] if row.is_merged else []
 
     # A Sync may be at a commit that the checkout lacks.
     later = {get_accepted_commit(obj)}
@@ -234,14 +232,11 @@ def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, n
     return newest_first
 
 
-def _list_configs(reports: Iterable[CommitReport]) -> dict[ObjectId, bool]:
-    changes = (decision.change for report in reports if report.accepted for decision in report.accepted.decisions)
-    configs: dict[ObjectId, bool] = {}
-    for change in changes:
-        if change.object is not None and change.object.kind in DEVICE_CONFIGS:
-            keeps_spec = not any(pointer == WHOLE or pointer.startswith(SPEC) for pointer in change.fields)
-            configs[change.object] = configs.get(change.object, True) and keeps_spec
-    return configs
+def _list_configs(checkout: Checkout, commit: str) -> dict[ObjectId, bool]:
+    """Return `CommitRow.configs`. The verification has just parsed those files."""
+    parent = checkout.store.links(commit).parents[0]
+    changed = load_changed_specs(checkout.store, parent, commit, cache=checkout.documents, preloads=False)
+    return {spec.id: spec.id in changed.kept for spec in changed.after}
 
 
 def _build_root_row(store: ObjectStore, root: str) -> CommitRow:

@@ -117,5 +117,9 @@ def test_the_commit_that_ends_a_hold_has_the_switches_that_it_released(campus, e
     assert views.read_stages(outage) == {"dist-1": own[0], "access-3": "Applied"}
     assert views.read_stages(release) == {"dist-1": own[1], "access-3": "Applied"}
     assert views.read_stages(unrelated) == {"core": "Applied"}
+    assert views.read_rows()[release].keys() == {
+        "Accepted",
+        *{"consent": ["2 Applied"], "revert": ["1 Applied", "1 Unchanged"]}[ending],
+    }
     code, steps = views.follow(release)
     assert (code, {name: step["stage"] for name, step in steps.items()}) == (0, views.read_stages(release))

@@ -4,6 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Final
 
+import msgspec
+
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_COMMIT_RECORDS
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
@@ -25,13 +27,21 @@ _ENTRY_KEYS: Final = (("id",), ("type", "id"), ("name",), ("sequence",), ("point
 """The keys that tell the entries of most lists apart."""
 
 
-class EarlierCommits:
-    """Reads one repository. `paths` has the files that each commit changed, and outlives the reader."""
+class CommitCache:
+    """What was read of commits: their changed files, and their edit of each spec. It spares parsing old versions."""
 
-    def __init__(self, store: ObjectStore, documents: DocumentCache, paths: LruCache[str, frozenset[str]]) -> None:
+    def __init__(self) -> None:
+        self.paths = LruCache[str, frozenset[str]](50_000)
+        self.edits = LruCache[tuple[str, str, str], bytes](16 * 2**20)
+
+
+class EarlierCommits:
+    """Reads the earlier versions of specs from one repository."""
+
+    def __init__(self, store: ObjectStore, documents: DocumentCache, cache: CommitCache) -> None:
         self._store = store
         self._documents = documents
-        self._paths = paths
+        self._cache = cache
 
     def judge(self, gap: RecordGap) -> dict[str, bool]:
         """Return for each commit that a device lacks, newest first, whether the spec of `gap.new` keeps its change."""
@@ -64,21 +74,26 @@ class EarlierCommits:
                 yield commit
 
     def _is_kept(self, gap: RecordGap, commit: str) -> bool:
-        if not self._store.contains(commit):
-            return False
-        before, after, now = (self._read(gap, item) for item in (self._find_parent(commit), commit, gap.new))
-        return bool(after) and keeps_change(*map(_get_content, (before, after, now)))
+        key = (commit, gap.file, gap.name)
+        if (edit := self._cache.edits.get(key)) is None:
+            if not self._store.contains(commit) or not (after := self._read(gap, commit)):
+                return False
+            before = self._read(gap, self._find_parent(commit))
+            edit = msgspec.json.encode(_drop_equal(_get_content(before), _get_content(after)))
+            self._cache.edits.put(key, edit, weight=len(edit))
+        old, new = msgspec.json.decode(edit)
+        return keeps_change(old, new, _get_content(self._read(gap, gap.new)))
 
     def _find_parent(self, commit: str) -> str:
         parents = self._store.links(commit).parents
         return parents[0] if parents and self._store.contains(parents[0]) else ""
 
     def _list_paths(self, commit: str) -> frozenset[str]:
-        if (paths := self._paths.get(commit)) is None:
+        if (paths := self._cache.paths.get(commit)) is None:
             parent = self._find_parent(commit)
             old_tree = self._store.links(parent).tree if parent else None
             paths = frozenset(item.path for item in diff_trees(self._store, old_tree, self._store.links(commit).tree))
-            self._paths.put(commit, paths, weight=len(paths) + 1)
+            self._cache.paths.put(commit, paths, weight=len(paths) + 1)
         return paths
 
     def _read(self, gap: RecordGap, commit: str) -> JsonObject:
@@ -100,6 +115,15 @@ class EarlierCommits:
 def _get_content(config: JsonObject) -> JsonObject:
     spec = get_object(config, "spec")
     return {name: spec[name] for name in _CONTENT if name in spec}
+
+
+def _drop_equal(before: object, after: object) -> tuple[object, object]:
+    """Return two values without the keys in which they agree."""
+    if not isinstance(before, Mapping) or not isinstance(after, Mapping):
+        return before, after
+    keys = [key for key in {*before, *after} if before.get(key) != after.get(key)]
+    pairs = {key: _drop_equal(before.get(key), after.get(key)) for key in keys}
+    return {key: old for key, (old, _) in pairs.items()}, {key: new for key, (_, new) in pairs.items()}
 
 
 def keeps_change(before: object, after: object, now: object) -> bool:

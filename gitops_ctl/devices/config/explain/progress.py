@@ -87,13 +87,8 @@ def list_commits(config: JsonObject) -> set[str]:
     grant = live.last_grant
     written = (write.commit for write in live.status.history)
     recorded = (commit for item in grant.commits or () for commit in (item.commit, item.released_by))
-    named = (grant.commit, grant.released_by, grant.halt.commit if grant.halt else None, *_list_own_holders(grant))
+    named = (grant.commit, grant.released_by, grant.halt.commit if grant.halt else None)
     return set(filter(None, (live.status.last_applied_commit, *named, *written, *recorded)))
-
-
-def _list_own_holders(grant: Grant) -> Collection[str]:
-    """Return the commits that hold a device whose status has no record, so that they may be among those it lacks."""
-    return () if grant.commits else grant.outage_commits or ()
 
 
 def is_released_by(config: JsonObject, commits: Collection[str]) -> bool:

@@ -4,8 +4,7 @@ import json
 
 import pytest
 
-from gitops_ctl.core.lru import LruCache
-from gitops_ctl.devices.config.earlier_commits import EarlierCommits, keeps_change
+from gitops_ctl.devices.config.earlier_commits import CommitCache, EarlierCommits, keeps_change
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.checkout import open_checkout
@@ -40,7 +39,7 @@ def write(*vlans, **metadata):
 
 def judge(repo, old, new, unwritten=(), file="sw1.yaml"):
     with open_checkout(repo.path) as checkout:
-        reader = EarlierCommits(checkout.store, DocumentCache(), LruCache(100))
+        reader = EarlierCommits(checkout.store, DocumentCache(), CommitCache())
         return reader.judge(RecordGap(file, "sw1", old, new, unwritten))
 
 
