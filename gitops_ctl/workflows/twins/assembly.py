@@ -70,7 +70,7 @@ def read_text(text: str, profile: Profile) -> TextReading:
     names.update(rest.names)
     for block, reading in alone.items():
         if not reading.is_understood:
-            alone[block] = read_part(block.lines, profile, names, is_block=True)
+            alone[block] = read_part(block.lines, profile, names.difference(reading.names), is_block=True)
     return _join_parts(rest, lines, series, alone)
 
 

@@ -12,12 +12,14 @@ from gitops_ctl.devices.yang.text_secrets import has_text_secret
 _END: Final = "\0"
 """Ends each line of a template. A banner has line breaks, and `split_commands` removes this character."""
 _NAME: Final = r"[A-Za-z][\w.-]*"
-_TEXT: Final = r"(?=[^\0]*[A-Za-z])(?![^\0]*(?:switchport|:[^ ]*:|  ))[\w*#=-][\w *#=.,:;/()+@|-]{0,150}"
+_TEXT: Final = r"(?=[^\0]*[A-Za-z])(?![^\0]*(?:switchport|:[^ ]*:|  |]]))[\w*#=>\[-][\w *#=.,:;/()+@|>'~\[\]-]{0,150}"
 """A description that JSON and XML hold as it is, and that no rule for other lines or for IPv6 addresses can match."""
 _VLAN: Final = r"(?!1\0|100[2-5]\0)(?:[1-9]\d{0,2}|[1-3]\d{3}|40[0-8]\d|409[0-4])"
 _NO_RANGE: Final = r"(?!.*(?:\d ?- ?\d| rem| exc))"
 """A range of VLANs, or its complement, could give the number that serves as a placeholder."""
 _PORT_TYPE: Final = r"(?:[A-Z][A-Za-z]+)?(?:Ethernet|GigE)"
+_STICKY: Final = r"\0 switchport port-security mac-address (?:sticky )?"
+_MAC: Final = r"[0-9a-f]{4}(?:\.[0-9a-f]{4}){2}"
 _OCTET: Final = r"(?:[1-9]?\d|1\d\d|2[0-4]\d|25[0-5])"
 _REMOVES_BLOCK: Final = re.compile(r"(?:no|def\w*) +(?:in\w*|vl\w*|vrf|ip +vrf|(?:ip +)?acc\w*-l\w*|obj\S*) ", re.I)
 
@@ -73,6 +75,9 @@ _IN_BLOCKS: Final = (
     _Placeholder("3917", rf"^{_NO_RANGE}(?:vlan |interface Vlan)({_VLAN})"),
     _Placeholder("3719", rf"^{_NO_RANGE}.*\0 switchport access vlan ({_VLAN})"),
     _Placeholder("7/9/71", rf"^interface {_PORT_TYPE}({_OCTET}(?:/{_OCTET}){{1,2}})"),
+    # A phone and the computer behind it.
+    _Placeholder("0a9c.7e1b.0d51", rf"{_STICKY}({_MAC})(?: vlan \w+)?", may_repeat=True),
+    _Placeholder("0a9c.7e1b.0d52", rf"{_STICKY}(?!0a9c\.7e1b)({_MAC})(?: vlan \w+)?", may_repeat=True),
     # With such a mask, only the last part decides whether an address is valid.
     _Placeholder(
         "203.179.197",
@@ -133,7 +138,8 @@ def build_template(lines: Sequence[TypedLine], *, is_block: bool) -> tuple[list[
         values[placeholder.text] = found[1]
         text = f"{text[: found.start(1)]}{placeholder.text}{text[found.end(1) :]}"
         if placeholder.may_repeat:
-            text = text.replace(f" {found[1]}.", f" {placeholder.text}.")
+            for after in (".", " ", _END):
+                text = text.replace(f" {found[1]}{after}", f" {placeholder.text}{after}")
 
     # Filling in one value must not change another.
     if any(placeholder in value for placeholder in values for value in values.values()):

@@ -57,8 +57,9 @@ def read_part(lines: Sequence[TypedLine], profile: Profile, names: Set[str], *, 
     template, values = build_template(lines, is_block=is_block)
     reading = _fill_template(template, values, lines, profile, names)
 
-    # A line that is left out is shown up to the first word that may be a secret, and that depends on its own words.
-    if any(template[line.number].strip() != lines[line.number].text for line in reading.left_out):
+    # A line that is left out is shown up to the first word that may be a secret. A number never is one, but a text may be.
+    left_out = " ".join(template[line.number] for line in reading.left_out)
+    if any(placeholder in left_out and not is_plain_word(placeholder) for placeholder in values):
         return _fill_template([f"{' ' * line.indent}{line.text}" for line in lines], {}, lines, profile, names)
     return reading
 

@@ -10,6 +10,7 @@ from gitops_ctl.workflows.twins import parts
 from gitops_ctl.workflows.twins.assembly import read_text
 
 PROFILE = Profile("17.12", "C9000")
+STICKY = " switchport port-security mac-address sticky"
 PORT = "interface GigabitEthernet1/0/"
 
 
@@ -91,6 +92,10 @@ def test_blocks_give_the_same_in_any_order_and_from_any_cache():
         f"{PORT}2.10; encapsulation dot1Q 10",
         "default interface Gi1/0/2",
         "no vlan 20",
+        build_desk(3, f"{STICKY} 0011.2233.44aa", f"{STICKY} 0011.2233.44aa vlan voice", f"{STICKY} 0011.2233.44bb"),
+        build_desk(3, " switchport port-security mac-address 0011.2233.44aa"),
+        f"{PORT}3; description -> [core] it's up",
+        "interface Vlan10; ip address 10.1.1.1 255.255.255.0; frobnicate 10.1.1.9",
         f"{build_desk(3, ' no description')};{build_desk(4, ' spanning-tree port-priority 17')}",
         "vlan 20,30",
         "vlan 30; name a; name b",
@@ -116,7 +121,16 @@ def test_a_later_line_has_the_same_effect_on_blocks_that_were_read_before(later)
 def test_the_release_and_the_type_of_port_decide_too():
     for profile in (PROFILE, Profile("17.9", "ISR"), Profile("15.2", "")):
         for kind in ("GigabitEthernet", "Ethernet"):
-            assert_same_as_in_one_piece(join([build_desk(1, " mab").replace("GigabitEthernet", kind)]), profile)
+            assert_same_as_in_one_piece(
+                join(
+                    [
+                        build_desk(
+                            1, " mab", f"{STICKY} 0011.2233.44aa", f"{STICKY.removesuffix(' sticky')} 0011.2233.44bb"
+                        ).replace("GigabitEthernet", kind)
+                    ]
+                ),
+                profile,
+            )
 
 
 def test_ports_that_differ_only_in_number_description_and_vlan_are_read_once(lines_read):
