@@ -11,6 +11,7 @@ from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import EMPTY, get_int, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.progress import list_commits
+from gitops_ctl.devices.config.wait_reasons import WAITS
 from gitops_ctl.devices.model.neighbors import DISCOVERY_SOURCES
 from gitops_ctl.devices.upgrades.explain.inputs import UnmetCondition
 from gitops_ctl.devices.upgrades.explain.reader import RolloutReader
@@ -58,6 +59,7 @@ async def _build_overview(request: PageRequest) -> Values:
         "tasks": page,
         "unattended": unattended[:PAGE_SIZE],
         "unattended_count": len(unattended),
+        "wait_rows": WAITS,
         "readiness": readiness,
         "controllers": _count_ready(state.snapshot, resources.NETWORK_CONTROLLER, resources.NETWORK_CONTROLLER_CONFIG),
         "clusters": _count_ready(state.snapshot, resources.TALOS_CLUSTER),

@@ -97,3 +97,27 @@ async def test_an_update_keeps_the_search_text_the_focus_and_the_order(view, bro
     await browser.wait_until(f"{NAMES} === 'access-3 access-4 access-1 access-2'")
     assert await browser.evaluate("return [document.activeElement === link, link.textContent]") == [True, "access-2"]
     await check_page(browser, "devices-updated")
+
+
+async def test_a_search_recovers_from_an_outage_and_then_stops_reloading(view, browser, tmp_path):
+    await view.add_all(Campus(STAR, now=view.now).list_objects())
+    record_state(tmp_path / "history.git", {"vlan": {"vlans": [{"id": 10}]}}, device="team-a/access-1")
+    async with view.server.stay_down():
+        await browser.open(f"{view.address}search?q=vlan")
+        assert await browser.read_texts("#error code") == ["gitops-ctl up"]
+    await browser.evaluate("document.onvisibilitychange()")
+    await browser.wait_until("document.querySelector('#matches') && !document.querySelector('[data-live]')")
+
+
+async def test_another_switch_under_from_is_compared_with_itself(view, browser, tmp_path):
+    await view.add_all(Campus(STAR, now=view.now).list_objects())
+    for device in ("access-1", "access-2"):
+        for name in (f"old-{device}", f"new-{device}"):
+            state = {"vlan": {"vlans": [{"id": 10, "name": name}]}}
+            record_state(tmp_path / "history.git", state, device=f"team-a/{device}")
+    await browser.open(f"{view.address}compare?from=access-1")
+    await browser.evaluate("document.getElementById('from').value = ''")
+    await browser.type("#from", "access-2\n")
+    await browser.wait_until("location.search.includes('access-2') && document.querySelector('#difference, #error')")
+    changed = await browser.read_texts("#difference pre.removed, #difference pre.added")
+    assert [line.split()[-1] for line in changed] == ["old-access-2", "new-access-2"]

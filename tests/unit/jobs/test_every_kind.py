@@ -158,7 +158,7 @@ class Site:
 
     async def list_doctor_findings(self):
         installation = CheckedInstallation(self, "", "system", None)
-        with mock.patch("gitops_ctl.workflows.doctor.sources.is_allowed", mock.AsyncMock(return_value=True)):
+        with mock.patch("gitops_ctl.workflows.doctor.sources.may_manager", mock.AsyncMock(return_value=True)):
             checks = (doctor.CLUSTER_CHECKS[name] for name in ("sources", "syncs", "devices", "jobs"))
             findings = [finding for check in checks async for finding in check(installation)]
         assert all(finding.fix for finding in findings)

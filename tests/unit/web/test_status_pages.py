@@ -11,6 +11,7 @@ from gitops_ctl.api.write_holds import Pause, encode_pauses
 from gitops_ctl.cli.commands.status import fetch_status
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.wait_reasons import WAITS
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.web import reader
@@ -19,7 +20,7 @@ from gitops_ctl.web.team import TeamSessions
 from tests.doubles.apiserver.faults import Fault
 from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.devices.config.history import record_state
-from tests.support.ui.campus import STAR, Campus
+from tests.support.ui.campus import STAR, Campus, list_campus_cables
 from tests.support.ui.server import OPTIONS, open_view, read_cells, read_lines
 
 pytestmark = pytest.mark.ci
@@ -102,6 +103,15 @@ async def test_each_switch_has_the_readiness_of_its_row_in_status(view, campus):
     ]
     assert read_tasks(page) == ["ResolvedFilesStale"]
     assert "Devices <b>2 of 5 " in await view.read()
+
+
+async def test_switches_that_share_a_row_get_the_words_of_their_wait(view):
+    campus = Campus(list_campus_cables(1, 3), now=view.now)
+    campus.start_change("c" * 40, done=["access-1-1"], writing=[])
+    await view.add_all(campus.list_objects())
+    page = await view.read()
+    assert (read_cells(page, "Name"), read_tasks(page)) == (["6 devices"], [])
+    assert WAITS["BudgetExhausted"].words in read_cells(page, "Message")[0]
 
 
 async def test_the_time_of_a_check_is_labelled_as_the_recorded_one(view, campus):
