@@ -23,7 +23,7 @@ from tests.support.waiting import block_until
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
 NAMES = ("access-1", "access-2")
-READS = {"get", "get-config", "get-schema", "close-session"}
+READS = {"get", "get-config", "get-schema", "is-syncing", "close-session"}
 SCP = "<ip><scp><server><enable/></server></scp></ip>"
 VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 77, name: phones}]}}}}\n"
 VALUES = """\
@@ -62,7 +62,7 @@ def start_migration(released, site, cluster):
 
     checkout = replace(released, directory=site.home / "home-ops-talos")
     checkout.run("cni", "kube-proxy", "replaced", code=2)
-    checkout.run("commit", "--yes")
+    checkout.run("commit", "--yes", "--push")
 
 
 def read_statuses(site, resource):
