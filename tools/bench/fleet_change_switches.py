@@ -83,6 +83,7 @@ def build_real_switch(number: int, release: str) -> SimulatedSwitch:
     others = range(2, count_members(number) + 1)
     switch.operational["members"] = [new_member(f"FOC{n}{number:07}", number=n) for n in others]
     switch.edit(twin.native)
+    switch.save()
     return switch
 
 

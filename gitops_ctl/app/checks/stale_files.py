@@ -12,7 +12,7 @@ from gitops_ctl.core.conditions import LIST_LIMIT, MESSAGE_LIMIT, truncate
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.sandbox.limits import apply_limits, die_with_parent
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.git.source.checks.sandbox import MAPPED_BYTES, NICENESS
+from gitops_ctl.git.source.checks.child_limits import MAPPED_BYTES, NICENESS
 from gitops_ctl.git.source.resolved_files import MAX_CACHE_BYTES, StaleReport, StaleRequest
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.stale import find_stale_in_tree

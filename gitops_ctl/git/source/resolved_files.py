@@ -24,7 +24,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.sandbox.child import start_child
-from gitops_ctl.git.source.checks.sandbox import CHECK_VARIABLES, MEMORY_BYTES
+from gitops_ctl.git.source.checks.child_limits import CHECK_VARIABLES, MEMORY_BYTES
 from gitops_ctl.git.source.model import GitSourceReason
 
 MAX_CACHE_BYTES: Final = 4 * 2**20

@@ -21,7 +21,6 @@ from typing import Final
 
 import pygit2
 
-from gitops_ctl.api.names import ENV_DRIVERS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Refused
 from gitops_ctl.core.repository.remote.errors import wrap_local_errors
@@ -29,6 +28,7 @@ from gitops_ctl.core.sandbox.child import start_child
 from gitops_ctl.core.sandbox.limits import LIMIT_SIGNALS, apply_limits, die_with_parent
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.git.source.checks.check import check_pull
+from gitops_ctl.git.source.checks.child_limits import CHECK_VARIABLES, MAPPED_BYTES, MEMORY_BYTES, NICENESS
 from gitops_ctl.git.source.checks.model import (
     PullCheckRequest,
     PullReport,
@@ -42,13 +42,7 @@ from gitops_ctl.git.source.verify import has_commits
 
 _OBJECT: Final = re.compile("[0-9a-f]{40}")
 MAX_REPORT_BYTES: Final = 2**20
-MEMORY_BYTES: Final = 1536 * 2**20
 WRITTEN_BYTES: Final = 64 * 2**20
-MAPPED_BYTES: Final = 256 * 2**20
-NICENESS: Final = 10
-"""The nice value of the child, so that the manager's own work has priority."""
-CHECK_VARIABLES: Final = (ENV_DRIVERS,)
-"""The environment that a check inherits. It reads device data with the drivers that the operator has enabled."""
 
 _LIMIT_SIGNALS: Final = LIMIT_SIGNALS | {signal.SIGBUS}
 

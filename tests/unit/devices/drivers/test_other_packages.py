@@ -12,7 +12,7 @@ from gitops_ctl.devices.config.validation.documents import check_config
 from gitops_ctl.devices.drivers import registry
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.rules.set_rules import validate_set
-from gitops_ctl.git.source.checks.sandbox import CHECK_VARIABLES
+from gitops_ctl.git.source.checks.child_limits import CHECK_VARIABLES
 from tests.support.devices.config.worker import run_with_worker
 from tests.support.devices.drivers.example import driver as example
 
