@@ -164,7 +164,8 @@ async def _follow(
     """Follow the commit, and then its upgrades and migrations, for which `timeout_s` counts anew."""
     show = partial(echo, err=err)
     warn = partial(echo, err=True)
-    report = partial(_print_step, err=err, is_onboarded=read_checkout_cluster(request.checkout.path) is not None)
+    is_onboarded = read_checkout_cluster(request.checkout.path) is not None
+    report = partial(_print_step, advised={}, err=err, is_onboarded=is_onboarded)
     async with connect(target) as client:
         if hint := await fetch_manager_hint(client, ()):
             echo(hint, err=True)
@@ -237,16 +238,24 @@ def _print_migration(progress: MigrationProgress) -> None:
         echo(f"  next: {progress.next_step}")
 
 
-def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:
-    """Print the stage of one object. In a checkout of `onboard`, a source or a Sync is called "repository"."""
+def _print_step(step: FollowStep, *, advised: dict[str, str], err: bool, is_onboarded: bool) -> None:
+    """Print the stage of one object. In a checkout of `onboard`, a source or a Sync is called "repository".
+
+    Each advice is printed once. `advised` remembers for which object.
+    """
     kind = "repository" if is_onboarded and not step.is_object else step.kind
     name = step.name if step.is_device else f"{kind} {step.name}"
     if step.stage is CommitStage.WRITING:
         step = replace(step, reason="", message="")
     reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
     echo(f"{name}: {step.stage_name}{reason}{step.message and f': {step.message}'}", err=err)
-    if step.next_step:
-        echo(f"  next: {step.next_step}", *(f"  or:   {other}" for other in step.other_steps), err=err)
+    if not step.next_step:
+        return
+
+    first = f"as for {advised[step.next_step]} above" if step.next_step in advised else step.next_step
+    echo(f"  next: {first}", *(f"  or:   {other}" for other in step.other_steps if other not in advised), err=err)
+    for advice in (step.next_step, *step.other_steps):
+        advised.setdefault(advice, name)
 
 
 def _describe_proposals(proposals: Sequence[ProposedChange], *, by_pull_request: bool) -> Iterator[str]:
