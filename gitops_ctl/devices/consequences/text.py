@@ -45,7 +45,7 @@ _EFFECTS: Final = {
     Effect.REDUNDANT_GATEWAY_LOST: "lose{s} one of the gateways of {vlans}",
     Effect.ROUTED_LINK_LOST: "lose{s} a routed link to {detail}",
     Effect.SUBNET_CUT: "any hosts in {vlans} {may}lose {detail}",
-    Effect.NEIGHBOR_LOST: "lose{s} {their} {detail}",
+    Effect.NEIGHBOR_LOST: "{may}lose{s} {their} {detail}",
     Effect.ROUTE_LOST: "lose{s} {their} route to {detail}",
     Effect.HELLOS_LOST: "stop{s} hearing the other gateway{in_vlans}, so both become active",
     Effect.ROOT_GAINED: "become{s} the root of the spanning tree{in_vlans}",

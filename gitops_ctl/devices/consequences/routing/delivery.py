@@ -8,7 +8,7 @@ from typing import NamedTuple
 from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, build_replies, unite_packets
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.forwarding import Paths, RoutedNetwork, Target
-from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, enter
+from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, enter
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial, find_last_denial, is_aimed
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Filter, Router
 
@@ -34,6 +34,7 @@ class Outcome:
     Attributes:
         is_possible: on some path, some of it may get there and back.
         is_certain: one such path depends on nothing that is unknown.
+        evidence: for the best of the possible paths, if none is certain.
         is_whole: no list takes a part of it.
         drops: by a key that is the same for the same place in each state.
         trips: for the explanation of a loss.
@@ -41,6 +42,7 @@ class Outcome:
 
     is_possible: bool = False
     is_certain: bool = False
+    evidence: Evidence = Evidence.GUESSED
     is_whole: bool = True
     doubt: str = ""
     drops: dict[tuple[object, ...], Drop] = field(default_factory=dict)
@@ -57,6 +59,7 @@ def join_outcomes(outcomes: Iterable[Outcome]) -> Outcome:
     for item in outcomes:
         joined.is_possible |= item.is_possible
         joined.is_certain |= item.is_certain
+        joined.evidence = max(joined.evidence, item.evidence)
         joined.is_whole &= item.is_whole
         joined.doubt = joined.doubt or item.doubt
         joined.drops |= item.drops
@@ -99,6 +102,7 @@ class Arrival(NamedTuple):
     hop: Hop
     packets: PacketSet
     doubt: str
+    evidence: Evidence
 
 
 def send(state: RoutedNetwork, sender: Sender, target: Target, exchange: Exchange) -> Outcome:
@@ -122,6 +126,7 @@ def send(state: RoutedNetwork, sender: Sender, target: Target, exchange: Exchang
         back.run(_answer(tuple(dict.fromkeys(item.packets for item in arrivals)), exchange.replies))
         outcome.is_possible |= bool(back.arrivals)
         outcome.is_certain |= any(not item.doubt for item in back.arrivals)
+        outcome.evidence = max((outcome.evidence, *(item.evidence for item in back.arrivals)))
         outcome.doubt = outcome.doubt or next((item.doubt for item in back.arrivals if item.doubt), "")
     return outcome
 
@@ -134,10 +139,11 @@ def _answer(requests: tuple[PacketSet, ...], among: PacketSet) -> PacketSet:
 def _list_return_hops(state: RoutedNetwork, home: Paths, arrivals: Sequence[Arrival]) -> list[Hop]:
     """Return the first hops of the replies. They may enter by any router that is beside the end of the path."""
     hops: list[Hop] = []
-    entries: dict[Attachment, str] = {}
-    for router, hop, _, doubt in arrivals:
+    entries: dict[Attachment, Arrival] = {}
+    for arrival in sorted(arrivals, key=lambda item: -item.evidence):
+        hop = arrival.hop
         if hop.out is None:
-            hops.append(Hop(router=router, doubt=doubt))
+            hops.append(Hop(router=arrival.router, doubt=arrival.doubt, evidence=arrival.evidence))
             continue
         peers = [item for item in state.segments.find_peers(hop.out) if item.subnets[0].overlaps(hop.out.subnets[0])]
         beside = [hop.out, *peers]
@@ -146,15 +152,15 @@ def _list_return_hops(state: RoutedNetwork, home: Paths, arrivals: Sequence[Arri
             if state.borders.has_next_hop(hop.out):
                 hops += home.bypass(f"the gateway of {hop.out.subnets[0]} may be a router that is not managed")
         for entry in beside:
-            entries[entry] = min(doubt, entries.get(entry, doubt))
-    return [*(enter(entry, doubt=doubt) for entry, doubt in entries.items()), *hops]
+            entries.setdefault(entry, arrival)
+    return [*(enter(entry, doubt=item.doubt, evidence=item.evidence) for entry, item in entries.items()), *hops]
 
 
 class Trip:
     """Follows packets in one direction, and adds their drops to an outcome.
 
     Attributes:
-        held: what gets to each router, once over certain paths and once over the others.
+        held: what gets to each router, by the evidence for the paths to it.
     """
 
     def __init__(
@@ -163,12 +169,12 @@ class Trip:
         self.paths = paths
         self.sender = sender
         self.arrivals: list[Arrival] = []
-        self.held: dict[tuple[Router, bool], PacketSet] = {}
+        self.held: dict[tuple[Router, Evidence], PacketSet] = {}
         self._outcome = outcome
         self._needs_all = exchange.needs_all
         self._words = "the replies" if is_reply != exchange.is_served else "that"
         self._is_reply = is_reply
-        self._pending: list[tuple[Router, str]] = []
+        self._pending: list[tuple[Router, str, Evidence]] = []
         outcome.trips.append(self)
 
     def list_hops(self) -> Iterator[Hop]:
@@ -179,15 +185,15 @@ class Trip:
     def run(self, packets: PacketSet) -> None:
         known_drops = len(self._outcome.drops)
         for hop in self.sender.hops:
-            self._take(self.sender.router, hop, packets, "")
+            self._take(self.sender.router, hop, packets, "", Evidence.CERTAIN)
 
         while self._pending:
-            router, doubt = self._pending.pop()
-            held = self.held[router, not doubt]
+            router, doubt, evidence = self._pending.pop()
+            held = self.held[router, evidence]
             for hop in self.paths.choose(router).hops:
                 # Most hops of a large campus lead to a router that has these packets already.
-                if not (hop.router and hop.is_plain and self.held.get((hop.router, not doubt)) is held):
-                    self._take(router, hop, held, doubt)
+                if not (hop.router and hop.is_plain and self.held.get((hop.router, evidence)) is held):
+                    self._take(router, hop, held, doubt, evidence)
             if not doubt and (peer := self.paths.find_loop(router)):
                 self._add_loop(router, peer.device)
 
@@ -203,7 +209,7 @@ class Trip:
     def _add_drop(self, found: Drop) -> None:
         self._outcome.add_drop(found, is_reply=self._is_reply)
 
-    def _take(self, router: Router | None, hop: Hop, packets: PacketSet, doubt: str) -> None:
+    def _take(self, router: Router | None, hop: Hop, packets: PacketSet, doubt: str, evidence: Evidence) -> None:
         doubt = doubt or hop.doubt
         if hop.cause:
             self._add_drop(Drop(hop.cause, doubt))
@@ -217,20 +223,22 @@ class Trip:
             packets, doubt = self._pass(router, hop, entry, entry.inbound, packets, doubt)
         if not packets:
             return
+        if doubt:
+            evidence = min(evidence, hop.evidence, Evidence.COMPUTED)
 
         if entry and entry.features.has_policy:
             policy = f"{entry.device} has policy routing, which is not computed"
             self._add_drop(Drop(entry.blame(Fault.OTHER, "has policy routing"), policy))
             for other in self.paths.bypass(policy):
-                self._take(entry.router, other, packets, doubt)
+                self._take(entry.router, other, packets, doubt, evidence)
 
         if hop.router is None:
-            self.arrivals.append(Arrival(router, hop, packets, doubt))
+            self.arrivals.append(Arrival(router, hop, packets, doubt, evidence))
             return
-        known = self.held.get((hop.router, not doubt))
+        known = self.held.get((hop.router, evidence))
         if known is not packets and (united := known | packets if known else packets) != known:
-            self.held[hop.router, not doubt] = united
-            self._pending.append((hop.router, doubt))
+            self.held[hop.router, evidence] = united
+            self._pending.append((hop.router, doubt, evidence))
 
     def _pass(
         self, router: Router | None, hop: Hop, place: Attachment, applied: Filter | None, packets: PacketSet, doubt: str

@@ -48,11 +48,13 @@ class Differences:
             return edit.cause.device in devices and any(_may_route(edit.prefix, target) for target in targets)
 
         crossed = {(hop.out.key, hop.entry.key) for hop in hops if hop.out and hop.entry}
+        disturbed = (cause for key, cause in self.disturbed_sessions.items() if key in used)
         exits = {hop.out.key for hop in hops if hop.out and hop.end is PathEnd.OUTSIDE}
         causes = [
             *(cause for key, cause in self._lost_interfaces.items() if key in used),
             *(cause for pair in sorted(crossed) for cause in self._explain_pair(*pair)),
             *(cause for key in sorted(exits) for cause in self._explain_exit(key)),
+            *disturbed,
             *(edit.cause for edit in self.route_edits if is_relevant(edit)),
         ]
         return list(dict.fromkeys(causes))[:_MAX_CAUSES]
@@ -97,6 +99,10 @@ class Differences:
         """True if an edited switch loses a source of routes that is not computed."""
         edited = self._change.edited
         return any(_collect_uncomputed(self._before, name) - _collect_uncomputed(self._after, name) for name in edited)
+
+    def loses_interface(self, device: str) -> bool:
+        """Return True if an interface of a router goes down, or gets another address."""
+        return any(name == device for name, _ in self._lost_interfaces)
 
     @cached_property
     def _lost_interfaces(self) -> Mapping[_Key, Cause]:
@@ -159,6 +165,24 @@ class Differences:
         kept = set(map(_identify, self._after.neighbors.adjacencies))
         lost = (item for item in self._before.neighbors.adjacencies if _identify(item) not in kept)
         return [(item, self._explain_adjacency(item)) for item in lost]
+
+    @cached_property
+    def disturbed_sessions(self) -> Mapping[_Key, Cause]:
+        """The edits that a neighbor which is not managed may not accept, by their interface."""
+        return {item.attachment.key: self._explain_session(item) for item in self._after.outside.list_disturbed()}
+
+    def _explain_session(self, old: Speaker) -> Cause:
+        new = self._find_speaker(old)
+        if new is None:
+            return self._explain_silence(old)
+        if new.is_silent:
+            return new.blame(f"is passive in {new.protocol}", new.member.passive_pointer)
+        for name, setting in new.member.agreed.items():
+            if setting.value != old.member.agreed.get(name, setting).value:
+                return new.blame(f"gets the {name} {setting.value}, which its neighbor needs too", setting.pointer)
+        if (inbound := new.attachment.inbound) and inbound != old.attachment.inbound:
+            return new.blame(f"has the inbound list {inbound.use.name}, which may stop {new.protocol}")
+        return new.blame(f"changes a setting that must fit its {new.protocol} neighbor")
 
     @cached_property
     def _lost_by_pair(self) -> Mapping[tuple[_Key, _Key], Sequence[Cause]]:
@@ -261,7 +285,8 @@ def _list_process_edits(device: str, old: Process, new: Process) -> Iterator[Rou
             elif announced[prefix] != member.area:
                 yield RouteEdit(prefix, _blame(device, new.pointer, f"moves {prefix} to area {announced[prefix]}"))
 
-    if old.originates_default and old.originates_default != new.originates_default:
+    is_kept = (old.originates_default, old.filters_default) == (new.originates_default, new.filters_default)
+    if old.originates_default and not is_kept:
         detail = f"changes or loses `default-information originate` in {new.name}"
         yield RouteEdit(DEFAULT_ROUTE, _blame(device, new.pointer, detail))
     for source in old.redistributed.keys() - new.redistributed.keys():

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.routing.borders import Borders
-from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
+from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Neighbors
 from gitops_ctl.devices.consequences.routing.outside_routes import BGP_DISTANCE, OutsideRoutes
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
@@ -108,7 +108,7 @@ class Paths:
         self._owners = () if target.is_range else state.segments.by_address.get(target.address, ())
         # The route to a managed subnet hides what a neighbor announces of it, so no sample settles that.
         need = WAY_OUT if target.subnet == DEFAULT_ROUTE else format_address(target.address)
-        self._uncomputed = state.tables.find_uncomputed("" if target.is_inside else need)
+        self._uncomputed = state.tables.find_uncomputed("" if target.is_inside else need, is_inside=target.is_inside)
         self._inside: dict[Router, Choice] = {}
         self._choices: dict[Router, Choice] = {}
         self._loops: dict[Router, Router | None] = {}
@@ -179,9 +179,10 @@ class Paths:
         elif hop.end is PathEnd.SUBNET and hop.out:
             yield from self._deliver(hop.out)
         elif hop.end is PathEnd.UNKNOWN:
-            yield from self.bypass(hop.doubt)
+            yield from self.bypass(hop.doubt, hop.evidence)
         elif hop.end is None and hop.out:  # behind NAT, the addresses of the packet are not known
-            yield Hop(hop.out, end=PathEnd.OUTSIDE, doubt=f"{hop.out.device} has NAT, which is not computed")
+            doubt = f"{hop.out.device} has NAT, which is not computed"
+            yield Hop(hop.out, end=PathEnd.OUTSIDE, doubt=doubt, evidence=hop.evidence)
         else:
             yield hop
 
@@ -201,16 +202,16 @@ class Paths:
             doubt = "" if self.target.is_range or self._owners else f"{self.target} may have moved there"
             yield drop(cause, doubt)
             if doubt:
-                yield Hop(out, end=PathEnd.SUBNET, doubt=doubt)
+                yield Hop(out, end=PathEnd.SUBNET, doubt=doubt, evidence=Evidence.GUESSED)
 
-    def bypass(self, doubt: str) -> Iterator[Hop]:
+    def bypass(self, doubt: str, evidence: Evidence = Evidence.GUESSED) -> Iterator[Hop]:
         """Yield the hops of a packet that takes a way which is not computed. The last list on its path still applies."""
         if self._owners:
-            yield from (Hop(router=item.router, doubt=doubt) for item in self._owners)
+            yield from (Hop(router=item.router, doubt=doubt, evidence=evidence) for item in self._owners)
         elif self.target.homes:
-            yield from (Hop(item, end=PathEnd.SUBNET, doubt=doubt) for item in self.target.homes)
+            yield from (Hop(item, end=PathEnd.SUBNET, doubt=doubt, evidence=evidence) for item in self.target.homes)
         else:
-            yield Hop(end=PathEnd.UNKNOWN, doubt=doubt)
+            yield Hop(end=PathEnd.UNKNOWN, doubt=doubt, evidence=evidence)
 
     def _come_back(self, router: Router, hop: Hop) -> Iterator[Hop]:
         """Yield what becomes of a packet for a managed subnet that leaves to an unmanaged router.
@@ -226,7 +227,7 @@ class Paths:
         doubt = ""
         if not is_default or not has_home_here or self._is_reached_from_outside:
             doubt = hop.doubt or f"{router.device} sends it to a router that is not managed"
-            yield from self.bypass(doubt)
+            yield from self.bypass(doubt, min(hop.evidence, Evidence.GUESSED if is_default else Evidence.EXPECTED))
         detail = f"has no route to {self.target} but that to a router which is not managed"
         yield drop(Cause(Fault.NO_ROUTE, router.device, "", "/routing", detail), doubt)
 

@@ -1,7 +1,7 @@
 """One step of a packet: to the next router, or to the end of its path."""
 
 from dataclasses import dataclass
-from enum import Enum
+from enum import Enum, IntEnum
 from typing import NamedTuple
 
 from gitops_ctl.devices.consequences.model import Cause
@@ -18,6 +18,18 @@ class PathEnd(Enum):
     DROP = "nowhere"
 
 
+class Evidence(IntEnum):
+    """How much speaks for a path, which is as good as its weakest hop. A change that lowers it for a need is held."""
+
+    GUESSED = 0
+    """Nothing rules it out, as with a neighbor that may accept another timer."""
+    EXPECTED = 1
+    """It needs a route from BGP, or from a router that is not managed and whose session stays as it is."""
+    COMPUTED = 2
+    """The data has all its routes, but a setting such as a summary or a tracked object may hold one back."""
+    CERTAIN = 3
+
+
 @dataclass(frozen=True, slots=True, eq=False)
 class Hop:
     """Has either the next `router`, or an `end`.
@@ -26,6 +38,7 @@ class Hop:
         out, entry: the interfaces by which the packet leaves and arrives, where it passes any.
         cause: of a drop.
         doubt: why the packet may not take this hop.
+        evidence: what speaks for the hop despite that doubt.
         is_plain: it is certain, and its interfaces do nothing to a packet.
     """
 
@@ -35,15 +48,18 @@ class Hop:
     end: PathEnd | None = None
     cause: Cause | None = None
     doubt: str = ""
+    evidence: Evidence = Evidence.COMPUTED
     is_plain: bool = False
 
 
-def enter(entry: Attachment, *, out: Attachment | None = None, doubt: str = "") -> Hop:
+def enter(
+    entry: Attachment, *, out: Attachment | None = None, doubt: str = "", evidence: Evidence = Evidence.COMPUTED
+) -> Hop:
     """Return the hop into a router's interface."""
     is_filtered = (
         entry.inbound or entry.features.alters_traffic or (out and (out.outbound or out.features.alters_traffic))
     )
-    return Hop(out, entry, entry.router, doubt=doubt, is_plain=not doubt and not is_filtered)
+    return Hop(out, entry, entry.router, doubt=doubt, evidence=evidence, is_plain=not doubt and not is_filtered)
 
 
 def drop(cause: Cause, doubt: str = "") -> Hop:

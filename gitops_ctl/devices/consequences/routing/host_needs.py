@@ -52,6 +52,8 @@ _PRIVATE: Final = unite_packets(
 )
 _ICMP_ANSWERS: Final = build_packets(protocol=ICMP) - build_packets(protocol=ICMP, destination_port=8)
 """Every type but the echo request."""
+_BEGINNING: Final = OPENING - _ICMP_ANSWERS
+"""The packets with which a host can begin an exchange."""
 _PAYLOAD: Final = build_packets(destination=_UNICAST) - unite_packets(
     (
         *(build_packets(protocol=PROTOCOLS[name]) for name in ("igmp", "eigrp", "ospf", "pim")),
@@ -243,7 +245,7 @@ class HostNeeds:
         return self._send_out(target, self.passage[1])
 
     def _send_out(self, target: Target, requests: PacketSet) -> Outcome:
-        return self.send(target, Exchange(requests & OPENING, ANSWERING), skips_gateway_lists=True)
+        return self.send(target, Exchange(requests & _BEGINNING, ANSWERING), skips_gateway_lists=True)
 
     @cached_property
     def _web(self) -> PacketSet | None:
@@ -270,11 +272,25 @@ class HostNeeds:
 
     def may_open(self) -> bool:
         """Return True if the gateways let the hosts begin an exchange, and not only answer one."""
-        return self._web is not None or bool((self.passage[1] & OPENING) - _ICMP_ANSWERS)
+        return self._web is not None or bool(self.passage[1] & _BEGINNING)
+
+    def admits_only_others(self) -> bool:
+        """Return True if the inbound lists let other addresses begin an exchange, as the list of another subnet does."""
+        others = (_PAYLOAD & _BEGINNING) - build_packets(source=((self.subnet.first, self.subnet.last),))
+        return all(item.inbound and apply_filter(item.inbound, others).passing for item in self.gateways)
+
+    def select_preferred(self) -> "HostNeeds":
+        """Return these hosts behind the one gateway with the highest priority. Without one, any may be active."""
+        highest = max(item.features.priority for item in self.gateways)
+        preferred = [item for item in self.gateways if item.features.priority == highest]
+        is_shared = all(item.interface.virtual for item in self.gateways)
+        if not is_shared or len(preferred) > 1 or len(self.gateways) == 1:
+            return self
+        return HostNeeds(self.state, preferred, self.subnet)
 
     def explain_silence(self) -> tuple[Cause, ...]:
         """Return the entries that keep the hosts from beginning an exchange."""
-        opening = (select_beyond(self.subnet) & OPENING) - _ICMP_ANSWERS
+        opening = select_beyond(self.subnet) & _BEGINNING
         return tuple(explain_denial(item.device, item.inbound, opening) for item in self.gateways if item.inbound)
 
     @cached_property
@@ -283,7 +299,7 @@ class HostNeeds:
         if self._web:
             return True
         inside = join_ranges((subnet.first, subnet.last) for subnet in self.state.segments.by_subnet)
-        wanted = (item for match in (self.passage[1] & OPENING).list_matches() for item in match.destinations)
+        wanted = (item for match in (self.passage[1] & _BEGINNING).list_matches() for item in match.destinations)
         return join_ranges((*inside, *wanted)) != inside
 
     @property

@@ -20,6 +20,7 @@ from gitops_ctl.devices.consequences.routing.trunk_lists import list_trunk_losse
 from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_need
 from gitops_ctl.devices.consequences.routing.weakenings import (
     list_closed_gateways,
+    list_disturbed_sessions,
     list_failing_starts,
     list_lost_hellos,
     list_lost_neighbors,
@@ -118,6 +119,7 @@ class RouteJudge:
         explained = {_locate(cause) for item in found for cause in item.causes}
         weakened = (
             *list_lost_neighbors(self._differences),
+            *list_disturbed_sessions(self._differences),
             *list_failing_starts(self._before, self._after),
             *list_lost_hellos(self._before, self._after),
             *list_closed_gateways(self._before, self._after),

@@ -12,10 +12,10 @@ from gitops_ctl.devices.consequences.filters.model import PROTOCOLS
 from gitops_ctl.devices.consequences.filters.packets import build_packets
 from gitops_ctl.devices.consequences.routing.announcements import Origin
 from gitops_ctl.devices.consequences.routing.borders import Borders
-from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route
+from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, Route
 from gitops_ctl.devices.consequences.routing.lists import apply_filter
 from gitops_ctl.devices.consequences.routing.neighbors import Neighbors, Speaker
-from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
+from gitops_ctl.devices.consequences.routing.segments import TRANSIT_LENGTH, Attachment, Router, Segments
 from gitops_ctl.devices.consequences.routing.summary import (
     DEFAULT_ROUTE,
     Prefix,
@@ -55,17 +55,48 @@ class OutsideRoutes:
         speakers = (item for own in self._neighbors.speakers.values() for item in own if not item.is_silent)
         return [item for item in speakers if self._may_have_neighbor(item)]
 
-    def _may_have_neighbor(self, speaker: Speaker) -> bool:
+    def _has_sampled_neighbor(self, speaker: Speaker) -> bool:
         routing = self._get_routing(speaker.attachment.device)
         addresses = (item.address for item in routing.neighbors if item.protocol == speaker.protocol)
         if any(self._is_outside(speaker.attachment, address) for address in addresses):
             return True
-        if any(self._is_from(speaker, route) for route in routing.routes):
+        return any(self._is_from(speaker, route) for route in routing.routes)
+
+    def _may_have_neighbor(self, speaker: Speaker) -> bool:
+        if self._has_sampled_neighbor(speaker):
             return True
+        routing = self._get_routing(speaker.attachment.device)
         if routing.lists_neighbors(speaker.protocol, speaker.attachment.router.vrf) and self._is_as_sampled(speaker):
             return False
         is_expected = speaker.member.is_tuned and not speaker.may_be_exempt
         return self._borders.may_face_router(speaker.attachment, expects_neighbor=is_expected)
+
+    def expects_routes(self, speaker: Speaker) -> bool:
+        """Return True if one of the `speakers` likely leads out, and the change leaves its session alone.
+
+        Where some show a router, the others are taken to lead to further switches.
+        """
+        is_likely = self._shows_router(speaker) or (_is_on_link(speaker) and not self._sampled._shows_any_router)
+        return is_likely and self._keeps_session(speaker)
+
+    def _shows_router(self, speaker: Speaker) -> bool:
+        attachment = speaker.attachment
+        is_named = self._borders.has_next_hop(attachment) or self._segments.has_unmanaged_router(attachment.segment)
+        return is_named or self._has_sampled_neighbor(speaker)
+
+    @cached_property
+    def _shows_any_router(self) -> bool:
+        return any(map(self._shows_router, self.speakers))
+
+    def list_disturbed(self) -> Iterator[Speaker]:
+        """Yield the interfaces, as they were, that stay up and may lose their session with a router that is not managed."""
+        sampled = self._sampled
+        for old in sampled.speakers:
+            if not (_is_on_link(old) or sampled._shows_router(old)):
+                continue
+            attachment = self._segments.attachments.get(old.attachment.key)
+            if attachment and not any(map(self._keeps_session, self._neighbors.speakers.get(attachment, ()))):
+                yield old
 
     def select_unsettled(self, address: str) -> tuple[int, ...]:
         """Return the positions of the `speakers` that may get other routes to a need than those in `routes`."""
@@ -119,7 +150,7 @@ class OutsideRoutes:
                 doubt = (
                     f"{speaker} may get a route to {prefix} from a neighbor that is not managed, behind a better one"
                 )
-                hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE, doubt=doubt)
+                hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE, doubt=doubt, evidence=Evidence.EXPECTED)
                 yield prefix, Route(max(distance, process.distance), process.name, (hop,), doubt)
 
     def _originates_always(self, speaker: Speaker) -> bool:
@@ -161,11 +192,19 @@ class OutsideRoutes:
         return attachment.has_subnet_of(address) and not self._sampled._borders.is_managed(address)
 
     def _is_as_sampled(self, speaker: Speaker) -> bool:
+        """Return True unless the change can alter what an interface learns."""
+        filters = {item.instance.process.restriction for item in self._list_earlier(speaker)}
+        return speaker.instance.process.restriction in filters and self._keeps_session(speaker)
+
+    def _keeps_session(self, speaker: Speaker) -> bool:
         """Return True unless the change can start or end a session on an interface."""
+        is_same = _describe_session(speaker) in map(_describe_session, self._list_earlier(speaker))
+        return is_same and self._keeps_link(speaker.attachment, speaker.protocol.lower())
+
+    def _list_earlier(self, speaker: Speaker) -> Sequence[Speaker]:
         old = self._sampled._segments.attachments.get(speaker.attachment.key)
         earlier = self._sampled._neighbors.speakers.get(old, ()) if old else ()
-        is_same = _describe_session(speaker) in map(_describe_session, earlier)
-        return is_same and self._keeps_link(speaker.attachment, speaker.protocol.lower())
+        return [item for item in earlier if item.protocol == speaker.protocol]
 
     def _keeps_link(self, attachment: Attachment, protocol: str) -> bool:
         old = self._sampled._segments.attachments.get(attachment.key)
@@ -186,10 +225,13 @@ class OutsideRoutes:
         )
 
 
+def _is_on_link(speaker: Speaker) -> bool:
+    return speaker.attachment.subnets[0].length >= TRANSIT_LENGTH
+
+
 def _describe_session(speaker: Speaker) -> tuple[object, ...]:
     """Return the settings on which it depends whether a neighbor accepts this end."""
     member = speaker.member
-    process = speaker.instance.process
     agreed = {name: setting.value for name, setting in member.agreed.items()}
     election = (member.elects_router, member.can_be_elected)
-    return process.name, process.restriction, member.area, agreed, member.key_ids, election, speaker.is_silent
+    return speaker.instance.process.name, member.area, agreed, member.key_ids, election, speaker.is_silent

@@ -23,6 +23,8 @@ from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _MAX_WAYS_OUT: Final = 8
 """Without a default route, so many static routes to unmanaged routers stand for the way out."""
+_SETTLE_GATEWAY: Final = "first make the other gateway the active one, or check it on the switch and consent"
+_SETTLE_LIST: Final = "permit these hosts in the list, or consent"
 NEED_NAMES: Final = {
     Effect.TRAFFIC_LOST: "all traffic beyond their subnet",
     Effect.ROUTE_OUT_LOST: "their way out",
@@ -120,9 +122,8 @@ def _doubt_hosts(gateways: Sequence[Gateway], subnet: Prefix, *, is_secondary: b
     return ""
 
 
-def _select_worst(findings: Iterator[_Finding], doubt: str) -> list[_Finding]:
+def _select_worst(found: Sequence[_Finding], doubt: str) -> list[_Finding]:
     """Return all that needs a consent, or else one lesser finding, since the needs of a subnet mostly fail together."""
-    found = list(findings)
     outages = [item for item in found if item.loss.level is Level.OUTAGE]
     doubts = [item for item in found if item.loss.level is Level.UNKNOWN and item.loss.needs_consent]
     if doubts and not doubt:
@@ -160,7 +161,36 @@ class _SubnetJudge:
         self._differences = differences
         self._gateways = {item.device for item in after.gateways}
 
-    def list_findings(self, scope: Scope) -> Iterator[_Finding]:
+    def list_findings(self, scope: Scope) -> list[_Finding]:
+        """Yield what is lost behind all gateways, or else behind the one that is meant to be active."""
+        found = list(self._list_losses(scope))
+        if any(item.loss.needs_consent for item in found):
+            return found
+        return self._judge_preferred(scope, has_findings=bool(found)) or found
+
+    def _judge_preferred(self, scope: Scope, *, has_findings: bool) -> list[_Finding]:
+        """Judge the gateway with the highest priority alone. It stays active although it lacks a route or a permit."""
+        after = self._after.select_preferred()
+        if after is self._after or not self._before.gateways:
+            return []
+        (gateway,) = after.gateways
+        before = self._before.select_preferred()
+        is_same = [item.key for item in before.gateways] == [gateway.key] and before.lists == after.lists
+        if is_same and not has_findings:
+            return []
+        if gateway.features.is_tracking and self._differences.loses_interface(gateway.device):  # it may step back
+            return []
+
+        # Each gateway relays DHCP, also the one that is not active.
+        found = _SubnetJudge(before, after, self._differences)._list_losses(scope)
+        doubt = f"{gateway.device} has the highest priority, and so is likely the active gateway"
+        return [
+            item._replace(loss=item.loss._replace(level=Level.UNKNOWN, doubt=doubt, remedy=_SETTLE_GATEWAY))
+            for item in found
+            if item.loss.needs_consent and item.effect is not Effect.DHCP_LOST
+        ]
+
+    def _list_losses(self, scope: Scope) -> Iterator[_Finding]:
         """Yield what is lost. The loss of all traffic includes the way out and DNS."""
         is_concerned = scope.concerns(self._after.subnet)
         concerns_way_out = is_concerned or scope.concerns_way_out()
@@ -195,6 +225,8 @@ class _SubnetJudge:
         """Judge hosts that may only answer. That is meant for some servers, and cuts off any other host."""
         if self._after.may_open() or not self._before.may_open() or not (causes := self._after.explain_silence()):
             return None
+        if self._after.admits_only_others():
+            return Loss(Level.UNKNOWN, causes, "the list is written for other addresses", remedy=_SETTLE_LIST)
         return Loss(Level.RISK, causes, "they can still answer others")
 
     def _judge_isolation(self) -> Loss | None:
@@ -248,7 +280,7 @@ class _SubnetJudge:
             return None
         before = {target: self._before.follow_web(target) for target in after}
         loss = self._judge(Need(_key_by_prefix(after), lambda: _key_by_prefix(before), is_named=False))
-        if loss is None or loss.level is not Level.OUTAGE:
+        if loss is None or not loss.needs_consent:
             return None
         return loss._replace(causes=tuple(map(advise_last_entry, loss.causes)))
 

@@ -17,6 +17,8 @@ CONNECTED: Final = "connected"
 STATIC: Final = "static"
 NULL_INTERFACE: Final = "Null0"
 BACKBONE: Final = "0"
+DEFAULT_PRIORITY: Final = 100
+"""Of HSRP and of VRRP."""
 
 
 @lru_cache(maxsize=16_384)
@@ -136,6 +138,7 @@ class Process(SummaryPart, frozen=True):
         hides_exceptions: it has `passive-interface default`, and the data shows no exception. One may be set by a CLI
             template, since classic EIGRP has no key for it, and OSPF has one only from IOS XE 17.16.
         originates_default: as in `default-information originate`.
+        filters_default: a route map decides whether it does.
         redistributed: for `CONNECTED`, `STATIC` or the name of a process, whether a route map filters its routes.
         without_metric: what EIGRP is told to redistribute, and does not for want of a metric.
         networks: the static routes to an interface that EIGRP announces, because a `network` line covers them.
@@ -154,6 +157,7 @@ class Process(SummaryPart, frozen=True):
     members: tuple[Member, ...] = ()
     hides_exceptions: bool = False
     originates_default: Literal["", "if-routed", "always"] = ""
+    filters_default: bool = False
     redistributed: dict[str, bool] = field(default_factory=dict)
     without_metric: tuple[str, ...] = ()
     networks: tuple[Prefix, ...] = ()
@@ -169,6 +173,8 @@ class Features(SummaryPart, frozen=True):
         translates: `ip nat outside`.
         relays_elsewhere: a helper address is in another VRF.
         hellos: the protocol of its virtual address.
+        priority: the highest that it has for such an address.
+        is_tracking: a tracked object can lower that.
     """
 
     translates: bool = False
@@ -176,6 +182,8 @@ class Features(SummaryPart, frozen=True):
     has_zone: bool = False
     relays_elsewhere: bool = False
     hellos: Literal["", "HSRP", "HSRPv2", "VRRP"] = ""
+    priority: int = DEFAULT_PRIORITY
+    is_tracking: bool = False
 
     @property
     def alters_traffic(self) -> bool:

@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.announcements import Announcements, Origin, Preference, Way
 from gitops_ctl.devices.consequences.routing.borders import Borders
-from gitops_ctl.devices.consequences.routing.hops import Hop, PathEnd, Route, drop, enter
+from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Instance, Neighbors, Speaker
 from gitops_ctl.devices.consequences.routing.outside_routes import BGP_DISTANCE, OutsideRoutes
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
@@ -59,7 +59,7 @@ class RouteTables:
         self._routes: dict[Prefix, _PrefixRoutes] = {}
         self._learned: dict[tuple[Origin, ...], Mapping[Router, Sequence[Route]]] = {}
         self._hops: dict[tuple[Adjacency, str], Hop] = {}
-        self._uncomputed: dict[tuple[int, ...], Mapping[Router, Sequence[Route]]] = {}
+        self._uncomputed: dict[tuple[tuple[int, ...], bool], Mapping[Router, Sequence[Route]]] = {}
         self._pending: set[Prefix] = set()
         self._redistributors = [
             item for item in neighbors.instances if item.process.redistributed or item.process.originates_default
@@ -126,7 +126,7 @@ class RouteTables:
             if any(item.instance is instance and not item.doubt for item in known):
                 continue
             if prefix == DEFAULT_ROUTE and instance.process.originates_default == "always":
-                direct.append(Origin(instance, None))
+                direct.append(Origin(instance, None, _doubt_default(instance)))
             for route in routes.select(instance.router):
                 doubt = self._check_redistribution(instance, prefix, route)
                 if doubt is not None and (origin := Origin(instance, None, doubt)) not in known:
@@ -140,7 +140,7 @@ class RouteTables:
         if route.source == process.name:
             return None
         if prefix == DEFAULT_ROUTE and process.protocol == OSPF:  # `redistribute` leaves it out
-            return route.doubt if process.originates_default else None
+            return route.doubt or _doubt_default(instance) if process.originates_default else None
 
         # `redistribute eigrp 1` also takes the connected subnets that EIGRP 1 runs on.
         announcing = (item.instance for item in self.origins.get(prefix, ()) if item.instance.router == instance.router)
@@ -266,11 +266,11 @@ class RouteTables:
         elif (doubt := self._segments.describe_lost_router(out)) is not None:
             yield drop(silent, doubt)
             if doubt:
-                yield Hop(out, end=PathEnd.OUTSIDE, doubt=doubt)
+                yield Hop(out, end=PathEnd.OUTSIDE, doubt=doubt, evidence=Evidence.GUESSED)
         elif address and (self._borders.is_new(address) or self._borders.was_managed(address)):
             doubt = f"no managed device has the address {text}"
             yield drop(silent, doubt)
-            yield Hop(out, end=PathEnd.OUTSIDE, doubt=doubt)
+            yield Hop(out, end=PathEnd.OUTSIDE, doubt=doubt, evidence=Evidence.GUESSED)
         else:
             yield Hop(out, end=PathEnd.OUTSIDE)
 
@@ -292,18 +292,25 @@ class RouteTables:
         for route in self.find_uncomputed().get(router, ()):
             yield from route.hops
 
-    def find_uncomputed(self, need: str = "") -> Mapping[Router, Sequence[Route]]:
+    def find_uncomputed(self, need: str = "", *, is_inside: bool = False) -> Mapping[Router, Sequence[Route]]:
         """Return the routes that a router may have from what is not computed, such as an unmanaged neighbor.
 
-        They lead to any prefix. For the address of a `need`, those are left out that the samples settle.
+        They lead to any prefix. For the address of a `need`, those are left out that the samples settle. That they
+        lead to a managed subnet, which `is_inside`, is only a guess.
         """
         speakers = self.outside.speakers
         positions = self.outside.select_unsettled(need) if need else tuple(range(len(speakers)))
-        if positions not in self._uncomputed:
-            self._uncomputed[positions] = self._guess_routes([speakers[position] for position in positions])
-        return self._uncomputed[positions]
+        key = (positions, is_inside)
+        if key not in self._uncomputed:
+            unsettled = [speakers[position] for position in positions]
+            routes = self._guess_routes(unsettled, Evidence.GUESSED)
+            if routes and not is_inside:
+                expected = self._guess_routes(list(filter(self.outside.expects_routes, unsettled)), Evidence.EXPECTED)
+                routes = {router: (*expected.get(router, ()), *own) for router, own in routes.items()}
+            self._uncomputed[key] = routes
+        return self._uncomputed[key]
 
-    def _guess_routes(self, speakers: Sequence[Speaker]) -> Mapping[Router, Sequence[Route]]:
+    def _guess_routes(self, speakers: Sequence[Speaker], evidence: Evidence) -> Mapping[Router, Sequence[Route]]:
         routes: dict[Router, list[Route]] = defaultdict(list)
         for router in self._segments.by_router:
             if name := self._segments.network.switches[router.device].forwarding.other_routes:
@@ -330,7 +337,20 @@ class RouteTables:
                 origins.append(Origin(instance, None, others[0].doubt))
 
         learned = self._learn(tuple(origins))
-        return {router: (*routes.get(router, ()), *learned.get(router, ())) for router in (*routes, *learned)}
+        return {
+            router: [_weigh(route, evidence) for route in (*routes.get(router, ()), *learned.get(router, ()))]
+            for router in (*routes, *learned)
+        }
+
+
+def _doubt_default(instance: Instance) -> str:
+    """Return why a process may not announce the default route that it is told to originate."""
+    is_filtered = instance.process.filters_default
+    return f"{instance.router.device} has a route map, which is not computed" if is_filtered else ""
+
+
+def _weigh(route: Route, evidence: Evidence) -> Route:
+    return route._replace(hops=tuple(replace(hop, evidence=evidence) for hop in route.hops))
 
 
 def _blame(router: Router, static: StaticRoute, fault: Fault, result: str) -> Cause:

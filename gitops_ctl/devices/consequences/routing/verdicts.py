@@ -1,12 +1,12 @@
 """Compares what becomes of a need before and after a change, and says how bad and how certain a loss is."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.consequences.model import Cause, Fault, Level
 from gitops_ctl.devices.consequences.routing.delivery import Drop, Outcome
 from gitops_ctl.devices.consequences.routing.differences import Differences
-from gitops_ctl.devices.consequences.routing.hops import PathEnd
+from gitops_ctl.devices.consequences.routing.hops import Evidence, PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
 from gitops_ctl.devices.consequences.routing.summary import format_address
 
@@ -54,11 +54,12 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
         return None
     before = need.follow_before()
     working = [item for item in before.values() if item.is_possible]
-    drops = {server: found for server, item in after.items() if (found := _list_new_drops(before.get(server), item))}
+    drops = _collect_new_drops(before, after)
     is_lost = not any(item.is_possible for item in after.values())
     if not working:
         return None
-    if not (drops or is_lost):
+    remedy = _SETTLE_ROUTE if _is_weakened(working, after) else ""
+    if not (drops or is_lost or remedy):
         return _judge_withdrawals(working, after, differences)
 
     new_drops = [item for own in drops.values() for item in own]
@@ -73,10 +74,10 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
         is_named = need.is_named or any(map(_leaves_by_static_route, working))
         is_evident = is_by_lists or (is_named and not differences.removes_uncomputed)
         was_met = is_evident or any(item.is_certain for item in working)
-        return loss if was_met else loss._replace(level=Level.UNKNOWN, doubt=working[0].doubt)
-    if found[0].doubt or not any(item.is_certain for item in after.values()):
-        doubt = found[0].doubt or max(item.doubt for item in after.values())
-        return loss._replace(level=Level.UNKNOWN, doubt=doubt, remedy=_choose_remedy(working, after))
+        return loss if was_met else loss._replace(level=Level.UNKNOWN, doubt=working[0].doubt, remedy=remedy)
+    if remedy or found[0].doubt or not any(item.is_certain for item in after.values()):
+        doubt = found[0].doubt if found and found[0].doubt else max(item.doubt for item in after.values())
+        return loss._replace(level=Level.UNKNOWN, doubt=doubt, remedy=remedy)
     lost_servers = [server for server in drops if not after[server].is_possible]
     return loss._replace(level=Level.RISK, doubt=_describe_rest(need, lost_servers, found[0]))
 
@@ -85,15 +86,17 @@ def _judge_withdrawals(working: Sequence[Outcome], after: Servers, differences: 
     """Judge a need whose paths are all in doubt. They look the same without a route that is no longer announced."""
     if any(item.is_certain for item in after.values()) or not (causes := differences.explain_withdrawals(working)):
         return None
-    return Loss(
-        Level.UNKNOWN, tuple(causes), max(item.doubt for item in after.values()), remedy=_choose_remedy(working, after)
-    )
+    return Loss(Level.UNKNOWN, tuple(causes), max(item.doubt for item in after.values()))
 
 
-def _choose_remedy(working: Sequence[Outcome], after: Servers) -> str:
-    """Return what would settle a doubt, if the need had a certain path and keeps none."""
-    is_weakened = any(item.is_certain for item in working) and not any(item.is_certain for item in after.values())
-    return _SETTLE_ROUTE if is_weakened else ""
+def _is_weakened(working: Sequence[Outcome], after: Servers) -> bool:
+    """Return True if less speaks for the best path of a need than before."""
+    return _weigh_best(after.values()) < _weigh_best(working)
+
+
+def _weigh_best(outcomes: Iterable[Outcome]) -> Evidence:
+    found = (Evidence.CERTAIN if item.is_certain else min(item.evidence, Evidence.COMPUTED) for item in outcomes)
+    return max(found, default=Evidence.GUESSED)
 
 
 def _leaves_by_static_route(outcome: Outcome) -> bool:
@@ -104,6 +107,13 @@ def _leaves_by_static_route(outcome: Outcome) -> bool:
         if any(router and router in routed and trip.paths.choose(router).is_static for router in exits):
             return True
     return False
+
+
+def _collect_new_drops(before: Servers, after: Servers) -> dict[int, list[Drop]]:
+    """Return the new drops by server. A further server that may be reached makes nothing worse."""
+    is_extended = before.keys() < after.keys()
+    compared = (server for server, item in after.items() if server in before or not (is_extended and item.is_possible))
+    return {server: found for server in compared if (found := _list_new_drops(before.get(server), after[server]))}
 
 
 def _list_new_drops(before: Outcome | None, after: Outcome) -> list[Drop]:

@@ -38,6 +38,14 @@ def list_lost_neighbors(differences: Differences) -> Iterator[Consequence]:
             yield Consequence(Level.RISK, Effect.NEIGHBOR_LOST, own.device, causes=tuple(causes), detail=detail)
 
 
+def list_disturbed_sessions(differences: Differences) -> Iterator[Consequence]:
+    """Yield the routers that may lose a neighbor which is not managed."""
+    for (device, _), cause in differences.disturbed_sessions.items():
+        detail = "routing neighbor"
+        doubt = "that router is not managed"
+        yield Consequence(Level.RISK, Effect.NEIGHBOR_LOST, device, causes=(cause,), detail=detail, doubt=doubt)
+
+
 def list_failing_starts(before: RoutedNetwork, after: RoutedNetwork) -> Iterator[Consequence]:
     """Yield the OSPF neighbors that newly would not come up again after a reset."""
     known = {

@@ -5,6 +5,7 @@ from typing import Final, Literal
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.routing.summary import (
+    DEFAULT_PRIORITY,
     DEFAULT_ROUTE,
     NULL_INTERFACE,
     Features,
@@ -143,6 +144,8 @@ def _read_features(item: JsonObject) -> Features:
         hellos = "HSRPv2" if read_number(get_object(item, "hsrp").get("version")) == 2 else "HSRP"
     elif get_list(item, "vrrp_v2") or get_list(item, "vrrp_v3"):
         hellos = "VRRP"
+    groups = (*get_objects(item, "hsrp", "groups"), *get_objects(item, "vrrp_v2"), *get_objects(item, "vrrp_v3"))
+    priorities = (read_number(group.get("priority"), DEFAULT_PRIORITY) for group in groups)
     return Features(
         translates=ipv4.get("nat_outside") is True,
         has_policy="policy_route_map" in ipv4,
@@ -151,6 +154,8 @@ def _read_features(item: JsonObject) -> Features:
             entry.get("global") or entry.get("vrf") for entry in get_objects(ipv4, "helper_addresses")
         ),
         hellos=hellos,
+        priority=max(priorities, default=DEFAULT_PRIORITY),
+        is_tracking=any(group.get("tracks") for group in groups),
     )
 
 

@@ -105,6 +105,7 @@ class ProcessReader:
                 members=members,
                 hides_exceptions=item.get("passive_interface_default") is True and "non_passive_interfaces" not in item,
                 originates_default=_read_default_origin(item),
+                filters_default="default_information_originate_route_map" in item,
                 redistributed=_read_redistributed(item),
                 restriction=_name_ospf_restriction(item),
                 summaries=tuple(_list_ospf_summaries(item, members)),
@@ -389,7 +390,6 @@ def _name_ospf_restriction(process: JsonObject) -> str:
     restrictions = {
         "a distribute list": "distribute_list_in" in process or "distribute_list_out" in process,
         "an area filter": any("filter_lists" in area for area in areas),
-        "a route map": "default_information_originate_route_map" in process,
         "prefix suppression": process.get("prefix_suppression") is True,
         "a stub area": any(map(_is_stub, areas)),
         "a summary": "summary_addresses" in process or any("ranges" in area for area in areas),

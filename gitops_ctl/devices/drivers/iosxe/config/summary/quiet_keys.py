@@ -25,8 +25,8 @@ HARMLESS: Final = {
     "Recovery of ports": "errdisable.recovery_* interface.switchport.port_security_aging_*",
     "The choice among working paths": (
         "interface.bandwidth interface.delay interface.ospf.cost interface.spanning_tree.cost "
-        "interface.spanning_tree.port_priority interface.hsrp.groups.priority interface.hsrp.groups.preempt* "
-        "interface.vrrp_v?.priority interface.vrrp_v?.preempt* system.port_channel_load_balance"
+        "interface.spanning_tree.port_priority interface.hsrp.groups.preempt* interface.vrrp_v?.preempt* "
+        "system.port_channel_load_balance"
     ),
     "Timers of one end": (
         "interface.eigrp.hello_interval interface.eigrp.hold_time interface.hsrp.groups.timers_* dhcp_pools.lease_* "
@@ -55,7 +55,7 @@ JUDGED: Final = {
         "interface.ipv4.address* interface.ipv4.secondary_addresses interface.hsrp.groups.group_id "
         "interface.vrrp_v?.group_id interface.ospf.process_ids interface.ospf.*_interval interface.ospf.network_type "
         "interface.ospf.priority interface.ospf.mtu_ignore interface.ospf.authentication_* "
-        "interface.eigrp.autonomous_system"
+        "interface.eigrp.autonomous_system interface.hsrp.groups.priority interface.vrrp_v?.priority"
     ),
     "DHCP and ARP inspection": (
         "dhcp.snooping dhcp.snooping_vlans dhcp.snooping_information_option* dhcp.relay_information_trust_all "
