@@ -320,7 +320,7 @@ class _Walk:
         # `interface fe0/1` is a mistyped parent, although a service template has such a command.
         elsewhere = [] if re.match("int", text, re.IGNORECASE) else self._console.search(text, None)[1].readings
         if elsewhere and (parents := elsewhere[0].line[:-1]):
-            step.problem = f"it has no key in this mode; it belongs below a line such as `{parents[-1]}`"
+            step.problem = f"it has no key in this mode, only below a line such as `{parents[-1]}`"
         self._add_unread(step)
         if self._modes:
             self._modes[-1].has_indented_lines |= _is_indented_below(self._modes[-1].line, line)
