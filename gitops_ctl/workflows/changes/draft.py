@@ -119,7 +119,10 @@ def plan_resolved_files(
 
 
 def _cache_documents(cache: DocumentCache, plan: ExportPlan) -> None:
-    """Give the cache both versions of each file that `plan` writes, so that no later step parses them."""
+    """Give the cache each file that `plan` has read or writes, so that no later step parses it."""
+    for path in plan.unchanged:  # first, so that a full cache drops these
+        cache.add(plan.parsed[path])
+
     written = plan.created | plan.changed
     for path, obj in plan.documents.values():
         if data := written.get(path):
