@@ -6,6 +6,7 @@ from dataclasses import replace
 from threading import Lock
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config_status import CommitResult
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.store import ObjectStore, TreeCache
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
@@ -79,7 +80,9 @@ class RevisionReader:
             change.path for change in changes if not (known and any(glob.matches(change.path) for glob in known.paths))
         ]
 
-    def list_earlier_commits(self, revision: AcceptedRevision, gaps: Sequence[RecordGap]) -> list[dict[str, bool]]:
+    def list_earlier_commits(
+        self, revision: AcceptedRevision, gaps: Sequence[RecordGap]
+    ) -> list[dict[str, CommitResult]]:
         """Return for each gap the commits that its device lacks, and whether Git keeps their changes. Thread-safe."""
         with self.open_store(revision) as store:
             return list(map(EarlierCommits(store, self.documents, self._commits).judge, gaps))

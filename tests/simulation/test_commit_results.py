@@ -50,6 +50,8 @@ def test_an_outage_stays_red_before_a_later_commit_and_is_never_green_after_its_
     enforced = views.read_rows()[enforcing]
     assert enforced == {"Accepted": GREEN, "3 Applied": GREEN, "3 Unchanged": GREEN}
 
+    assert "Superseded" not in views.read_stages(views.show("HEAD~", "%H")).values(), "of the commit that onboarded"
+
     site.edit("dist-1", CUT)
     outage = commit(site, views, "Prune the <trunk>")
     vlan = add_vlan(site, views, 80)

@@ -73,6 +73,7 @@ ConsentType = Literal["MassRemoval", "ManagementChange"]
 GrantState = Literal["Granted", "Waiting", "Halted", "Denied", "ReadOnly"]
 RestoreState = Literal["Held", "Released"]
 OutcomeResult = Literal["Applied", "Unchanged", "Blocked", "Failed", "RolledBack"]
+CommitResult = Literal["Current", "Applied", "Unchanged", "Replaced", "Compared"]
 ResendCause = Literal["VrfChange", "SpanningTreeRange", "WholeEntry"]
 
 RESEND_CAUSES: Final[Mapping[str, str]] = {
@@ -207,10 +208,11 @@ class CommitRecord(Model):
 
     commit: CommitId
     """Commit that changed the spec."""
-    result: Literal["Current", "Applied", "Unchanged", "Replaced"]
+    result: CommitResult
     """`Current`: the spec of the grant has the change, so the result of that spec counts for it.
 
     `Unchanged`: the device needed no write. `Replaced`: a later commit took a part of it back before the device had it.
+    `Compared`: it was replaced too, but only described a device that was not enforced yet.
     """
     by: CommitId | None = None
     """The later commit whose write carried the change, or that replaced it."""

@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
+from gitops_ctl.api.cisco.iosxe_config_status import CommitResult
 from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
@@ -16,7 +17,7 @@ from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
-ListEarlierCommits: TypeAlias = Callable[[AcceptedRevision, Sequence[RecordGap]], Sequence[Mapping[str, bool]]]
+ListEarlierCommits: TypeAlias = Callable[[AcceptedRevision, Sequence[RecordGap]], Sequence[Mapping[str, CommitResult]]]
 """Returns `EarlierCommits.judge` of each gap."""
 AddVerdict: TypeAlias = Callable[[str, NamespacedName, str, JsonObject], JsonObject]
 """Given an object's kind, key and resource version, returns a patch of its status with the verdict after that patch."""

@@ -6,9 +6,9 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_COMMIT_RECORDS
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_COMMIT_RECORDS, CommitResult
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
@@ -43,12 +43,12 @@ class EarlierCommits:
         self._documents = documents
         self._cache = cache
 
-    def judge(self, gap: RecordGap) -> dict[str, bool]:
+    def judge(self, gap: RecordGap) -> dict[str, CommitResult]:
         """Return for each commit that a device lacks, newest first, whether the spec of `gap.new` keeps its change."""
         limit = MAX_COMMIT_RECORDS if gap.old else _MAX_BEFORE_CREATION
         try:
             lacked = (*islice(self._list_between(gap), limit), *gap.unwritten)
-            return {commit: self._is_kept(gap, commit) for commit in lacked}
+            return {commit: self._judge_commit(gap, commit) for commit in lacked}
         except Refused:  # a commit that a recovery skipped may be malformed, and no write waits for the record
             return {}
 
@@ -73,16 +73,18 @@ class EarlierCommits:
             if spec != get_object(self._read(gap, self._find_parent(commit)), "spec"):
                 yield commit
 
-    def _is_kept(self, gap: RecordGap, commit: str) -> bool:
+    def _judge_commit(self, gap: RecordGap, commit: str) -> CommitResult:
         key = (commit, gap.file, gap.name)
         if (edit := self._cache.edits.get(key)) is None:
             if not self._store.contains(commit) or not (after := self._read(gap, commit)):
-                return False
+                return "Replaced"
             before = self._read(gap, self._find_parent(commit))
             edit = msgspec.json.encode(_drop_equal(_get_content(before), _get_content(after)))
             self._cache.edits.put(key, edit, weight=len(edit))
         old, new = msgspec.json.decode(edit)
-        return keeps_change(old, new, _get_content(self._read(gap, gap.new)))
+        if keeps_change(old, new, _get_content(self._read(gap, gap.new))):
+            return "Current"
+        return "Replaced" if get_str(self._read(gap, commit), "spec", "driftPolicy") == "revert" else "Compared"
 
     def _find_parent(self, commit: str) -> str:
         parents = self._store.links(commit).parents

@@ -371,10 +371,14 @@ def _find_result(live: LiveConfig, commits: Collection[str], record: CommitRecor
         return _Finding(CommitStage.HALTED, GrantReason.COMMIT_FAILED.value, message, halt.at)
     if applied in own:
         return _Finding(CommitStage.UNCHANGED)
-    if record is not None and record.result == "Replaced":
-        message = f"commit {(record.by or '')[:12]} took all or a part of it back before the device had it"
-        return _Finding(CommitStage.SUPERSEDED, message=message)
-    return None
+    return _describe_replaced(record) if record is not None and record.result != "Current" else None
+
+
+def _describe_replaced(record: CommitRecord) -> _Finding:
+    later = f"commit {(record.by or '')[:12]}"
+    if record.result == "Compared":
+        return _Finding(CommitStage.COMPARED, message=f"it was only compared with the device, until {later}")
+    return _Finding(CommitStage.SUPERSEDED, message=f"{later} took all or a part of it back before the device had it")
 
 
 def _find_write(live: LiveConfig, commits: Collection[str]) -> _Finding | None:

@@ -48,9 +48,13 @@ def build_records(config: ConfigState, declaration: DeclaredConfig) -> tuple[Com
     known = {item.commit: item for item in _close_written(config)}
     between = (commit for commit in declaration.lacked_commits if commit not in known)
     records = [CommitRecord(commit=gap.new, result="Current")]
+    describes_device = False
     for item in (*(CommitRecord(commit=commit, result="Current") for commit in between), *known.values()):
-        if item.result == "Current" and not declaration.lacked_commits.get(item.commit):
-            records.append(item.model_copy(update={"result": "Replaced", "by": gap.new}))
+        describes_device |= item.commit == config.base_commit
+        result = declaration.lacked_commits.get(item.commit, "Replaced")
+        if item.result == "Current" and result != "Current":
+            update = {"result": result if describes_device else "Replaced", "by": gap.new}
+            records.append(item.model_copy(update=update))
         elif item.commit != gap.new:
             records.append(item)
     return tuple(records[:MAX_COMMIT_RECORDS]) if len(records) > 1 else None

@@ -34,7 +34,7 @@ def test_a_later_commit_keeps_a_change_only_with_all_its_values(before, after, n
 
 def write(*vlans, **metadata):
     source = {"inline": {"vlan": {"vlans": [{"id": number} for number in vlans]}}}
-    return json.dumps(a_config("sw1", metadata=metadata, source=source))
+    return json.dumps(a_config("sw1", metadata=metadata, source=source, driftPolicy="revert"))
 
 
 def judge(repo, old, new, unwritten=(), file="sw1.yaml"):
@@ -53,9 +53,9 @@ def test_commits_that_were_pushed_together_are_found_without_consents_and_other_
     repo.commit({"sw1.yaml": write(1, 3, annotations={"example.net/consent": "x"})})
     new = repo.commit({"sw1.yaml": write(1, 3, 4)})
 
-    assert list(judge(repo, had, new).items()) == [(kept, True), (revert, True), (dropped, False)]
+    assert list(judge(repo, had, new).items()) == [(kept, "Current"), (revert, "Current"), (dropped, "Replaced")]
     assert judge(repo, kept, new) == {}
-    assert judge(repo, "f" * 40, new, ("f" * 40,)) == {"f" * 40: False}
+    assert judge(repo, "f" * 40, new, ("f" * 40,)) == {"f" * 40: "Replaced"}
 
 
 def test_an_unwritten_change_is_followed_into_a_moved_file(tmp_path):
@@ -63,7 +63,7 @@ def test_an_unwritten_change_is_followed_into_a_moved_file(tmp_path):
     repo.commit({"sw1.yaml": write(1)})
     held = repo.commit({"sw1.yaml": write(1, 2)})
     new = repo.commit({"moved.yaml": write(1, 2, 3)}, delete=["sw1.yaml"])
-    assert judge(repo, held, new, (held,), file="moved.yaml") == {held: True}
+    assert judge(repo, held, new, (held,), file="moved.yaml") == {held: "Current"}
 
 
 def test_the_merge_of_a_commit_that_the_device_has_is_not_lacked(tmp_path):

@@ -41,7 +41,7 @@ def fleet():
 
 def test_a_write_closes_the_commits_that_it_carried_with_the_next_commit(fleet):
     assert fleet.grant("a").commits is None
-    commit(fleet, "a", THIRD, {SECOND: True})
+    commit(fleet, "a", THIRD, {SECOND: "Current"})
     fleet.reconcile()
     assert read(fleet, "a") == [(THIRD, "Current", None), (SECOND, "Current", None), (FIRST, "Applied", None)]
 
@@ -57,13 +57,13 @@ def test_a_commit_that_was_undone_does_not_count_as_written(fleet):
     write(fleet, "a")
     fleet.reconcile()
     fleet.set("a", applied_commit=FIRST, outcome=None)
-    commit(fleet, "a", THIRD, {SECOND: False})
+    commit(fleet, "a", THIRD, {SECOND: "Replaced"})
     fleet.reconcile()
     assert read(fleet, "a")[1] == (SECOND, "Replaced", THIRD)
 
 
 def test_an_edit_in_the_cluster_loses_no_record(fleet):
-    commit(fleet, "a", THIRD, {SECOND: True})
+    commit(fleet, "a", THIRD, {SECOND: "Current"})
     fleet.reconcile()
     before = read(fleet, "a")
     fleet.set("a", generation=3, plan=None)
@@ -72,7 +72,7 @@ def test_an_edit_in_the_cluster_loses_no_record(fleet):
 
 
 def test_a_failure_names_the_commits_that_its_write_carried(fleet):
-    commit(fleet, "a", THIRD, {SECOND: True})
+    commit(fleet, "a", THIRD, {SECOND: "Current"})
     fleet.reconcile()
     fleet.finish("a", "RolledBack")
     fleet.reconcile()
@@ -98,7 +98,7 @@ def test_a_hold_is_released_only_by_a_commit_that_came_after_it(fleet, fix):
     fleet.now += timedelta(minutes=1)
     fleet.outages = {}
     if fix:
-        commit(fleet, "a", fix, {SECOND: False})
+        commit(fleet, "a", fix, {SECOND: "Replaced"})
     for _ in range(2):
         fleet.reconcile()
         assert fleet.grant("b").released_by == fix
