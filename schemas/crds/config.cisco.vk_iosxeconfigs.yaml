@@ -1173,12 +1173,15 @@ spec:
 
 
                             `Unchanged`: the device needed no write. `Replaced`: a later commit took a part of it back before
-                            the device had it.'
+                            the device had it.
+
+                            `Compared`: it was replaced too, but only described a device that was not enforced yet.'
                           enum:
                           - Current
                           - Applied
                           - Unchanged
                           - Replaced
+                          - Compared
                           type: string
                         by:
                           maxLength: 40

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple, Self
 from gitops_ctl.api.cisco.device_status import HealthObservation
 from gitops_ctl.api.cisco.iosxe_config_status import (
     ApplyRecord,
+    CommitResult,
     Grant,
     GrantedConsent,
     GrantState,
@@ -227,7 +228,7 @@ class DeclaredConfig:
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
         lacked_commits: until the grant has recorded `commit`: for each earlier one that the device lacks, newest first,
-            whether the spec keeps its change.
+            what the spec makes of its change.
         last_change: the newest commit among those of the spec and the consents.
         allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
         ignores_window: a signed consent lets this spec be written while the windows of its Sync are closed.
@@ -249,7 +250,7 @@ class DeclaredConfig:
     file: str = ""
     commit: str | None = None
     signer: str = ""
-    lacked_commits: Mapping[str, bool] = field(default_factory=dict)
+    lacked_commits: Mapping[str, CommitResult] = field(default_factory=dict)
     last_change: SeenCommit | None = None
     device: str = ""
     device_access: frozenset[str] = frozenset()
