@@ -9,6 +9,7 @@ import gc
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import fields
 from functools import partial
 from pathlib import Path
@@ -176,6 +177,9 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
     """
     import_without("paramiko", "invoke")  # 2 MiB for SSH configuration files, which we never read
     from gitops_ctl.app import device_worker  # noqa: PLC0415 - the clients of devices are not needed for a help text
+    from gitops_ctl.devices.access.xml_threads import separate_xml_names  # noqa: PLC0415 - as above
+
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(initializer=separate_xml_names))
 
     # Configuration trees have no cycles, yet at the default threshold a sixth of a change would go into scanning them.
     gc.freeze()

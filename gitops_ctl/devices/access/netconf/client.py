@@ -30,6 +30,7 @@ from gitops_ctl.devices.access.netconf.reply import BASE, NetconfRefused, Netcon
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, PinnedSession, silence_library_logs
 from gitops_ctl.devices.access.netconf.unreadable import require_readable
 from gitops_ctl.devices.access.suppression import log_device_event
+from gitops_ctl.devices.access.xml_threads import separate_xml_names
 
 __all__ = [
     "Login",
@@ -267,6 +268,7 @@ class _SessionThread:
             self._calls.put(None)
 
     def _serve(self) -> None:
+        separate_xml_names()
         while (call := self._calls.get()) is not None:
             call()
 

@@ -22,6 +22,7 @@ from gitops_ctl.api.view import get_json
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.devices.access.xml_threads import separate_xml_names
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.objects import fetch_config, view_config
@@ -115,7 +116,7 @@ class ConfigWorker:
         if self._recorder is not None:
             tasks.append(asyncio.create_task(self._recorder.run(), name="configuration history"))
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
-        planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
+        planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner", initializer=separate_xml_names)
         reconciler = ConfigReconciler(
             self._deps, self._reader, self.queue.closed, planning, self._recorder, self._delays
         )

@@ -25,6 +25,7 @@ from paramiko.server import InteractiveQuery
 
 from gitops_ctl.devices.access.netconf.client import SshEndpoint, UnusableResponse, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.session import silence_library_logs
+from gitops_ctl.devices.access.xml_threads import separate_xml_names
 from gitops_ctl.lab.simulators.iosxe.command_line import answer_command
 from gitops_ctl.lab.simulators.iosxe.scp import DISABLED, serve_scp
 from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
@@ -144,6 +145,7 @@ class SwitchServer:
                     thread.start()
 
     def _serve(self, switch: SimulatedSwitch | SimulatedRouter, connection: socket.socket) -> None:
+        separate_xml_names()
         try:
             # A client that leaves or does not speak the protocol ends its own session and nothing else.
             with connection, suppress(OSError, EOFError, ValueError, paramiko.SSHException, UnusableResponse):
