@@ -508,7 +508,7 @@ def test_a_changed_secret_of_a_controller_has_failed_or_is_not_assessed(open_sit
         ("controller", an_intent("south"), [an_intent()], 0),
         ("controller", an_intent(), [], 2),
         ("topology", a_snapshot(), [a_snapshot("r2", "b")], 3),
-        ("topology", a_snapshot(), [a_snapshot("r1", "b")], 2),
+        ("topology", a_snapshot(), [a_snapshot("r1", "b")], 3),
         ("topology", a_snapshot("r0", "b"), [a_snapshot()], 0),
     ],
 )
