@@ -5,6 +5,7 @@ from copy import deepcopy
 from dataclasses import dataclass
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.clusters.scheduling.sources.snapshot import decode
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
@@ -213,6 +214,8 @@ def of_topology(changed=None):
         wait=("Unknown", "Reading"),
         changed=changed,
         lastSuccessfulRevision="r1",
+        snapshotDigest=decode(a_snapshot()["data"]["snapshot.yaml"]).snapshot.digest,
+        selectedNodes=1,
     )
 
 
