@@ -23,7 +23,7 @@ from tests.support.waiting import block_until
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
 NAMES = ("access-1", "access-2")
-READS = {"get", "get-config", "get-schema", "is-syncing", "close-session"}
+READS = {"get", "get-config", "get-schema", "is-syncing", "create-subscription", "close-session"}
 SCP = "<ip><scp><server><enable/></server></scp></ip>"
 VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 77, name: phones}]}}}}\n"
 VALUES = """\
