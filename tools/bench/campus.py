@@ -1,7 +1,7 @@
 """An ACL on every switch of a cabled campus, with the settings that `onboard` leaves and commits of two seconds.
 
-The reference is one switch at a time, as releases without `devicesAtOnce` work. It is scaled from the fastest write of
-the run, from its edit to its save. That leaves out the time between two writes, so it is less than they would need.
+The reference is one switch at a time, as without `devicesAtOnce`. It is scaled from the fastest write of
+the run, from its edit to its save. That leaves out the time between two writes, so it is less than that would need.
 
 A campus of 200 has two cores, ten distribution pairs and 178 access switches. `devicesAtOnce` is 25 %.
 """

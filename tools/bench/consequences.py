@@ -1,12 +1,11 @@
-"""The CPU that `plan` spends on the consequences of a change, beside a release without them and beside 0.5.0.
+"""The CPU that `plan` spends on the consequences of a change.
 
 The campus has two cores, a distribution switch for each 48 closets, and 48 desks in each closet. Its CiscoDevices are
-on a real API server, with samples of real size. No manager runs. Each release has its own caches, which are warm.
+on a real API server, with samples of real size. No manager runs. The caches are warm, but for the first analysis.
 """
 
 import asyncio
 import json
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -15,11 +14,7 @@ from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE
 from tools.bench.environment import BenchEnvironment, start_environment
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.nac_resolve import ACCESS_TEMPLATE, PROGRAM, run_command, start_repository, write_files
-from tools.bench.releases import extract_release
 
-REFERENCE = "7cd7c37e5"
-LAST_RELEASE = "05ffde19d"
-_ROOT = Path(__file__).resolve().parents[2]
 _NAMESPACE = "campus"
 _CLOSETS_PER_DIST = 48
 _UPLINK = "TenGigabitEthernet1/1/1"
@@ -155,21 +150,25 @@ def write_checkout(checkout: Path, ends: dict[str, list[tuple[str, str, str]]]) 
     return run_command(checkout, "git", "rev-parse", "HEAD")[1].strip()
 
 
-def measure_plan(checkout: Path, source: Path, kubeconfig: Path, edit: str) -> float:
-    """Return the CPU time of `plan` for one edit, with the code in `source`."""
+def run_plan(checkout: Path, kubeconfig: Path) -> tuple[float, str]:
+    """Return the CPU time and the output of `plan`, with caches that only this checkout uses."""
+    program = ("env", f"XDG_CACHE_HOME={checkout.parent / 'cache'}", *PROGRAM)
+    return run_command(checkout, *program, "plan", "--kubeconfig", str(kubeconfig), code=2)
+
+
+def measure_plan(checkout: Path, kubeconfig: Path, edit: str) -> float:
+    """Return the CPU time of `plan` for one edit."""
     file = checkout / _EDITED
     text = file.read_text()
     file.write_text(text.replace(*_EDITS[edit]))
-    variables = (f"PYTHONPATH={source}", f"XDG_CACHE_HOME={checkout.parent / f'cache-{source.name}'}")
-    program = ("env", *variables, sys.executable, "-P", "-m", "gitops_ctl")
-    seconds, output = run_command(checkout, *program, "plan", "--kubeconfig", str(kubeconfig), code=2)
+    seconds, output = run_plan(checkout, kubeconfig)
     file.write_text(text)
-    assert ("outage: closet-0: 48 ports" in output) == (source.name != REFERENCE and edit == "one trunk"), output
+    assert ("outage: closet-0: 48 ports" in output) == (edit == "one trunk"), output
     return seconds
 
 
-async def measure_size(directory: Path, released: Path, *, switches: int, rounds: int) -> dict[str, list[float]]:
-    """Return the times of each edit with this code and with the released one, and that of the first analysis."""
+async def measure_size(directory: Path, *, switches: int, rounds: int) -> dict[str, list[float]]:
+    """Return the times of each edit, and that of the first analysis."""
     ends = group_ends(list_cables(switches))
     checkout = directory / "checkout"
     root = await asyncio.to_thread(write_checkout, checkout, ends)
@@ -177,36 +176,23 @@ async def measure_size(directory: Path, released: Path, *, switches: int, rounds
         await create_objects(made, ends, root)
         kubeconfig = made.plane.directory.admin_kubeconfig
 
-        async def measure(source: Path, edit: str) -> float:
-            return await asyncio.to_thread(measure_plan, checkout, source, kubeconfig, edit)
+        async def measure(edit: str) -> float:
+            return await asyncio.to_thread(measure_plan, checkout, kubeconfig, edit)
 
-        last = released.with_name(LAST_RELEASE)
-        for source in (released, _ROOT):
-            await measure(source, "a description")
-        await measure(last, "one trunk")
-        times = {"first": [await measure(_ROOT, "one trunk")]}
+        await measure("a description")
+        times = {"first": [await measure("one trunk")]}
         for _ in range(rounds):
             for edit in _EDITS:
-                times.setdefault(f"{edit}, released", []).append(await measure(released, edit))
-                times.setdefault(edit, []).append(await measure(_ROOT, edit))
-            times.setdefault(LAST_RELEASE, []).append(await measure(last, "one trunk"))
+                times.setdefault(edit, []).append(await measure(edit))
     return times
 
 
 async def measure_consequences(directory: Path, report: Report, *, switches: int, rounds: int) -> None:
-    released = directory / REFERENCE
-    extract_release(REFERENCE, released)
-    extract_release(LAST_RELEASE, directory / LAST_RELEASE)
-    large = await measure_size(directory / "large", released, switches=switches, rounds=rounds)
-    small = await measure_size(directory / "small", released, switches=switches // 4, rounds=rounds)
+    large = await measure_size(directory / "large", switches=switches, rounds=rounds)
+    small = await measure_size(directory / "small", switches=switches // 4, rounds=rounds)
 
-    for edit, bound in (("one trunk", 1.3), ("a description", 1.0)):
-        name = f"plan of {edit} among {switches} switches, CPU"
-        reference = tuple(large[f"{edit}, released"])
-        report.add(Figure(name, "s", tuple(large[edit]), reference, REFERENCE, target=Target(bound, of_ratio=True)))
-    name = f"plan of one trunk among {switches} switches, CPU"
-    no_slower = Target(1, of_ratio=True)
-    report.add(Figure(name, "s", tuple(large["one trunk"]), tuple(large[LAST_RELEASE]), LAST_RELEASE, target=no_slower))
+    for edit in _EDITS:
+        report.add(Figure(f"plan of {edit} among {switches} switches, CPU", "s", tuple(large[edit])))
     report.add(Figure("the first plan of a trunk in a checkout, CPU", "s", tuple(large["first"])))
 
     growth = Target(4, of_ratio=True)

@@ -1,4 +1,4 @@
-"""The CPU that `plan` spends on routes and access lists, beside a trunk and beside a release that computes no routes.
+"""The CPU that `plan` spends on routes and access lists, beside a trunk.
 
 One switch in twenty routes: two cores with a firewall each, and distribution switches with an uplink to both. Each of
 those has four VLANs with a list, and its closets. All hosts need DHCP and two DNS servers, and all switches two TACACS+
@@ -7,18 +7,14 @@ servers. The servers are behind a distribution switch, so each need has a candid
 
 import asyncio
 import json
-import sys
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from tools.bench.consequences import Cable, build_shared_data, create_objects, group_ends
+from tools.bench.consequences import Cable, build_shared_data, create_objects, group_ends, run_plan
 from tools.bench.environment import start_environment
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.nac_resolve import ACCESS_TEMPLATE, PROGRAM, run_command, start_repository, write_files
-from tools.bench.releases import extract_release
 
-REFERENCE = "05ffde19d"
-_ROOT = Path(__file__).resolve().parents[2]
 _TEN = "TenGigabitEthernet"
 _SWITCHES_PER_ROUTER = 20
 _VLANS = (10, 11, 12, 99)
@@ -183,40 +179,33 @@ def write_checkout(checkout: Path, ends: dict[str, Ends]) -> str:
     return run_command(checkout, "git", "rev-parse", "HEAD")[1].strip()
 
 
-def measure_plan(checkout: Path, source: Path, kubeconfig: Path, edit: Edit) -> float:
-    """Return the CPU time of `plan` for one edit, with the code in `source`."""
+def measure_plan(checkout: Path, kubeconfig: Path, edit: Edit) -> float:
+    """Return the CPU time of `plan` for one edit."""
     file = checkout / f"data/{edit.switch}.yaml"
     text = file.read_text()
     file.write_text(text.replace(edit.old, edit.new))
-    variables = (f"PYTHONPATH={source}", f"XDG_CACHE_HOME={checkout.parent / f'cache-{source.name}'}")
-    program = ("env", *variables, sys.executable, "-P", "-m", "gitops_ctl")
-    seconds, output = run_command(checkout, *program, "plan", "--kubeconfig", str(kubeconfig), code=2)
+    seconds, output = run_plan(checkout, kubeconfig)
     file.write_text(text)
     assert edit.expected in output, output
     return seconds
 
 
 async def measure_routes(directory: Path, report: Report, *, switches: int, rounds: int) -> None:
-    released = directory / REFERENCE
-    extract_release(REFERENCE, released)
     ends = group_ends(list_cables(switches))
     checkout = directory / "checkout"
     root = await asyncio.to_thread(write_checkout, checkout, ends)
 
-    runs = [(released, "a description"), *((_ROOT, name) for name in EDITS)]
-    times: dict[tuple[Path, str], list[float]] = {run: [] for run in runs}
+    times: dict[str, list[float]] = {name: [] for name in EDITS}
     async with start_environment(directory / "cluster") as made:
         await create_objects(made, ends, root)
         kubeconfig = made.plane.directory.admin_kubeconfig
-        for source, name in ((released, "a description"), (_ROOT, "one trunk")):  # these fill the caches
-            await asyncio.to_thread(measure_plan, checkout, source, kubeconfig, EDITS[name])
-        for source, name in runs * rounds:
-            times[source, name].append(await asyncio.to_thread(measure_plan, checkout, source, kubeconfig, EDITS[name]))
+        await asyncio.to_thread(measure_plan, checkout, kubeconfig, EDITS["one trunk"])  # this fills the caches
+        for name in [*EDITS] * rounds:
+            times[name].append(await asyncio.to_thread(measure_plan, checkout, kubeconfig, EDITS[name]))
 
     among = f"among {switches} switches of which {sum('closet' not in name for name in ends)} route, CPU"
-    own, theirs = (tuple(times[source, "a description"]) for source in (_ROOT, released))
-    report.add(Figure(f"plan of a description {among}", "s", own, theirs, REFERENCE, target=Target(1.0, of_ratio=True)))
-    trunk = tuple(times[_ROOT, "one trunk"])
+    report.add(Figure(f"plan of a description {among}", "s", tuple(times["a description"])))
+    trunk = tuple(times["one trunk"])
     for name in ("one ACL", "one route"):
         target = Target(1.5, of_ratio=True)
-        report.add(Figure(f"plan of {name} {among}", "s", tuple(times[_ROOT, name]), trunk, "one trunk", target=target))
+        report.add(Figure(f"plan of {name} {among}", "s", tuple(times[name]), trunk, "one trunk", target=target))

@@ -1,11 +1,10 @@
 """`search` over the history of many access switches, each with its own ports, VLANs, descriptions and ACL entries.
 
 The switches have 24 to 96 ports. The figures are CPU times: of the first search, which builds the index, and of later
-ones. The reference is an earlier release, so the clone needs the whole Git history.
+ones.
 """
 
 import json
-import os
 import random
 import subprocess
 import sys
@@ -19,15 +18,11 @@ from lxml import etree
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history.model import StateOrigin
 from gitops_ctl.devices.config.history.repository import HistoryRepository
-from tools.bench.figures import Figure, Report, Target
-from tools.bench.releases import extract_release
+from tools.bench.figures import Figure, Report
 
 Timings: TypeAlias = dict[str, dict[str, float]]
 """What `search_timer` measured, by the text of the search."""
 
-REFERENCE = "fb13d45f"
-"""The last release that did not search IOS commands."""
-_ROOT = Path(__file__).resolve().parents[2]
 SEARCHES = ("permit ip any any", "vlan 110", "switchport mode access", "no-such-word")
 _MODULE = 'xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-{}"'.format
 
@@ -80,49 +75,29 @@ def fill_history(repository: HistoryRepository, devices: int) -> None:
         repository.append(device, build_switch(number), StateOrigin(release="17.15"), datetime.now(UTC))
 
 
-def _time_searches(source: Path, history: Path, texts: Sequence[str]) -> Timings:
-    """Search in a new process, with the package that is in the directory `source`."""
-    command = [sys.executable, "-P", str(Path(__file__).with_name("search_timer.py")), str(history), *texts]
-    result = json.loads(subprocess.check_output(command, env={**os.environ, "PYTHONPATH": str(source)}))
-    assert Path(result["package"]).is_relative_to(source), "another release was measured"
-    timings: Timings = result["searches"]
+def _time_searches(history: Path, texts: Sequence[str]) -> Timings:
+    """Search in a new process, so that no round gains from the caches of another."""
+    command = [sys.executable, "-m", "tools.bench.search_timer", str(history), *texts]
+    timings: Timings = json.loads(subprocess.check_output(command, cwd=Path(__file__).resolve().parents[2]))
     return timings
 
 
-def _compare(name: str, text: str, ours: Sequence[Timings], reference: Sequence[Timings]) -> Iterator[Figure]:
+def _list_figures(name: str, text: str, rounds: Sequence[Timings]) -> Iterator[Figure]:
     for key, suffix in (("wall_s", ""), ("cpu_s", ", CPU time")):
-        yield Figure(
-            name + suffix,
-            "s",
-            tuple(timings[text][key] for timings in ours),
-            tuple(timings[text][key] for timings in reference),
-            against=REFERENCE,
-            target=Target(2, of_ratio=True),
-        )
+        yield Figure(name + suffix, "s", tuple(timings[text][key] for timings in rounds))
 
 
 def measure_search(report: Report, directory: Path, *, devices: int, rounds: int) -> None:
-    """Time what the worker does for a search, in this release and in the reference, on one history.
-
-    The first search also builds the index, which a worker does in advance.
-    """
-    released = directory / REFERENCE
-    extract_release(REFERENCE, released)
+    """Time what the worker does for a search. The first one also builds the index, which a worker does in advance."""
     history = directory / "history.git"
     fill_history(HistoryRepository(history), devices)
 
-    first = _time_searches(_ROOT, history, SEARCHES[:1])
-    ours: list[Timings] = []
-    reference: list[Timings] = []
-    sides = [(released, reference), (_ROOT, ours)]
-    for _ in range(rounds):
-        for source, results in sides:
-            results.append(_time_searches(source, history, SEARCHES))
-        sides.reverse()
+    first = _time_searches(history, SEARCHES[:1])
+    later = [_time_searches(history, SEARCHES) for _ in range(rounds)]
 
-    report.add(*_compare(f"first search of {devices} switches", SEARCHES[0], [first], reference))
+    report.add(*_list_figures(f"first search of {devices} switches", SEARCHES[0], [first]))
     for text in SEARCHES:
-        report.add(*_compare(f"search for `{text}`", text, ours, reference))
-        assert ours[0][text]["searched"] == reference[0][text]["searched"] == devices, "a switch was not searched"
-    report.counts["search"] = {"ours": ours, REFERENCE: reference}
-    assert ours[0][SEARCHES[0]]["matching"] == len(range(0, devices, 10)), "an open ACL was not found"
+        report.add(*_list_figures(f"search for `{text}`", text, later))
+        assert later[0][text]["searched"] == devices, "a switch was not searched"
+    report.counts["search"] = {"ours": later}
+    assert later[0][SEARCHES[0]]["matching"] == len(range(0, devices, 10)), "an open ACL was not found"

@@ -1,11 +1,10 @@
-"""Times searches with the release of gitops-ctl that is on PYTHONPATH. The arguments are a history and the texts."""
+"""Times searches in a process of its own. The arguments are a history and the texts."""
 
 import json
 import sys
 import time
 from pathlib import Path
 
-import gitops_ctl
 from gitops_ctl.devices.config.history.queries import search_configurations
 from gitops_ctl.devices.config.history.repository import HistoryRepository
 
@@ -26,7 +25,7 @@ def main(history: str, *texts: str) -> None:
     repository = HistoryRepository(Path(history))
     search_configurations(repository, repository.list_devices()[:1], "no-such-word")  # a worker has loaded its tables
     searches = {text: time_search(repository, text) for text in texts}
-    print(json.dumps({"package": gitops_ctl.__file__, "searches": searches}))
+    print(json.dumps(searches))
 
 
 if __name__ == "__main__":

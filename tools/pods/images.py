@@ -16,9 +16,9 @@ from resource import RLIMIT_NOFILE, RLIMIT_NPROC, getrlimit
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.cluster.kind import get_engine_name
 from gitops_ctl.server.programs.cache import get_programs_cache
-from tools.bench.releases import extract_release
 from tools.pods.commands import CONTAINED, ROOT, SetupError, run
 from tools.pods.components import SANDBOX_IMAGE
+from tools.releases import extract_release
 
 CURRENT_IMAGE = "localhost/gitops-ctl:current"
 RELEASED_IMAGE = "localhost/gitops-ctl:released"

@@ -42,7 +42,7 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 _TARGET_ENDED: Final = frozenset({TargetPhase.SUCCEEDED, TargetPhase.FAILED, TargetPhase.CANCELLED})
 _IMMEDIATELY_S: Final = 0.0
-_EVENTS: Final = {
+PHASE_EVENTS: Final = {
     RolloutPhase.AWAITING_APPROVAL: "AwaitingApproval",
     RolloutPhase.PAUSED: "RolloutPaused",
     RolloutPhase.EXECUTING: "RolloutExecuting",
@@ -54,7 +54,7 @@ _EVENTS: Final = {
 }
 
 
-_WARNING_REASONS: Final = frozenset(
+WARNING_REASONS: Final = frozenset(
     {
         HASH_MISMATCH,
         REVOKED,
@@ -191,7 +191,9 @@ class RolloutReconciler:
             self._failed.pop(uid, None)
             await self._patch_status(obj, result.status)
             self._deps.emit(obj, "Normal", "PlanFrozen", f"{len(result.frozen.targets)} targets, {result.frozen.hash}")
-            self._deps.emit(obj, "Normal", _EVENTS[RolloutPhase.AWAITING_APPROVAL], get_str(result.status, "message"))
+            self._deps.emit(
+                obj, "Normal", PHASE_EVENTS[RolloutPhase.AWAITING_APPROVAL], get_str(result.status, "message")
+            )
             return _IMMEDIATELY_S
 
         if result.problem is None:  # nothing has changed since the last failure
@@ -233,10 +235,10 @@ class RolloutReconciler:
         phase = progress.phase
         if phase.value != get_str(obj, "status", "phase"):
             kind: EventKind = "Warning" if phase is RolloutPhase.FAILED else "Normal"
-            self._deps.emit(obj, kind, _EVENTS[phase], progress.message or phase.value)
+            self._deps.emit(obj, kind, PHASE_EVENTS[phase], progress.message or phase.value)
 
         reason = progress.ready_reason
-        if reason in _WARNING_REASONS and reason != _get_ready_reason(obj):
+        if reason in WARNING_REASONS and reason != _get_ready_reason(obj):
             self._deps.emit(obj, "Warning", reason, progress.message)
 
     async def _authorize(self, obj: JsonObject) -> RolloutAuthorization:

@@ -4,7 +4,7 @@ import sysconfig
 import venv
 from pathlib import Path
 
-from tools.bench.releases import extract_release
+from tools.releases import extract_release
 
 
 def install_whole_release(commit: str, directory: Path) -> Path:

@@ -60,6 +60,8 @@ STATED = {
         "transcript has at most # KiB": transcript.MAX_TRANSCRIPT_BYTES / KIB,
         "shortened to about # KiB": MAX_SHOWN_CHARACTERS / KIB,
         "one of over # KiB": transcript.MAX_MESSAGE_CHARACTERS / KIB,
+    },
+    "howto/show-commands.md": {
         "Output | # KiB": device_operation.MAX_OUTPUT_BYTES / KIB,
         "Time on the device | # seconds": device_operation.RUN_WITHIN_S,
         "fails after # minutes": device_operation.START_WITHIN_S / 60,

@@ -11,12 +11,12 @@ from gitops_ctl.devices.config.reasons import NO_ANSWER_REASONS, ConfigReason, T
 from gitops_ctl.devices.config.worker.status import describe_loss
 from gitops_ctl.kube.runtime.events import EventKind
 
-_SUCCESS_REASONS: Final = {
+SUCCESS_REASONS: Final = {
     "Change": TransactionReason.APPLIED,
     "Drift": ConfigReason.DRIFT_REPAIRED,
     "SecretRotation": ConfigReason.SECRET_ROTATED,
 }
-_UNDO_REASONS: Final = {
+UNDO_REASONS: Final = {
     "Undone": ConfigReason.UNDONE,
     "Skipped": ConfigReason.UNDO_SKIPPED,
     "Failed": ConfigReason.UNDO_FAILED,
@@ -48,7 +48,7 @@ def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[Conf
     # The end of an undo or of a write explains the rest of the new status, so it is the only Event.
     # The undo goes first, because it is in the history too.
     if new.undo is not None and new.undo != old.undo:
-        yield ConfigEvent("Warning", _UNDO_REASONS[new.undo.result], new.undo.message)
+        yield ConfigEvent("Warning", UNDO_REASONS[new.undo.result], new.undo.message)
         return
     if new.history and new.history != old.history:
         yield _describe_write(new.history[0], new)
@@ -81,7 +81,7 @@ def _describe_write(record: ApplyRecord, status: IOSXEConfigStatus) -> ConfigEve
     origin = f"commit {record.commit[:12]}" if record.commit else f"generation {record.generation}"
     if record.result == "Applied":
         counts = ", ".join(f"{name} {count}" for name, count in record.counts.to_dict(minimal=True).items())
-        return ConfigEvent("Normal", _SUCCESS_REASONS[record.trigger], f"{origin}: {counts}")
+        return ConfigEvent("Normal", SUCCESS_REASONS[record.trigger], f"{origin}: {counts}")
     if record.result == "Blocked":
         return ConfigEvent(
             "Warning", ConfigReason.BLOCKED, f"{origin}: {record.reason}: the change did not stay, and is sent again"

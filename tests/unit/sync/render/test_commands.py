@@ -19,6 +19,7 @@ from gitops_ctl.git.source.checks.sandbox import CheckSandbox
 from gitops_ctl.server.programs.renderers import locate_renderer
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.source.checks import CheckHarness
+from tests.support.manual.examples import list_blocks
 from tests.support.sync.render.inputs import (
     chart,
     config_map,
@@ -62,6 +63,16 @@ def check(capsys: pytest.CaptureFixture[str], *arguments: str) -> list[tuple[str
     errors = [(item["code"], item["file"]) for item in report["problems"] if item["severity"] == "error"]
     assert code == bool(errors)
     return errors
+
+
+def test_the_example_of_the_manual_prints_what_the_page_shows(tmp_path, monkeypatch, capsys):
+    sync, inputs, console, *_ = list_blocks("reference/rendering.md")
+    builder = RepoBuilder(tmp_path / "repo")
+    builder.commit({"collector.yaml": sync, "apps/collector/kustomization.yaml": inputs, ".gitops-ctlignore": "apps/"})
+    monkeypatch.chdir(builder.path)
+
+    assert run(["render", "collector"]) == 0
+    assert capsys.readouterr().out == console.partition("$ gitops-ctl render collector\n")[2]
 
 
 def test_render_prints_the_objects_of_the_work_tree_or_a_commit(

@@ -3,7 +3,7 @@
 import subprocess
 from pathlib import Path
 
-_ROOT = Path(__file__).resolve().parents[2]
+_ROOT = Path(__file__).resolve().parents[1]
 
 
 def extract_release(commit: str, directory: Path, *, part: str = "gitops_ctl") -> None:
