@@ -62,6 +62,7 @@ nav:
       - howto/pause.md
       - howto/network-checks.md
       - howto/diagnose.md
+      - howto/show-commands.md
       - howto/history.md
       - howto/replace-switches.md
       - reference/iosxr.md
@@ -139,3 +140,4 @@ nav:
           - reference/kube-proxy-conflicts.md
           - reference/scheduling.md
           - reference/rendering.md
+          - reference/migration.md

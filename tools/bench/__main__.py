@@ -34,7 +34,6 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, log, table
-from tools.bench.first_write import measure_first_write
 from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth, measure_product_alone
 from tools.bench.fleet_storage import measure_first_comparison, measure_packed_change, measure_stacks
 from tools.bench.history import measure_history
@@ -211,10 +210,6 @@ async def fleet_change(report: Report, sizes: Sizes, directory: Path) -> None:
     )
 
 
-async def first_write(report: Report, sizes: Sizes, directory: Path) -> None:
-    await asyncio.to_thread(measure_first_write, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
-
-
 async def fleet_ports(report: Report, sizes: Sizes, directory: Path) -> None:
     variants = ("ports", "ports-slow")
     await asyncio.to_thread(
@@ -322,7 +317,6 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "history": history,
     "search": search,
     "fleet-change": fleet_change,
-    "first-write": first_write,
     "fleet-packed": fleet_packed,
     "fleet-real": fleet_real,
     "stacks": partial(stacks, is_packed=False),
