@@ -67,10 +67,15 @@ class _Outputs:
         self.last = None
         if self.command and not _WHOLE_COMMANDS[section].fullmatch(self.command):
             return
-        if section == "table":
-            self.tables.add(self.vrf)
-        else:
+        if section != "table":
             self.listed.add(self._name_listing())
+            return
+
+        # The log of a terminal may show a table several times. The last one counts.
+        if self.command:
+            self.routes = [route for route in self.routes if route.vrf != self.vrf]
+            self.damaged.discard(self.vrf)
+        self.tables.add(self.vrf)
 
     def _name_listing(self) -> tuple[str, str]:
         return self.section, ALL_VRFS if self.section == "OSPF" else self.vrf
@@ -139,6 +144,12 @@ def read_routing_outputs(saved: str) -> dict[str, ObservedRouting]:
             outputs[prompt].read(line)
     routings = {prompt: own.build_routing() for prompt, own in outputs.items()}
     return {prompt: routing for prompt, routing in routings.items() if any(routing)}
+
+
+def have_other_tables(first: ObservedRouting, second: ObservedRouting) -> bool:
+    """Return True if two texts show the same table of a device with different routes, so that one of them is old."""
+    shared = first.whole_tables & second.whole_tables
+    return any(route.vrf in shared for route in set(first.routes).symmetric_difference(second.routes))
 
 
 def join_routings(first: ObservedRouting, second: ObservedRouting) -> ObservedRouting:

@@ -93,14 +93,20 @@ class NetworkComparison:
 
     def list_losses(self) -> list[str]:
         """Describe each entry that is lost, and each BGP session that has lost all its prefixes in one direction."""
-        losses = [self._describe_loss(old) for old in self.lost]
+        losses = [f"{old.label}: {old.state}, now {self._get_state(old)}" for old in self.lost if not old.is_need]
+        if needs := [old for old in self.lost if old.is_need]:
+            losses.append(self._describe_needs(needs))
         for old, new in self._changed:
             losses += self._compare_prefixes(old, new) if new is not None and new.is_up else ()
         return list(dict.fromkeys(losses))
 
-    def _describe_loss(self, old: HealthEntry) -> str:
-        text = f"{old.label}: {old.state}, now {self._get_state(old)}"
-        return f"{text} (if that is meant, add `ignore: [{old.name}]` to `checks`)" if old.is_need else text
+    def _describe_needs(self, lost: Sequence[HealthEntry]) -> str:
+        """Name the first route, and all of them in one line for `checks`. The servers often go with the way out."""
+        first = lost[0]
+        others = f", and {len(lost) - 1} more lost" if len(lost) > 1 else ""
+        names = ", ".join(dict.fromkeys(old.name for old in lost))
+        hint = f"if that is meant, add to `checks` of the changed switch: `ignore: [{names}]`"
+        return f"{first.label}: {first.state}, now {self._get_state(first)}{others} ({hint})"
 
     def _get_state(self, old: HealthEntry) -> str:
         return self._now[old.key].state if old.key in self._now else "gone"

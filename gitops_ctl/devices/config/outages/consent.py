@@ -115,14 +115,24 @@ def select_unconsented(outages: Sequence[Consequence], terms: Mapping[str, Write
     guarded = select_guarded(outages, terms)
     consented: set[str] = set()
     for device, own in group_by_culprit(guarded, terms).items():
-        names = {item.name for item in own}
         given = terms[device].consented
-        consented |= names if given.issuperset(_list_names(own)) else names & given
-    return [item for item in guarded if item.name not in consented]
+        has_all = given.issuperset(_list_names(own))
+        consented |= {name_in_consent(item) for item in own if has_all or is_covered(item, given)}
+    return [item for item in guarded if not is_covered(item, consented)]
+
+
+def name_in_consent(outage: Consequence) -> str:
+    """Return what a consent calls an outage or a doubt, such as `access-2:vlan-10:unknown`."""
+    return outage.name if outage.level is Level.OUTAGE else f"{outage.name}:{outage.level}"
+
+
+def is_covered(outage: Consequence, names: Collection[str]) -> bool:
+    """Return True if some names accept a loss. Who accepts a doubt has not accepted the outage that it turns into."""
+    return outage.name in names or name_in_consent(outage) in names
 
 
 def _list_names(outages: Iterable[Consequence]) -> list[str]:
-    names = sorted({item.name for item in outages})
+    names = sorted(set(map(name_in_consent, outages)))
     return names if len(" ".join(names)) <= _MAX_NAMES_LENGTH else [digest(names)]
 
 

@@ -4,8 +4,9 @@ from gitops_ctl.api.cisco.network_checks import MAX_ROUTE_LOSERS, ExpectedRoute
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement
 from gitops_ctl.devices.consequences.analysis import build_change
 from gitops_ctl.devices.consequences.model import Level
-from gitops_ctl.devices.consequences.routing.expectations import plan_expectations
+from gitops_ctl.devices.consequences.routing.expectations import find_needs, plan_expectations
 from gitops_ctl.devices.consequences.routing.segments import is_router
+from gitops_ctl.devices.model.routes import RouteNeed
 
 
 def list_expected_routes(judgement: NetworkJudgement) -> dict[str, tuple[ExpectedRoute, ...]]:
@@ -18,18 +19,21 @@ def list_expected_routes(judgement: NetworkJudgement) -> dict[str, tuple[Expecte
     if due is None or change is None:
         return {}
 
+    never_first = {*judgement.order.waits, *due.groups}
     routes = tuple(
         ExpectedRoute(address=need.address, vrf=need.vrf, may_lose=tuple(losers))
-        for need, losers in plan_expectations(change, judgement.consequences).items()
+        for need, losers in plan_expectations(change, judgement.consequences, never_first).items()
         if len(losers) <= MAX_ROUTE_LOSERS
     )
 
-    # Writes that rely on each other have an outage in each order, which the preview names.
-    exempt = {device for circle in judgement.order.mutual for device in circle.devices}
+    # Writes that rely on each other have an outage in each order, which the preview names. A doubt still allows no loss.
+    doubts = {item.effect for item in judgement.consequences if item.level is Level.UNKNOWN and item.needs_consent}
+    needs = find_needs(change.after.switches)
+    in_doubt = tuple(item for item in routes if needs[RouteNeed(item.vrf, item.address)] in doubts)
+    fewer = {device: in_doubt for circle in judgement.order.mutual for device in circle.devices}
 
     # A return loses what the change that it takes back has added. To recognize one costs a read of Git's history.
-    has_doubts = any(item.level is Level.UNKNOWN and item.needs_consent for item in judgement.consequences)
     for device, terms in due.terms.items():
-        if routes and (has_doubts or is_router(due.after[device])) and terms.is_return and terms.is_return():
-            exempt.add(device)
-    return {new.name: () if new.device in exempt else routes for _, new in judgement.writes}
+        if routes and (doubts or is_router(due.after[device])) and terms.is_return and terms.is_return():
+            fewer[device] = ()
+    return {new.name: fewer.get(new.device, routes) for _, new in judgement.writes}

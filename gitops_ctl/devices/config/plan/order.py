@@ -11,6 +11,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.outages.consent import is_covered, name_in_consent
 from gitops_ctl.devices.config.plan.outages import DueWrites
 from gitops_ctl.devices.consequences.model import Consequence, Effect
 
@@ -123,11 +124,11 @@ class _Reliance:
         if not outages:
             return set()
 
-        lasting = {item.name for item in self._due.find_outages(self._part_of)}
+        lasting = set(map(name_in_consent, self._due.find_outages(self._part_of)))
         harmful = self._due.terms.keys() & written
         causers = set()
         for outage in outages:
-            if outage.name not in lasting:
+            if not is_covered(outage, lasting):
                 for device in _list_causers(outage, harmful):
                     self._outages[device].append(outage)
                     causers.add(device)

@@ -3,7 +3,7 @@
 A doubt names no loss, so a write that has guessed wrong is undone.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import Final, TypeAlias
 
 from gitops_ctl.api.cisco.device_status import MAX_NEEDS
@@ -17,7 +17,7 @@ from gitops_ctl.devices.consequences.routing.segments import Router, is_router
 from gitops_ctl.devices.consequences.routing.summary import format_address, parse_address, parse_subnet
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.model.interfaces import is_same_interface
-from gitops_ctl.devices.model.routes import WAY_OUT, RouteNeed, select_ipv4, sort_needs
+from gitops_ctl.devices.model.routes import WAY_OUT, RouteNeed, list_prefixes, select_ipv4, sort_needs
 
 _MAX_FIRST_WRITES: Final = 8
 """Each costs the routing tables of one more state."""
@@ -54,19 +54,38 @@ def _list_login_servers(switch: Switch) -> Iterator[RouteNeed]:
         yield from (RouteNeed(vrf, format_address(address)) for address, _ in group.servers if address)
 
 
-def plan_expectations(change: NetworkChange, found: Sequence[Consequence]) -> dict[RouteNeed, list[str]]:
-    """Return each need whose routes must stay, with the switches that may lose theirs. `found` is the preview."""
+def plan_expectations(
+    change: NetworkChange, found: Sequence[Consequence], never_first: Set[str] = frozenset()
+) -> dict[RouteNeed, list[str]]:
+    """Return each need whose routes must stay, with the switches that may lose theirs.
+
+    `found` is the preview. `never_first` has the switches that are not checked before the others are written.
+    """
     needs = find_needs(change.after.switches)
     named = [item for item in found if item.level is not Level.UNKNOWN]
+    doubted = {item.effect for item in found if item.level is Level.UNKNOWN}
     losses = _list_closet_losses(change, named, list(needs))
 
     routers = [name for name, switch in change.before.switches.items() if is_router(switch)]
     edited = [name for name in routers if name in change.edited]
     if needs and (named or edited) and len(routers) <= MAX_ROUTERS:
-        losses |= _list_router_losses(change, list(needs), edited, has_named=bool(named))
+        before = RoutedNetwork(change.before)
+        after = RoutedNetwork(change.after, before)
+        lost = _compare(before, after, list(needs))
+        gone = before.segments.by_router.keys() - after.segments.by_router.keys()
+        for need, device in lost:
+            if Router(device, need.vrf) in gone or _is_named(need, device, needs[need], named, doubted):
+                losses.add((need, device))
+
+        # Of two ends that change together, the first lacks its route until the second is written. If the result is in
+        # doubt, that loss may be the lasting one.
+        if 1 < len(edited) <= _MAX_FIRST_WRITES:
+            certain = [need for need, effect in needs.items() if effect not in doubted]
+            for name in set(edited) - never_first:
+                first = NetworkChange(change.before, {name: change.edited[name]})
+                losses |= _compare(before, RoutedNetwork(first.after, before), certain) - lost
 
     # The model may name a loss on the way, and not know which switch lacks the route.
-    doubted = {item.effect for item in found if item.level is Level.UNKNOWN}
     unplaced = {item.effect for item in named if all(cause.fault != Fault.LIST_DENIES for cause in item.causes)}
     unplaced -= doubted | {needs[need] for need, device in losses if device in routers}
     return {
@@ -76,29 +95,20 @@ def plan_expectations(change: NetworkChange, found: Sequence[Consequence]) -> di
     }
 
 
+def _is_named(need: RouteNeed, device: str, effect: Effect, named: Sequence[Consequence], doubted: Set[Effect]) -> bool:
+    """Return True if the preview accounts for a lost route. For a need in doubt, only a line about that need does."""
+    if effect not in doubted:
+        return bool(named)
+    prefixes = {item.detail for item in named if item.effect is Effect.ROUTE_LOST and item.device == device}
+    return any(item.effect is effect for item in named) or not prefixes.isdisjoint(list_prefixes(need.address))
+
+
 def _list_closet_losses(change: NetworkChange, named: Sequence[Consequence], needs: Sequence[RouteNeed]) -> _Losses:
     """Return the losses of switches without a computed table. One that stops routing may have a default gateway."""
     switches = change.after.switches
     stopping = (name for name in change.edited if change.before.switches[name].routes and not switches[name].routes)
     cut_off = (item.device for item in named if item.effect is Effect.MANAGEMENT_LOST)
     return {(need, name) for name in (*stopping, *cut_off) for need in needs}
-
-
-def _list_router_losses(
-    change: NetworkChange, needs: Sequence[RouteNeed], edited: Sequence[str], *, has_named: bool
-) -> _Losses:
-    before = RoutedNetwork(change.before)
-    after = RoutedNetwork(change.after, before)
-    lost = _compare(before, after, needs)
-    gone = before.segments.by_router.keys() - after.segments.by_router.keys()
-    losses = {(need, device) for need, device in lost if has_named or Router(device, need.vrf) in gone}
-
-    # Of two ends that change together, the first lacks its route until the second is written.
-    if 1 < len(edited) <= _MAX_FIRST_WRITES:
-        for name in edited:
-            first = NetworkChange(change.before, {name: change.edited[name]})
-            losses |= _compare(before, RoutedNetwork(first.after, before), needs) - lost
-    return losses
 
 
 def _compare(before: RoutedNetwork, after: RoutedNetwork, needs: Sequence[RouteNeed]) -> _Losses:

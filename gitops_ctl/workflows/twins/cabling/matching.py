@@ -14,7 +14,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import split_numbers
-from gitops_ctl.devices.access.config_text.routes import join_routings
+from gitops_ctl.devices.access.config_text.routes import have_other_tables, join_routings
 from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.model.interfaces import is_physical_port, is_same_interface
 from gitops_ctl.devices.model.neighbors import Capability, NeighborRole
@@ -90,17 +90,26 @@ def _match_routings(
 ) -> dict[str, ObservedRouting]:
     """Return the routes and routing neighbors by twin. What belongs to none is added to `problems`."""
     routings: dict[str, ObservedRouting] = {}
+    contradicted = set()
     for file, device, routing in listed:
         names = twins.find(device)
         if len(names) == 1:
-            routings[min(names)] = join_routings(routings.get(min(names), ObservedRouting()), routing)
+            (name,) = names
+            earlier = routings.get(name, ObservedRouting())
+            routings[name] = join_routings(earlier, routing)
+            if have_other_tables(earlier, routing):
+                contradicted.add(name)
+                message = (
+                    f"another file has other routes of {name}, so none of them settles a doubt; remove the older one"
+                )
+                problems.append(CablingProblem(file, 1, ProblemKind.UNREADABLE, message))
         else:
             message = "it is not clear whose routes these are; start the file's name with the host name"
             problems.append(CablingProblem(file, 1, ProblemKind.NO_TWIN, message))
         if routing.routes and not routing.whole_tables:
             message = "these routes are a part of a table or are damaged, so they settle no doubt; save all of `show ip route`"
             problems.append(CablingProblem(file, 1, ProblemKind.UNREADABLE, message))
-    return routings
+    return {name: routing for name, routing in routings.items() if name not in contradicted}
 
 
 def _match_hosts(

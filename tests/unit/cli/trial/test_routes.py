@@ -20,6 +20,7 @@ C        198.18.1.0/30 is directly connected, TenGigabitEthernet1/0/24
 L        198.18.1.2/32 is directly connected, TenGigabitEthernet1/0/24
 """
 STATIC = TABLE.format(default="S*    0.0.0.0/0 [1/0] via 198.18.1.1")
+LEARNED = TABLE.format(default="O*E2  0.0.0.0/0 [110/1] via 198.18.1.1, 00:05:35, TenGigabitEthernet1/0/24")
 OSPF = """Neighbor ID     Pri   State           Dead Time   Address         Interface
 192.0.2.1         0   FULL/  -        00:00:36    198.18.0.2      TenGigabitEthernet1/0/1
 """
@@ -53,6 +54,23 @@ def test_the_outputs_settle_the_loss_of_the_default_route(tmp_path, monkeypatch,
         (folder / "core-routes.txt").write_text(text)
     assert run(["try", str(folder), *NO_DEFAULT_ROUTE, "-o", "json"]) == 2
     assert json.loads(capsys.readouterr().out)["consequences"][0]["level"] == level
+
+
+@pytest.mark.ci
+def test_two_files_with_different_tables_settle_nothing(tmp_path, monkeypatch, capsys):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    folder = write_routed_backups(tmp_path / "backups", "ospf", active=(FIRST, TO_FIREWALL))
+    (folder / "core-june.txt").write_text(f"core#show ip route\n{LEARNED}")
+    assert run(["try", str(folder), *NO_DEFAULT_ROUTE]) == 0
+
+    (folder / "core-july.txt").write_text(f"core#show ip route\n{STATIC}")
+    assert run(["try", str(folder), *NO_DEFAULT_ROUTE]) == 2
+    assert "core-june.txt" in capsys.readouterr().out
+
+
+def test_the_last_table_of_a_log_counts():
+    routing = read_routing_outputs(f"core#show ip route\n{LEARNED}core#show ip route\n{STATIC}")["core"]
+    assert routing == read_routing_outputs(f"core#show ip route\n{STATIC}")["core"]
 
 
 def test_each_form_of_a_route_is_read():

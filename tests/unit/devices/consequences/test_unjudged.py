@@ -17,6 +17,7 @@ KEYS = Path(__file__).parents[4] / "docs/reference/configuration-keys.md"
 INTERFACES = "int vlan10; description desks; int gi1/0/1; description desk"
 BGP = "router bgp 64500; neighbor 192.0.2.9 remote-as 64501"
 ROUTED_PORT = "int gi1/0/2; no switchport; ip address 192.0.2.2 255.255.255.0"
+CLOSED = "template DESK; access-session closed; exit"
 ROUTE_MAP = "route-map OUT permit 10; match ip address 10; exit; ip access-list standard 10; 10 permit host 192.0.2.1"
 
 
@@ -26,13 +27,13 @@ def list_pointers(before, ticket):
 
 
 @pytest.mark.parametrize("subject", SUBJECTS, ids=lambda subject: subject.words)
-def test_example_is_named_when_it_goes_and_if_it_restricts_when_it_comes(subject):
+def test_example_is_named_when_it_goes_and_unless_it_may_be_added_when_it_comes(subject):
     plain = enter({}, INTERFACES)
     with_example = enter(plain, subject.example)
 
     assert subject.words in {edit.subject for edit in list_unjudged(with_example, plain)}
     assert {edit.subject for edit in list_unjudged(plain, with_example)} == (
-        {subject.words} if subject.restricts else set()
+        set() if subject.may_be_added else {subject.words}
     )
 
 
@@ -48,6 +49,8 @@ def test_each_path_is_a_key_of_the_data():
     ("before", "ticket", "pointer"),
     [
         (BGP, "router bgp 64500; neighbor 192.0.2.9 shutdown", "/routing/bgp"),
+        (BGP, "router bgp 64500; neighbor 192.0.2.10 remote-as 64501", "/routing/bgp"),
+        (INTERFACES, "int po1; switchport protected", "/interfaces/port_channels/0/switchport/protected"),
         (BGP, "router bgp 64500; neighbor 192.0.2.9 remote-as 64502", "/routing/bgp"),
         (
             "router ospf 1; network 192.0.2.0 0.0.0.255 area 0",
@@ -82,7 +85,6 @@ def test_replacement_or_restriction_is_named(before, ticket, pointer):
     ("before", "ticket"),
     [
         (BGP, "router bgp 64500; neighbor 192.0.2.9 description upstream"),
-        (BGP, "router bgp 64500; neighbor 192.0.2.10 remote-as 64501"),
         ("ip route 0.0.0.0 0.0.0.0 192.0.2.9", "ip route 198.18.0.0 255.255.0.0 192.0.2.9"),
         ("ip route 0.0.0.0 0.0.0.0 192.0.2.9 name old", "ip route 0.0.0.0 0.0.0.0 192.0.2.9 name new"),
         ("tacacs server A; address ipv4 192.0.2.20", "tacacs server B; address ipv4 192.0.2.21"),
@@ -92,7 +94,8 @@ def test_replacement_or_restriction_is_named(before, ticket, pointer):
         (ROUTE_MAP, "ip access-list standard 10; 5 remark the servers"),
         (ROUTE_MAP, "ip access-list standard 10; no 10; 20 permit host 192.0.2.1"),
         ("router ospf 10; exit; ip access-list standard 10; 10 permit any", "no ip access-list standard 10"),
-        (INTERFACES, "int vlan10; ip hello-interval eigrp 100 2"),
+        (INTERFACES, "line con 0; logging synchronous"),
+        (INTERFACES, CLOSED),
         ("int vlan10; ip helper-address 192.0.2.67", "no int vlan10"),
         (INTERFACES, "int vlan30; ip address 198.18.3.1 255.255.255.0; standby version 2"),
         (f"{ROUTED_PORT}; standby 12 ip 192.0.2.1", "int gi1/0/2; standby 12 priority 110"),
@@ -110,6 +113,9 @@ def test_harmless_change_is_not_named(before, ticket):
         ("int gi1/0/1; authentication port-control auto", "`network_access_control.authentication_port_control`"),
         ("int vlan10; no ip proxy-arp", "`ipv4.proxy_arp`"),
         ("no cdp run", "`cdp"),
+        ("line con 0; exec-timeout 0 5", "`line.consoles`"),
+        ("license boot level network-essentials", "`license"),
+        ("int vlan10; standby 1 timers 200 250", "`hsrp.groups`"),
         ("ip arp inspection validate src-mac", "`arp.inspection_validate_src_mac`"),
     ],
 )
@@ -119,6 +125,14 @@ def test_any_other_key_is_named_when_it_comes_and_when_it_goes(ticket, subject):
 
     for edits in (list_unjudged(plain, edited), list_unjudged(edited, plain)):
         assert [edit.subject.startswith(subject) for edit in edits] == [True]
+
+
+def test_a_template_is_named_when_a_port_takes_it_up_and_gives_it_up():
+    plain = enter({}, f"{CLOSED}; {INTERFACES}")
+    edited = enter(plain, "int gi1/0/1; source template DESK")
+
+    for edits in (list_unjudged(plain, edited), list_unjudged(edited, plain)):
+        assert ["access_session_closed" in edit.subject for edit in edits] == [True]
 
 
 def test_each_quiet_key_is_a_key_of_the_data():

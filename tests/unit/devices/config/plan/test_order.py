@@ -17,6 +17,7 @@ from tests.support.devices.consequences.campus import (
     build_star,
 )
 from tests.support.devices.consequences.due_writes import build_due_writes
+from tests.support.devices.consequences.routed import build_with_firewall, route_port
 
 GATEWAY = "dist-1: int vlan50; ip address 198.18.0.1 255.255.255.0"
 MOVE = "access-1: int gi1/0/1; switchport access vlan 50"
@@ -36,6 +37,13 @@ def list_waits(*commits, **options):
 def test_desks_move_after_their_gateway_exists():
     assert list_waits(f"{GATEWAY} + {MOVE}") == {"access-1": ["dist-1"]}
     assert list_waits(GATEWAY, MOVE) == {"access-1": ["dist-1"]}
+
+
+def test_the_old_way_out_goes_after_the_new_one_although_that_is_in_doubt():
+    old = "core: no ip route 0.0.0.0 0.0.0.0 198.19.0.1"
+    link = route_port("te1/0/22", "198.19.1.2")
+    new = f"dist-1: {link}; ip route 0.0.0.0 0.0.0.0 198.19.1.1; router ospf 1; default-information originate"
+    assert list_waits(f"{old} + {new}", campus=build_with_firewall()) == {"core": ["dist-1"]}
 
 
 def test_a_vlan_leaves_the_trunk_after_its_desks():

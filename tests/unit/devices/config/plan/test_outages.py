@@ -65,6 +65,21 @@ def test_a_consent_covers_only_the_outages_that_it_names():
     assert hold(both, consented=["access-2:vlan-10", "access-2:vlan-20"]) == {}
 
 
+@pytest.mark.parametrize(
+    ("accepted", "found", "is_held"),
+    [
+        (Level.UNKNOWN, Level.UNKNOWN, False),
+        (Level.OUTAGE, Level.UNKNOWN, False),
+        (Level.UNKNOWN, Level.OUTAGE, True),
+    ],
+)
+def test_the_consent_to_a_doubt_does_not_cover_the_outage_that_it_turns_into(accepted, found, is_held):
+    loss = Consequence(accepted, Effect.ROUTE_OUT_LOST, "access-1", 1 << 10, remedy="check it")
+    consent = format_consent([loss], a_config(20), parent=FIRST)
+    terms = {"core": read_terms(a_config(10), a_config(20, consent))}
+    assert bool(select_unconsented([loss._replace(level=found)], terms)) == is_held
+
+
 def test_a_risk_and_an_unguarded_device_hold_nothing():
     assert hold("access-2: spanning-tree vlan 10 priority 0") == {}
     assert hold(CUT, unguarded=["dist-1"]) == {}

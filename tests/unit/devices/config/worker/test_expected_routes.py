@@ -39,6 +39,8 @@ async def write(rig, expected, **checks):
 ROWS = {
     "the way out goes": (["192.0.2.0/24"], BOTH, {}, WAY_OUT),
     "a server is discarded": ([WAY_OUT, DISCARD], BOTH, {}, SERVER),
+    "both go": ([], BOTH, {}, f"{WAY_OUT}, {SERVER}"),
+    "both are ignored": ([], BOTH, {"ignore": [WAY_OUT, SERVER]}, ""),
     "a server takes the default route": ([WAY_OUT], BOTH, {}, ""),
     "the preview names it": (["192.0.2.0/24"], [{"address": WAY_OUT, "mayLose": [DEVICE]}], {}, ""),
     "it names another switch": (["192.0.2.0/24"], [{"address": WAY_OUT, "mayLose": ["other"]}], {}, WAY_OUT),

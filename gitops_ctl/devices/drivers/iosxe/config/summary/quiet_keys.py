@@ -17,7 +17,7 @@ HARMLESS: Final = {
         "clock ntp interface.ntp_* system.ip_domain_* system.ip_hosts system.ip_name_servers*"
     ),
     "Services of the switch itself": (
-        "service license system.diagnostic_* system.exec_aliases system.file_prompt system.ftp system.ip_ftp_* "
+        "service system.diagnostic_* system.exec_aliases system.file_prompt system.ftp system.ip_ftp_* "
         "system.sftp system.tftp_* system.http system.ip_scp_* system.ip_tcp_* system.ip_bootp_server "
         "system.ip_source_route system.ip_icmp_* system.security_passwords_* interface.mop_* interface.ipv4.redirects "
         "interface.ipv4.unreachables"
@@ -28,10 +28,8 @@ HARMLESS: Final = {
         "interface.spanning_tree.port_priority interface.hsrp.groups.preempt* interface.vrrp_v?.preempt* "
         "system.port_channel_load_balance"
     ),
-    "Timers of one end": (
-        "interface.eigrp.hello_interval interface.eigrp.hold_time interface.hsrp.groups.timers_* dhcp_pools.lease_* "
-        "dhcp.snooping_database_* *.timeout *.retransmit *.deadtime"
-    ),
+    "Timers that no neighbor depends on": "dhcp_pools.lease_* dhcp.snooping_database_* *.timeout *.retransmit *.deadtime",
+    "The display of the console": "line.*.number line.*.length line.*.width line.*.history_size line.*.exec_prompt_timestamp",
     "Other": "dhcp_pools.domain_name",
 }
 
@@ -64,7 +62,7 @@ JUDGED: Final = {
     ),
     "Access lists": "object_groups_network object_groups_service interface.ipv4.access_group_*",
     "Logins": (
-        "line system.ssh system.enable_* aaa.new_model aaa.usernames aaa.session_id aaa.local_authentication_max_* "
+        "line.vtys system.ssh system.enable_* aaa.new_model aaa.usernames aaa.session_id aaa.local_authentication_max_* "
         "aaa.authentication.logins aaa.authentication.enable_* aaa.authorization.execs aaa.authorization.commands "
         "aaa.authorization.config_commands"
     ),

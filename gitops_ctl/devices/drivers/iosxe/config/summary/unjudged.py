@@ -45,6 +45,7 @@ def list_unjudged(before: JsonObject, after: JsonObject) -> Iterator[UnjudgedEdi
     sections = {key for key in before.keys() | after.keys() if before.get(key) != after.get(key)}
     device = _Edit({key: before.get(key) for key in sections}, {key: after.get(key) for key in sections}, "")
     interfaces = list(_list_interface_edits(device))
+    interfaces += list(_list_template_uses(interfaces, before, after))
 
     for subject in SUBJECTS:
         yield from _check_subject(subject, device, interfaces)
@@ -97,10 +98,31 @@ def _list_interface_edits(device: _Edit) -> Iterator[_Edit]:
         old = {_identify(item): item for item in get_objects(device.old, *path)}
         for position, item in enumerate(get_objects(device.new, *path)):
             before = old.pop(_identify(item), EMPTY)
-            # A new SVI had no traffic, but a port exists whether or not the data has it.
-            if before != item and (before or path[-1] == "ethernets"):
+            # A new SVI had no traffic. But a port exists without data, and a new channel takes over from its members.
+            if before != item and (before or path[-1] in ("ethernets", "port_channels")):
                 yield _Edit(before, item, "/".join(("", *path, str(position))))
         yield from (_Edit(item, EMPTY, "/".join(("", *path))) for item in old.values())
+
+
+def _list_template_uses(interfaces: Sequence[_Edit], before: JsonObject, after: JsonObject) -> Iterator[_Edit]:
+    """Yield each template that an interface takes up or gives up, as an edit of all its settings."""
+    for edit in interfaces:
+        old = _collect_templates(edit.old)
+        new = _collect_templates(edit.new)
+        if old == new or not edit.new:
+            continue
+        for position, template in enumerate(get_objects(after, "templates")):
+            name = str(template.get("name"))
+            if name in new - old:
+                yield _Edit({"name": name}, template, f"/templates/{position}")
+        for template in get_objects(before, "templates"):
+            name = str(template.get("name"))
+            if name in old - new:
+                yield _Edit(template, {"name": name}, f"{edit.pointer}/source_templates")
+
+
+def _collect_templates(interface: JsonObject) -> set[str]:
+    return {str(item.get("name")) for item in get_objects(interface, "source_templates")}
 
 
 def _identify(item: JsonObject) -> tuple[str, ...]:
@@ -116,8 +138,8 @@ def _check_subject(subject: Subject, device: _Edit, interfaces: Sequence[_Edit])
                 continue
             old = _select(edit.old, keys)
             new = _select(edit.new, keys)
-            is_restricted = subject.restricts and not _is_kept(new, old, subject.skipped)
-            if is_restricted or not _is_kept(old, new, subject.skipped):
+            is_added = not subject.may_be_added and not _is_kept(new, old, subject.skipped)
+            if is_added or not _is_kept(old, new, subject.skipped):
                 yield UnjudgedEdit(subject.words, "/".join((edit.pointer, *keys)), subject.is_partly_judged)
 
 

@@ -12,17 +12,17 @@ class Subject(NamedTuple):
     Attributes:
         paths: dotted keys of the data, which go through lists. `interface` stands for each interface and template.
         example: a ticket that has such a setting.
-        restricts: a new setting can stop traffic too. Otherwise only one that is removed or replaced counts.
         skipped: the keys below `paths` that are judged, or have no effect.
         is_partly_judged: the model follows it to what hosts need, but not to every address.
+        may_be_added: a new one is judged or harmless, so only one that is removed or replaced counts.
     """
 
     words: str
     paths: str
     example: str
-    restricts: bool = False
     skipped: tuple[str, ...] = ()
     is_partly_judged: bool = False
+    may_be_added: bool = False
 
 
 _JUDGED_IN_PROCESSES: Final = (
@@ -38,6 +38,7 @@ SUBJECTS: Final = (
         "ip route 198.18.0.0 255.255.0.0 192.0.2.9",
         skipped=("name", "tag"),
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject(
         "who uses the routes of OSPF",
@@ -45,6 +46,7 @@ SUBJECTS: Final = (
         "router ospf 1; network 192.0.2.0 0.0.0.255 area 0",
         skipped=_JUDGED_IN_PROCESSES,
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject(
         "who uses the routes of EIGRP",
@@ -52,6 +54,7 @@ SUBJECTS: Final = (
         "router eigrp 1; network 192.0.2.0 0.0.0.255",
         skipped=_JUDGED_IN_PROCESSES,
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject("BGP", "routing.bgp", "router bgp 64500; neighbor 192.0.2.9 remote-as 64501"),
     Subject("IS-IS", "routing.isis_processes interface.isis", "router isis CORE; net 49.0001.0000.0000.0001.00"),
@@ -60,49 +63,44 @@ SUBJECTS: Final = (
         "interface.ospf.authentication_key interface.ospf.authentication_key_chain interface.ospf.message_digest_keys "
         "interface.ospf.ttl_security_hops",
         "interface Vlan10; ip ospf authentication key-chain KEYS",
-        restricts=True,
     ),
     Subject(
         "the keys and summaries of EIGRP",
         "interface.eigrp.authentication_md5 interface.eigrp.authentication_key_chain interface.eigrp.summary_addresses",
         "interface Vlan10; ip authentication mode eigrp 1 md5",
-        restricts=True,
+    ),
+    Subject(
+        "whether EIGRP neighbors still hear each other in time",
+        "interface.eigrp.hello_interval interface.eigrp.hold_time routing.eigrp_processes.af_interfaces.hello_interval "
+        "routing.eigrp_processes.af_interfaces.hold_time routing.eigrp_processes.neighbors",
+        "interface Vlan10; ip hello-interval eigrp 1 60",
     ),
     Subject(
         "whether a DHCP server answers",
         "interface.ipv4.helper_addresses",
         "interface Vlan10; ip helper-address 192.0.2.67",
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject(
-        "IPv6",
+        "IPv6 and its access lists",
         "routing.ipv6_static_routes routing.ipv6_eigrp_processes routing.ospfv3_processes system.ipv6_unicast_routing "
         "ipv6_dhcp_pools interface.ipv6 interface.ospfv3",
         "ipv6 route 2001:db8::/32 2001:db8::1",
     ),
-    Subject(
-        "an IPv6 access list",
-        "interface.ipv6.traffic_filter_in interface.ipv6.traffic_filter_out",
-        "interface Vlan10; ipv6 traffic-filter DESKS in",
-        restricts=True,
-    ),
     Subject("VRFs and their route targets", "vrfs ip_vrfs", "vrf definition RED; rd 64500:1"),
     Subject("tracking", "system.track_objects system.ip_sla", "track 1 interface GigabitEthernet1/0/1 line-protocol"),
-    Subject(
-        "policy routing", "interface.ipv4.policy_route_map", "interface Vlan10; ip policy route-map OUT", restricts=True
-    ),
+    Subject("policy routing", "interface.ipv4.policy_route_map", "interface Vlan10; ip policy route-map OUT"),
     Subject("NAT", "nat interface.ipv4.nat_inside interface.ipv4.nat_outside", "interface Vlan10; ip nat inside"),
     Subject(
         "the zone firewall",
         "zone_security zone_pair_security interface.zone_member_security",
         "interface Vlan10; zone-member security INSIDE",
-        restricts=True,
     ),
     Subject(
         "source address checks",
         "interface.ipv4.verify_source interface.ipv4.verify_unicast_source_reachable_via",
         "interface GigabitEthernet1/0/1; ip verify source",
-        restricts=True,
     ),
     Subject(
         "tunnels and IPsec",
@@ -127,12 +125,12 @@ SUBJECTS: Final = (
         "interface.vrrp_v3.ip_primary_address interface.vrrp_v3.ip_secondary_addresses",
         "interface Vlan10; standby 10 ip 192.0.2.1",
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject(
         "who uses a VRRP group that is shut down or enabled",
         "interface.vrrp_v2.shutdown interface.vrrp_v3.shutdown",
         "interface Vlan10; vrrp 10 shutdown",
-        restricts=True,
         is_partly_judged=True,
     ),
     Subject(
@@ -140,13 +138,13 @@ SUBJECTS: Final = (
         "interface.hsrp.version interface.hsrp.groups.authentication_text interface.hsrp.groups.authentication_key_string "
         "interface.hsrp.groups.authentication_key_chain",
         "interface Vlan10; standby version 2",
-        restricts=True,
     ),
     Subject(
         "AAA servers",
         "aaa.radius.servers aaa.tacacs.servers aaa.tacacs.key aaa.radius_groups aaa.tacacs_groups",
         "radius server ISE-1; address ipv4 192.0.2.20 auth-port 1812 acct-port 1813",
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject(
         "who passes 802.1X",
@@ -159,24 +157,21 @@ SUBJECTS: Final = (
         "dhcp_pools.options dhcp_pools.dns_servers dhcp_pools.next_servers",
         "ip dhcp pool PHONES; dns-server 192.0.2.68",
         is_partly_judged=True,
+        may_be_added=True,
     ),
     Subject(
         "the MST region",
         "spanning_tree.mst_name spanning_tree.mst_revision spanning_tree.mst_instances",
         "spanning-tree mst configuration; name CAMPUS",
-        restricts=True,
     ),
-    Subject(
-        "VTP pruning, versions and passwords", "vtp.pruning vtp.version vtp.password", "vtp version 3", restricts=True
-    ),
+    Subject("VTP pruning, versions and passwords", "vtp.pruning vtp.version vtp.password", "vtp version 3"),
     Subject(
         "private VLANs and protected ports",
         "vlan.vlans.private_vlan_primary vlan.vlans.private_vlan_isolated vlan.vlans.private_vlan_community "
         "vlan.vlans.private_vlan_association vlan.vlans.remote_span interface.switchport.protected",
         "interface GigabitEthernet1/0/1; switchport protected",
-        restricts=True,
     ),
-    Subject("VLAN filters", "vlan.filters", "vlan filter QUIET vlan-list 10", restricts=True),
+    Subject("VLAN filters", "vlan.filters", "vlan filter QUIET vlan-list 10"),
     Subject("StackWise Virtual", "stackwise_virtual", "stackwise-virtual; domain 1"),
 )
 
