@@ -22,12 +22,15 @@ from gitops_ctl.documents.parsing.yaml_parser import VALUE_SIZE, ParsedDocument,
 
 MIN_CUT_BYTES: Final = 2048
 ITEMS_PER_BLOCK: Final = 8
+_MAX_CUT_LEVELS: Final = 8
+"""Each level holds a copy of its text, and nobody has verified the author yet."""
 _CACHE_BYTES: Final = 16 * 2**20
 _ENTRY_BYTES: Final = 300
 """About what an entry of the cache takes besides its JSON."""
 
 _KEY: Final = rb"\w[\w./-]*:[ \n]"
-_FIRST_ENTRY: Final = re.compile(rb"(?: *(?:#.*)?\n)*(?P<indent> *)(?:(?P<item>- )|" + _KEY + rb")")
+_FIRST_ENTRY: Final = re.compile(rb"(?: *(?:#.*)?\n){0,1000}(?P<indent> *)(?:(?P<item>- )|" + _KEY + rb")")
+"""The search takes memory for each empty line or comment that it skips."""
 _ANCHOR: Final = re.compile(rb"&(?<!\w&)[\w-]")
 _ACROSS_BLOCKS: Final = (b"<<", b"\n---", b"\n...", b"\n%", b"\r", *(end.encode() for end in "\x85\u2028\u2029"))
 """Merge keys, markers and directives act beyond their block, as anchors do. The others start a line that is not seen."""
@@ -59,7 +62,7 @@ def parse_in_blocks(text: bytes, *, limits: ParseLimits) -> ParsedDocument:
         return parse_yaml(text, limits=limits)
 
     try:
-        whole = _read_collection(text, first, limits)
+        whole = _read_collection(text, first, limits, level=1)
     except _NotSeparableError:
         return parse_yaml(text, limits=limits)
 
@@ -67,14 +70,14 @@ def parse_in_blocks(text: bytes, *, limits: ParseLimits) -> ParsedDocument:
     return ParsedDocument(whole.value, text.count(b"\n", 0, first.start("indent")) + 1, (), tuple(nulls), whole.size)
 
 
-def _read_collection(text: bytes, first: re.Match[bytes], limits: ParseLimits) -> _Block:
+def _read_collection(text: bytes, first: re.Match[bytes], limits: ParseLimits, level: int) -> _Block:
     """Read a mapping or a list whose first entry is `first`."""
     entry = re.compile(rb"\n" + first["indent"] + b"(?=%b)" % (first["item"] or _KEY))
     starts = [0, *(found.start() + 1 for found in entry.finditer(text, first.end() - 1))]
     if first["item"]:
         starts = starts[::ITEMS_PER_BLOCK]
 
-    whole, *others = (_read_entries(text[start:end], limits) for start, end in pairwise([*starts, len(text)]))
+    whole, *others = (_read_entries(text[start:end], limits, level) for start, end in pairwise([*starts, len(text)]))
     for block in others:
         if first["item"]:
             whole.value += block.value
@@ -90,10 +93,10 @@ def _read_collection(text: bytes, first: re.Match[bytes], limits: ParseLimits) -
     return whole
 
 
-def _read_entries(text: bytes, limits: ParseLimits) -> _Block:
+def _read_entries(text: bytes, limits: ParseLimits, level: int) -> _Block:
     """Read one block. If it is long and has a collection below its key, that is cut in turn."""
     key = _FIRST_ENTRY.match(text)
-    if len(text) < MIN_CUT_BYTES or key is None or not key[0].endswith(b"\n"):
+    if len(text) < MIN_CUT_BYTES or level == _MAX_CUT_LEVELS or key is None or not key[0].endswith(b"\n"):
         return _parse_once(text, limits)
 
     below = text[key.end() :]
@@ -102,7 +105,7 @@ def _read_entries(text: bytes, limits: ParseLimits) -> _Block:
         return _parse_once(text, limits)
 
     head = _parse_once(key[0], limits)
-    body = _read_collection(below, first, replace(limits, depth=limits.depth - 1))
+    body = _read_collection(below, first, replace(limits, depth=limits.depth - 1), level + 1)
     return _Block(dict.fromkeys(head.value, body.value), head.size + body.size - VALUE_SIZE, body.may_have_nulls)
 
 

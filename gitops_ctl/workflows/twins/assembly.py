@@ -76,10 +76,12 @@ def read_text(text: str, profile: Profile) -> TextReading:
 
 def _read_separate_blocks(blocks: Sequence[Block], profile: Profile) -> dict[Block, PartReading]:
     """Return the reading of each block that is the only one of its name, gives one entry, and ends with its last line."""
-    counts = Counter(identify_block(block.header) for block in blocks if block.kind)
+    counts = Counter(identify_block(block.header) for block in blocks)
     alone: dict[Block, PartReading] = {}
     for block, following in zip(blocks, [*blocks[1:], None], strict=False):
         if block.kind is None or counts[identify_block(block.header)] > 1:
+            continue
+        if any(line.text.startswith("channel-group ") for line in block.lines):  # its reading would be of no use
             continue
         reading = read_part(block.lines, profile, _NO_NAMES, is_block=True)
         if (

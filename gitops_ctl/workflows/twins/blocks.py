@@ -14,9 +14,12 @@ _END: Final = "\0"
 _NAME: Final = r"[A-Za-z][\w.-]*"
 _TEXT: Final = r"(?=[^\0]*[A-Za-z])(?![^\0]*(?:switchport|:[^ ]*:|  |]]))[\w*#=>\[-][\w *#=.,:;/()+@|>'~\[\]-]{0,150}"
 """A description that JSON and XML hold as it is, and that no rule for other lines or for IPv6 addresses can match."""
-_VLAN: Final = r"(?!1\0|100[2-5]\0)(?:[1-9]\d{0,2}|[1-3]\d{3}|40[0-8]\d|409[0-4])"
+_VLAN_NUMBER: Final = r"(?:[1-9]\d{0,2}|[1-3]\d{3}|40[0-8]\d|409[0-4])"
+_VLAN: Final = rf"(?!1\0|100[2-5]\0){_VLAN_NUMBER}"
 _NO_RANGE: Final = r"(?!.*(?:\d ?- ?\d| rem| exc))"
 """A range of VLANs, or its complement, could give the number that serves as a placeholder."""
+_ONE_SPELLING: Final = r"(?!.*\0(?! standby [1-9a-z]) *(?i:(?:no +|def\w* +)?sta))"
+"""A line that removes an HSRP group, or spells it in another way, would not get the placeholder."""
 _PORT_TYPE: Final = r"(?:[A-Z][A-Za-z]+)?(?:Ethernet|GigE)"
 _STICKY: Final = r"\0 switchport port-security mac-address (?:sticky )?"
 _MAC: Final = r"[0-9a-f]{4}(?:\.[0-9a-f]{4}){2}"
@@ -57,11 +60,16 @@ _KINDS: Final = (
 
 @dataclass(frozen=True)
 class _Placeholder:
-    """Stands for a value that the reader only copies. The group of `line` matches only values that are always valid."""
+    """Stands for a value that the reader only copies.
+
+    Attributes:
+        line: its group matches only values that are always valid.
+        repeats_after: the text after which other lines may have the same value.
+    """
 
     text: str
     line: str
-    may_repeat: bool = False
+    repeats_after: str = ""
 
     @cached_property
     def pattern(self) -> re.Pattern[str]:
@@ -74,15 +82,20 @@ _IN_BLOCKS: Final = (
     _Placeholder("PlaceholderName", r"^vlan \d+\0 name ([A-Za-z][\w-]{0,31})"),
     _Placeholder("3917", rf"^{_NO_RANGE}(?:vlan |interface Vlan)({_VLAN})"),
     _Placeholder("3719", rf"^{_NO_RANGE}.*\0 switchport access vlan ({_VLAN})"),
+    _Placeholder("3791", rf"^{_NO_RANGE}.*\0 switchport voice vlan ({_VLAN})"),
+    # Many sites give each HSRP group the number of its VLAN.
+    _Placeholder(
+        "3971", rf"^{_NO_RANGE}{_ONE_SPELLING}.*\0 standby ({_VLAN_NUMBER}) [^\0]*", repeats_after="\0 standby "
+    ),
     _Placeholder("7/9/71", rf"^interface {_PORT_TYPE}({_OCTET}(?:/{_OCTET}){{1,2}})"),
     # A phone and the computer behind it.
-    _Placeholder("0a9c.7e1b.0d51", rf"{_STICKY}({_MAC})(?: vlan \w+)?", may_repeat=True),
-    _Placeholder("0a9c.7e1b.0d52", rf"{_STICKY}(?!0a9c\.7e1b)({_MAC})(?: vlan \w+)?", may_repeat=True),
+    _Placeholder("0a9c.7e1b.0d51", rf"{_STICKY}({_MAC})(?: vlan \w+)?", repeats_after=" "),
+    _Placeholder("0a9c.7e1b.0d52", rf"{_STICKY}(?!0a9c\.7e1b)({_MAC})(?: vlan \w+)?", repeats_after=" "),
     # With such a mask, only the last part decides whether an address is valid.
     _Placeholder(
         "203.179.197",
-        rf"^(?!.*sec).*\0 ip address ({_OCTET}(?:\.{_OCTET}){{2}})\.\d+ 255\.255\.255\.\d+",
-        may_repeat=True,
+        rf"^(?!.* sec).*\0 ip address ({_OCTET}(?:\.{_OCTET}){{2}})\.\d+ 255\.255\.255\.\d+",
+        repeats_after=" ",
     ),
 )
 _IN_REST: Final = (
@@ -127,9 +140,13 @@ def identify_block(header: str) -> tuple[str, str]:
     return header.partition(" ")[0], header.rpartition(" ")[2].partition(".")[0]
 
 
+def indent_lines(lines: Sequence[TypedLine]) -> list[str]:
+    return [f"{' ' * line.indent}{line.text}" for line in lines]
+
+
 def build_template(lines: Sequence[TypedLine], *, is_block: bool) -> tuple[list[str], dict[str, str]]:
     """Return the indented lines with placeholders, and the value that each placeholder stands for."""
-    text = "".join([f"{' ' * line.indent}{line.text}{_END}" for line in lines])
+    text = _END.join([*indent_lines(lines), ""])
     values = {}
     for placeholder in _IN_BLOCKS if is_block else _IN_REST:
         found = placeholder.pattern.search(text)
@@ -137,13 +154,13 @@ def build_template(lines: Sequence[TypedLine], *, is_block: bool) -> tuple[list[
             continue
         values[placeholder.text] = found[1]
         text = f"{text[: found.start(1)]}{placeholder.text}{text[found.end(1) :]}"
-        if placeholder.may_repeat:
+        if before := placeholder.repeats_after:
             for after in (".", " ", _END):
-                text = text.replace(f" {found[1]}{after}", f" {placeholder.text}{after}")
+                text = text.replace(f"{before}{found[1]}{after}", f"{before}{placeholder.text}{after}")
 
     # Filling in one value must not change another.
     if any(placeholder in value for placeholder in values for value in values.values()):
-        return [f"{' ' * line.indent}{line.text}" for line in lines], {}
+        return indent_lines(lines), {}
     return text.split(_END)[:-1], values
 
 
@@ -151,4 +168,4 @@ def _is_replaceable(value: str, placeholder: _Placeholder, text: str) -> bool:
     if placeholder.text in text or value.lower() in ("true", "false") or has_text_secret(value, ""):
         return False
     # A second line with the value may repeat the first one, which a line with the placeholder would not.
-    return placeholder.may_repeat or text.count(f" {value}{_END}") <= 1
+    return bool(placeholder.repeats_after) or text.count(f" {value}{_END}") <= 1

@@ -35,10 +35,9 @@ class CacheEntry:
 
 @cache  # once in a run
 def _remove_old_entries(directory: Path) -> None:
-    """Remove what was written a month before the newest entry. An entry that is still needed is then written again."""
-    with suppress(OSError):
-        written = {file: file.stat().st_mtime_ns for file in directory.rglob("*.json")}
-        newest = max(written.values(), default=0)
-        for file, written_ns in written.items():
-            if newest - written_ns > _MAX_AGE_NS:
+    """Remove what was written a month ago, also in part. An entry that is still needed is then written again."""
+    now_ns = CheckCache(Path(), directory=directory).now_ns()
+    for file in directory.glob("*/*"):
+        with suppress(OSError):  # another run may have removed it
+            if now_ns - file.stat().st_mtime_ns > _MAX_AGE_NS:
                 file.unlink()

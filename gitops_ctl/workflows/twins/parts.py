@@ -18,7 +18,7 @@ from gitops_ctl.devices.drivers.iosxe.config.text.masking import is_plain_word
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_lines
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.pointer import parse_pointer
-from gitops_ctl.workflows.twins.blocks import build_template
+from gitops_ctl.workflows.twins.blocks import build_template, indent_lines
 from gitops_ctl.workflows.twins.cache import CacheEntry
 from gitops_ctl.workflows.twins.seed import find_secrets, invent_secrets, render_seed
 
@@ -60,7 +60,7 @@ def read_part(lines: Sequence[TypedLine], profile: Profile, names: Set[str], *, 
     # A line that is left out is shown up to the first word that may be a secret. A number never is one, but a text may be.
     left_out = " ".join(template[line.number] for line in reading.left_out)
     if any(placeholder in left_out and not is_plain_word(placeholder) for placeholder in values):
-        return _fill_template([f"{' ' * line.indent}{line.text}" for line in lines], {}, lines, profile, names)
+        return _fill_template(indent_lines(lines), {}, lines, profile, names)
     return reading
 
 

@@ -1,4 +1,5 @@
 import random
+import tracemalloc
 
 import pytest
 
@@ -117,6 +118,20 @@ def test_the_limits_count_for_the_whole_document(small_blocks):
     size = parse_in_blocks(DOCUMENT.encode(), limits=LIMITS).size
     for limits in (ParseLimits(size=size), ParseLimits(size=size - 1), *map(ParseLimits, range(8))):
         assert_same_as_whole(DOCUMENT, limits)
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["\n" * 200_000 + "a: 1\n", "".join(f"{' ' * depth}a:\n" for depth in range(120)) + " " * 120 + "x" * 200_000],
+    ids=["empty lines", "deep"],
+)
+def test_no_text_takes_many_times_its_size(text):
+    tracemalloc.start()
+    try:
+        assert_same_as_whole(text)
+        assert tracemalloc.get_traced_memory()[1] < 30 * len(text)
+    finally:
+        tracemalloc.stop()
 
 
 @pytest.mark.parametrize("count", [300, pytest.param(300_000, marks=pytest.mark.soak)])

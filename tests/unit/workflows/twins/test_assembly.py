@@ -105,6 +105,13 @@ def test_blocks_give_the_same_in_any_order_and_from_any_cache():
         build_desk(3, " desc desk 3"),
         build_desk(3, " switchport trunk allowed vlan remove 3720"),
         build_desk(3, " switchport voice vlan 3719"),
+        build_desk(3, " switchport voice vlan 10"),
+        build_desk(3, " switchport voice vlan 20", " switchport voice vlan 30", vlan=3791),
+        "interface Vlan10; ip address 10.10.10.2 255.255.255.0; standby 10 ip 10.10.10.1; standby 10 priority 10",
+        "interface Vlan300; standby 300 ip 10.0.0.1; standby 2 ip 10.0.0.2; standby 300 timers msec 250 msec 750",
+        "interface Vlan10; standby 10 ip 10.0.0.1; standby 10 preempt; no standby 10",
+        "interface Vlan10; standby 10 ip 10.0.0.1; stand 10 ip 10.0.0.2",
+        "interface Vlan10; standby 10 ip 10.0.0.1; standby 10 frobnicate 10; standby 10 priority 999",
         f"{PORT}3; description room 3719; switchport access vlan 10",
         f"{PORT}3; description password tulip123",
         f'{PORT}3; description a<b & "c"',
@@ -142,6 +149,25 @@ def test_ports_that_differ_only_in_number_description_and_vlan_are_read_once(lin
     assert lines_read.count("switchport mode access") == 1
     port = reading.imported["interfaces"]["ethernets"][47]
     assert (port["id"], port["description"], port["switchport"]["access_vlan"]) == ("1/0/48", "desk 48", 148)
+
+
+def test_voice_vlans_and_hsrp_groups_of_their_own_are_read_once(lines_read):
+    desks = [build_desk(number, f" switchport voice vlan {200 + number}") for number in range(1, 9)]
+    gateways = [
+        build_gateway(vlan).replace("standby 1", f"standby {vlan} timers msec 250 msec 750; standby {vlan}")
+        for vlan in range(2, 10)
+    ]
+    interfaces = read_text(join([*desks, *gateways]), PROFILE).imported["interfaces"]
+
+    assert sum("voice" in line for line in lines_read) == sum("timers" in line for line in lines_read) == 1
+    assert [port["switchport"]["voice_vlan"] for port in interfaces["ethernets"]] == list(range(201, 209))
+    assert [vlan["hsrp"]["groups"][0]["group_id"] for vlan in interfaces["vlans"]] == list(range(2, 10))
+
+
+@pytest.mark.parametrize("more", [f"{PORT}1.10; encapsulation dot1Q 10", " channel-group 1 mode active"])
+def test_a_port_with_a_subinterface_or_a_channel_is_read_once(lines_read, more):
+    read_text(join([f"{PORT}1; shutdown;{more}", "ip routing"]), PROFILE)
+    assert (lines_read.count("shutdown"), lines_read.count("ip routing")) == (1, 1)
 
 
 @pytest.mark.parametrize(
