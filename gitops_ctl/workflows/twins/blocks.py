@@ -141,6 +141,7 @@ def identify_block(header: str) -> tuple[str, str]:
 
 
 def indent_lines(lines: Sequence[TypedLine]) -> list[str]:
+    """Return the text of each line, after its indentation."""
     return [f"{' ' * line.indent}{line.text}" for line in lines]
 
 
