@@ -70,4 +70,16 @@ def _count_doubts(verdict: TrialVerdict) -> dict[str, int]:
         "texts that may be cut off": sum(not item.backup.configuration.is_complete for item in site.switches.values()),
         "switches without a cable": len(list_uncabled(site.ports, site.cabling)),
         "doubtful lines about cables": len(failed),
+        "changed ports that are taken to have no link": _count_changed_spares(verdict),
     }
+
+
+def _count_changed_spares(verdict: TrialVerdict) -> int:
+    """A sheet may only have forgotten their cables."""
+    count = 0
+    for change in verdict.changes or ():
+        if change.before and (spares := verdict.site.cabling.unlinked.get(change.name)):
+            old = dict(change.before.summary.switch.list_ports())
+            new = dict(change.switch.list_ports())
+            count += sum(name in old and not old[name].is_shut and old[name] != new.get(name) for name in spares)
+    return count

@@ -22,7 +22,8 @@ from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _NO_END: Final = End("", "")
 _SETTLE_TRUNK: Final = (
-    "give the cable of that port, by CDP, LLDP or a declaration; for a host's trunk, set `portfast trunk`"
+    "give the cable of that port, by CDP, LLDP or a declaration; "
+    "for a host's trunk, consent, or give it `portfast trunk` before this change"
 )
 _SETTLE_NEXT_HOP: Final = "declare the cable to that router"
 _SETTLE_TAG: Final = "change that device too, and consent"
