@@ -128,7 +128,7 @@ managedTopology:
   #  app-hosting-access: readOnly
   #  history: https://git.example.net/network/history.git  # or local
   #  history-sessions: 500  # how many devices each network worker subscribes to; the default is 200
-  #  packed-storage: true  # faster changes of large fleets; see docs/performance.md#packed-storage
+  #  packed-storage: true  # or false; if unset, the first onboard chooses. See docs/performance.md#packed-storage
   #  image-source-allow: [10.0.0.0/8]
   #  image-source-ca: image-server-ca  # a ConfigMap with ca.crt, in each namespace above
   #  network-workers: [campus=3]  # split the devices of a namespace among several workers, each with a volume

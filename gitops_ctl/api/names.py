@@ -287,6 +287,10 @@ CONDITION_PACKED_STORAGE: Final = "PackedStorage"
 """The condition, and its reason, with which a network worker asks for a configuration to be stored packed."""
 ENV_PACKED_STORAGE: Final = "GITOPS_CTL_PACKED_STORAGE"
 """Is `true` for a network worker with packed storage."""
+PACKED_DEFAULT: Final = "gitops-ctl-packed-storage"
+"""The name and component of the ConfigMap that turns packed storage on for a manager without an option for it."""
+ANNOTATION_STORAGE_UNSET: Final = f"{GROUP}/packed-storage-unset"
+"""On the Role for the device workers: the manager has no option for packed storage, so `onboard` may choose."""
 MAX_EARLIER_HISTORY_LENGTH: Final = 16384
 MAX_SETTLE_S: Final = 480
 """The longest time for which a network check waits after a write."""

@@ -22,11 +22,9 @@ _TOPOLOGY_ARGUMENTS: Final = (
 """What the chart adds to the manager's Deployment with `managedTopology.enabled`."""
 
 
-def build_manager_objects(image: str, *, packs: bool = False) -> list[JsonObject]:
+def build_manager_objects(image: str) -> list[JsonObject]:
     """Return the manifests of the default installation with `image`, and with a manager that starts device workers."""
     arguments = [argument.format(image=image) for argument in _TOPOLOGY_ARGUMENTS]
-    if packs:
-        arguments.append("--packed-storage")
     return [with_image(obj, image, more_arguments=arguments) for obj in load_product_objects()]
 
 
@@ -35,14 +33,14 @@ async def plan_device_crds(client: KubeClient) -> CrdPlan:
     return await plan_crds(client, ["devices"], hint="use another cluster, or omit --kubeconfig for a local system")
 
 
-async def install_product(client: KubeClient, *, image: str, namespace: str, packs: bool = False) -> None:
-    """Install gitops-ctl from `image` into a cluster, with device workers for `namespace`, and perhaps packed storage.
+async def install_product(client: KubeClient, *, image: str, namespace: str) -> None:
+    """Install gitops-ctl from `image` into a cluster, with device workers for `namespace`.
 
     The manager's Deployment comes last, so that it starts with its permissions.
     """
     mapper = RestMapper(client)
     crds = await plan_device_crds(client)
-    objects = crds.select_objects(build_manager_objects(image, packs=packs))
+    objects = crds.select_objects(build_manager_objects(image))
     for obj in objects:
         if obj["kind"] != "Deployment":
             await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)

@@ -21,7 +21,7 @@ class SupervisorOptions:
         devices: the namespace whose CiscoDevices get a network worker; requires `manager`.
         controllers: the namespace whose NetworkControllers get workers; requires `manager`.
         history: the manager's `--history`; it takes effect with `devices`.
-        packed_storage: the manager's `--packed-storage`; it takes effect with `devices`.
+        packed_storage: the manager's `--packed-storage` or its opposite, or None for neither; it takes effect with `devices`.
         image_source_allow: the private networks that may host image servers.
         image_source_ca: further CAs of image servers, as PEM.
         network_workers: how many serve `devices`; 0 for as many as the cores allow and the devices need.
@@ -34,7 +34,7 @@ class SupervisorOptions:
     devices: str = ""
     controllers: str = ""
     history: str = ""
-    packed_storage: bool = False
+    packed_storage: bool | None = None
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     metrics_address: str = ""

@@ -6,10 +6,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.api.names import ANNOTATION_STORAGE_UNSET, FIELD_MANAGER
 from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY
 from gitops_ctl.devices.model.policy.local_default import build_local_policy
 from gitops_ctl.kube.client import KubeClient
@@ -46,17 +46,22 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
     return load_all(text)
 
 
-async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool, workers: int = 1) -> None:
+async def install_topology(
+    client: KubeClient, namespace: str, *, create_fleet_policy: bool, workers: int = 1, is_storage_set: bool = False
+) -> None:
     """Apply what the device workers of a namespace need in a local system.
 
     That is the namespace, the chart's objects for managed topology, and a volume for each of the network `workers` in
     place of a storage class. With `create_fleet_policy`, the local default fleet policy is created unless one exists.
+    `is_storage_set` says that the manager has an option for packed storage.
     """
     objects = [
         build_local_policy(obj) if _is_policy(obj) else obj
         for obj in load_topology_objects(namespace)
         if create_fleet_policy or not _is_policy(obj)
     ]
+    if is_storage_set:
+        objects = [_omit_storage_mark(obj) for obj in objects]
     volumes = [_build_journal_volume(namespace, number) for number in range(1, workers + 1)]
     await _apply_objects(client, namespace, (*volumes, *objects))
 
@@ -81,6 +86,12 @@ async def _apply_objects(client: KubeClient, namespace: str, objects: Iterable[J
             await _create_fleet_policy(client, obj)
         else:
             await install_object(client, mapper, obj)
+
+
+def _omit_storage_mark(obj: JsonObject) -> JsonObject:
+    if ANNOTATION_STORAGE_UNSET not in get_object(obj, "metadata", "annotations"):
+        return obj
+    return {**obj, "metadata": {**get_object(obj, "metadata"), "annotations": {}}}
 
 
 def _is_policy(obj: JsonObject) -> bool:

@@ -27,7 +27,7 @@ class SystemOptions:
     Only `endpoints` is no key. It is the new content of the file of notification endpoints, which are secrets. None
     keeps that file, and an empty value removes it.
 
-    `packed_storage` is None, and so off, until an option or the first `onboard` chooses.
+    `packed_storage` is None until an option sets it. The first `onboard` may then choose.
     """
 
     devices: str = ""
@@ -128,7 +128,7 @@ class SystemOptions:
             devices=devices,
             controllers=controllers,
             history=self.history,
-            packed_storage=bool(self.packed_storage),
+            packed_storage=self.packed_storage,
             image_source_allow=self.image_source_allow,
             image_source_ca=self.image_source_ca,
             metrics_address=self.metrics_address,

@@ -41,7 +41,7 @@ class LocalProduct:
         spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
             history = [f"--history={job.history}"] if job.history else []
-            packing = ["--packed-storage"] if job.packed_storage else []
+            packing = {True: ["--packed-storage"], False: ["--no-packed-storage"], None: []}[job.packed_storage]
             networks = [f"--image-source-allow={network}" for network in job.image_source_allow]
             spec = enable_topology(spec, "--node-worker-on-demand", *history, *networks, *packing)
             spec = replace(spec, argv=(*spec.argv, *self._list_worker_options()))
@@ -76,7 +76,13 @@ class LocalProduct:
             if job.options.durable:
                 await install_roles(client)
             if job.devices:
-                await install_topology(client, job.devices, create_fleet_policy=True, workers=self._most_workers)
+                await install_topology(
+                    client,
+                    job.devices,
+                    create_fleet_policy=True,
+                    workers=self._most_workers,
+                    is_storage_set=job.packed_storage is not None,
+                )
             if job.controllers:
                 await install_controllers(client, job.controllers)
         for worker in self._workers:

@@ -105,6 +105,7 @@ class SystemState:
         controllers: the namespace whose controller workers run here; empty if there is none.
         history, image_source_allow: the manager's options of these names.
         packed_storage: the manager runs with `--packed-storage`.
+        is_storage_unset: it runs with neither that nor `--no-packed-storage`.
         hosts: the address that the API server listens on, and its further names.
         processes: all that are kept running, including the manager and the workers.
     """
@@ -124,6 +125,7 @@ class SystemState:
     controllers: str = ""
     history: str = ""
     packed_storage: bool = False
+    is_storage_unset: bool = False
     image_source_allow: Sequence[str] = field(default_factory=list)
     hosts: Sequence[str] = field(default_factory=list)
     processes: Mapping[str, ProcessStatus] = field(default_factory=dict)

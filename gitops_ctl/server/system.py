@@ -324,7 +324,8 @@ def _require_all_parts(request: UpRequest, directory: SystemDirectory, state: Sy
         f"controller workers for {request.controllers}": request.controllers not in ("", state.controllers),
         "that value of --history": request.history not in ("", state.history),
         "--packed-storage": request.packed_storage and not state.packed_storage,
-        "--no-packed-storage": state.packed_storage and not request.packed_storage,
+        "--no-packed-storage": (state.packed_storage and not request.packed_storage)
+        or (state.is_storage_unset and request.packed_storage is False),
         "those values of --image-source-allow": request.image_source_allow not in ((), tuple(state.image_source_allow)),
         "that --image-source-ca-file": request.image_source_ca not in ("", directory.read_image_source_ca()),
         "an audit log": request.options.audit and not state.audit_log,

@@ -1,16 +1,18 @@
 """A server that is in use turns packed storage on and off, and gets the worker of a release that does not know it."""
 
+import sys
 from collections import Counter
 from dataclasses import replace
 
 import pytest
 
-from gitops_ctl.api.names import CONDITION_PACKED_STORAGE, PACKED_KEY
+from gitops_ctl.api.names import ANNOTATION_STORAGE_UNSET, CONDITION_PACKED_STORAGE, PACKED_KEY
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.resources import IOSXE_CONFIG, ROLE
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.server.options import SystemOptions
-from tests.support.cluster.server import NAMESPACE
-from tests.support.cluster.site import open_site
+from tests.support.cluster.server import NAMESPACE, run_server
+from tests.support.cluster.site import Site, open_site
 from tests.support.cluster.watched_site import DATA, WatchedSite, build_watched_switches
 from tests.support.waiting import block_until
 
@@ -19,6 +21,13 @@ pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 WRITES = ("edit-config", "commit", "save-config", "copy-config")
 READERS = ("status", "follow", "plan", "diff", "explain sw0", "nac diff --observed", "report", "doctor")
 ALL = {"sw0", "sw1", "sw2"}
+WITH_LOW_THRESHOLD = """
+import sys
+from gitops_ctl.cli.main import run
+from gitops_ctl.workflows.doctor import packing
+packing.MANY_CONFIGS = 1
+run(sys.argv[1:])
+"""
 
 
 class PackedSite(WatchedSite):
@@ -159,3 +168,26 @@ def test_commands_and_backups_of_a_local_system_read_the_packed_form(tmp_path):
         ]
         assert site.writes == writes
         assert codes == dict.fromkeys(READERS, 0)
+
+
+def test_the_first_onboard_packs_a_new_server_a_restore_keeps_that_and_the_option_wins(tmp_path):
+    passphrase = tmp_path / "passphrase"
+    passphrase.write_text("a passphrase for this backup")
+    backup = (str(tmp_path / "site.age"), f"--passphrase-file={passphrase}")
+    with SwitchServer() as network:
+        with run_server(tmp_path / "old") as server:
+            site = Site(server, network)
+            devices = [site.add_switch(switch) for switch in build_watched_switches(1)]
+            program = (sys.executable, "-c", WITH_LOW_THRESHOLD)
+            server.onboard(devices, username=network.username, password=network.password, program=program)
+            PackedSite(site).wait_until_stored({"sw0"}, packed=True)
+            server.run("backup", *backup, f"--kubeconfig={server.directory.admin_kubeconfig}")
+
+        with run_server(tmp_path / "new") as server:
+            server.run("restore", *backup, "--yes", f"--kubeconfig={server.directory.admin_kubeconfig}")
+            restored = PackedSite(Site(server, network))
+            restored.wait_for(is_packed, {"sw0": True})
+
+            restored.restart(packed=False)
+            restored.wait_for(is_packed, {"sw0": False})
+            assert ANNOTATION_STORAGE_UNSET not in str(server.list_objects(ROLE.path(NAMESPACE)))

@@ -328,7 +328,7 @@ def start_product(
     directory: Path, fleet: SwitchFleet, *, is_fresh: bool = False, is_packed: bool = False
 ) -> Iterator[Product]:
     """Yield the product once it is idle and every switch is in sync. `is_fresh` leaves it as `onboard` made it."""
-    options = ("--audit", "--packed-storage") if is_packed else ("--audit",)
+    options = ("--audit", "--packed-storage" if is_packed else "--no-packed-storage")
     with run_server(directory, options=options) as server:
         product = Product(server, fleet, is_packed=is_packed)
         try:

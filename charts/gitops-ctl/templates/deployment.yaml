@@ -111,6 +111,8 @@ spec:
             {{- if kindIs "bool" $value }}
             {{- if $value }}
             - --{{ $name }}
+            {{- else if eq $name "packed-storage" }}
+            - --no-{{ $name }}
             {{- end }}
             {{- else if kindIs "slice" $value }}
             {{- range $value }}

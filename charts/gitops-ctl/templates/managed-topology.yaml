@@ -329,6 +329,14 @@ metadata:
   namespace: {{ . | quote }}
   labels:
     {{- include "gitops-ctl.labels" $root | nindent 4 }}
+  {{- /* Lets the first `onboard` choose packed storage. An upgrade does not add it to a Role that lacks it. */}}
+  {{- $unset := "gitops-ctl.dev/packed-storage-unset" }}
+  {{- $live := lookup "rbac.authorization.k8s.io/v1" "Role" . "gitops-ctl-device-workers" }}
+  {{- $isSet := kindIs "bool" (get ($topology.options | default dict) "packed-storage") }}
+  {{- if and (not $isSet) (or (not $live) (dig "metadata" "annotations" $unset "" $live)) }}
+  annotations:
+    {{ $unset }}: "true"
+  {{- end }}
 rules:
   - apiGroups: [""]
     resources: [secrets]

@@ -54,6 +54,7 @@ from gitops_ctl.workflows.onboarding.editor import EditorSetup, plan_editor_setu
 from gitops_ctl.workflows.onboarding.installation import follow_repository
 from gitops_ctl.workflows.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
+from gitops_ctl.workflows.onboarding.storage import make_packing_default
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -266,12 +267,9 @@ class Onboarding:
             with open_progress(sys.stderr) as progress, open_checkout(self._repository.checkout) as checkout:
                 progress.update("setting up the comparison")
                 if self._setup.needs_installing:
-                    await install_product(
-                        client,
-                        image=self._request.setup.image,
-                        namespace=self.layout.namespace,
-                        packs=self._setup.system.turns_packing_on,
-                    )
+                    await install_product(client, image=self._request.setup.image, namespace=self.layout.namespace)
+                if self._setup.turns_packing_on:
+                    await make_packing_default(client)
                 await follow_repository(
                     client, checkout, self._setup.tenant, self._setup.live, secrets, kinds=self._list_kinds()
                 )

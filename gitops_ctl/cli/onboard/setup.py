@@ -51,6 +51,7 @@ class SystemSetup:
 
     Attributes:
         live: empty until `inspect` has run.
+        turns_packing_on: the result of `choose_storage`.
     """
 
     def __init__(
@@ -62,6 +63,7 @@ class SystemSetup:
         self.layout = layout
         self.tenant = self._build_tenant()
         self.live = LiveState()
+        self.turns_packing_on = False
 
     def _build_tenant(self) -> Tenant:
         layout = self.layout
@@ -117,17 +119,15 @@ class SystemSetup:
     def choose_storage(self) -> None:
         """Plan packed storage for a new installation, if it pays for the configurations of the draft.
 
-        A system that has had devices or an option for it keeps its setting. So does one that we cannot restart.
+        One that is in use, or has an option for it, keeps its setting.
         """
         if (local := self.system.local) is None:
-            is_new = self.needs_installing
+            is_unset = self.needs_installing or self.live.is_storage_unset
         else:
-            # Each device has a Secret with its login, whichever GitSource declares it.
-            is_unused = not self.live.existing.source and not self.live.secrets
-            is_new = is_unused and SystemOptions.load(local).packed_storage is None
-        if is_new:
+            is_unset = SystemOptions.load(local).packed_storage is None  # it may not run yet
+        if is_unset and self.live.is_new:
             sizes = [measure_data(config.tree) for config in read_contents(self._repository.draft).configs]
-            self.system = replace(self.system, turns_packing_on=does_packing_pay(sizes))
+            self.turns_packing_on = does_packing_pay(sizes)
 
     def describe_commit(self, commits: CommitPlan, files: Mapping[str, bytes]) -> Iterator[str]:
         """Yield a phrase for each step up to the commit of `files`."""
@@ -146,6 +146,11 @@ class SystemSetup:
         yield from self.system.describe_start()
         if self.needs_installing:
             yield f"install gitops-ctl into {self.place}, from {self._request.image}"
+        if self.turns_packing_on:
+            yield (
+                "turn packed storage on, which makes changes of this much data faster; kubectl then shows "
+                "`spec.source.inline` compressed (docs/performance.md#packed-storage)"
+            )
         if not self.live.existing.source:
             directory = self.layout.path or "the repository"
             yield f"have {self.place} trust the last commit, and apply {directory} from then on"

@@ -11,12 +11,13 @@ from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import ANNOTATION_STORAGE_UNSET
 from gitops_ctl.api.view import view_as
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
@@ -37,6 +38,7 @@ from gitops_ctl.workflows.doctor.devices import DEVICE_WORKERS
 from gitops_ctl.workflows.doctor.packing import check_packing
 from gitops_ctl.workflows.onboarding.installation import LiveState
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
+from gitops_ctl.workflows.onboarding.storage import is_installation_new
 
 Workers: TypeAlias = Literal["devices", "controllers"]
 _WORKER_NOUNS: Final = {"devices": "device", "controllers": "controller"}
@@ -49,14 +51,12 @@ class TargetSystem:
     Attributes:
         local: set only for the local system.
         workers: what is onboarded, and so which workers it needs.
-        turns_packing_on: this run gives the system packed storage.
     """
 
     kubeconfig: Path
     context: str
     local: SystemDirectory | None
     workers: Workers = "devices"
-    turns_packing_on: bool = False
 
     @property
     def worker_noun(self) -> str:
@@ -82,18 +82,11 @@ class TargetSystem:
         return CheckoutCluster(self.kubeconfig, self.context, namespace)
 
     def describe_start(self) -> Iterator[str]:
-        """Yield a phrase for the user if `start` would start or restart the local system, and one for packed storage."""
+        """Yield a phrase for the user if `start` would start or restart the local system."""
         if self.local is not None and (state := self.get_running_state()) is None:
             yield f"start the local system, which compares the {self.workers} with Git, in {self.local.path}"
         elif self.local is not None and state and not self._get_served_namespace(state):
             yield f"restart the local system with its {self.worker_noun}"
-        elif self.local is not None and self.turns_packing_on:
-            yield "restart the local system"
-        if self.turns_packing_on:
-            yield (
-                "turn packed storage on, which makes changes of this much data faster; kubectl then shows "
-                "`spec.source.inline` compressed (docs/performance.md#packed-storage)"
-            )
 
     async def start_if_stopped(self, namespace: str) -> None:
         """Start the local system if it is stopped. A running one is left alone, even without the worker."""
@@ -101,16 +94,15 @@ class TargetSystem:
             await self.start(namespace)
 
     async def start(self, namespace: str) -> None:
-        """Start the local system with the worker, or restart it to add the worker or packed storage.
+        """Start the local system with the worker, or restart it to add the worker. For a cluster, do nothing.
 
-        Its data and its other parts are kept. For a cluster, do nothing.
+        Its data and its other parts are kept.
         """
         if self.local is None:
             return
         earlier = SystemOptions.load(self.local)
-        options = replace(earlier, packed_storage=True) if self.turns_packing_on else earlier
-        state = self.get_running_state()
-        if state and state.kind == "processes" and (self.turns_packing_on or not self._get_served_namespace(state)):
+        options = earlier
+        if (state := self.get_running_state()) and not self._get_served_namespace(state) and state.kind == "processes":
             options = replace(options, nodes=state.nodes, audit=bool(state.audit_log), forge=bool(state.forge))
             options = replace(options, devices=state.devices, controllers=state.controllers)
             await take_down(self.local, purge=False)
@@ -143,13 +135,15 @@ class TargetSystem:
             except KindNotServed:
                 existing = LiveState().existing
             secrets = (await client.list_all(SECRET.path(tenant.namespace))).items
-            role = f"gitops-ctl-{_WORKER_NOUNS[self.workers]}-workers"
+            role = await client.find(ROLE.path(tenant.namespace, f"gitops-ctl-{_WORKER_NOUNS[self.workers]}-workers"))
             return LiveState(
                 config.host,
                 existing,
                 {get_str(secret, "metadata", "name"): secret for secret in secrets},
-                await client.find(ROLE.path(tenant.namespace, role)) is not None,
+                role is not None,
                 bool(await fetch_installed_image(client)),
+                is_storage_unset=ANNOTATION_STORAGE_UNSET in get_object(role or {}, "metadata", "annotations"),
+                is_new=not existing.source and await is_installation_new(client),
             )
 
 

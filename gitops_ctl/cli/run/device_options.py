@@ -157,8 +157,8 @@ _FLAGS: Final = (
     history_option,
     history_sessions_option,
     click.option(
-        "--packed-storage",
-        is_flag=True,
+        "--packed-storage/--no-packed-storage",
+        default=None,
         help="Store the data and the older history of each device configuration packed. Large changes get faster.",
     ),
     click.option(
@@ -200,7 +200,7 @@ class _DeviceFlags:
     unsaved_configuration: str
     history: str
     history_sessions: int
-    packed_storage: bool
+    packed_storage: bool | None
     topology_resync: float
     worker_poll: float
 

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any, Final
 
+from gitops_ctl.api.names import PACKED_DEFAULT
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName, get_resource_version
@@ -77,6 +78,7 @@ class TopologyCaches:
             )
 
         self.policies = whole(CONFIG_MAP, f"{names.COMPONENT}={names.COMPONENT_POLICY}", options.namespace)
+        self.packed_default = whole(CONFIG_MAP, f"{names.COMPONENT}={PACKED_DEFAULT}", options.namespace)
         self.devices: Informer[CachedDevice] = Informer(
             client, DEVICE, trim=trim_device, timing=timing, page_size=_DEVICE_PAGE_SIZE
         )
@@ -114,7 +116,8 @@ class TopologyCaches:
     @property
     def fleet_informers(self) -> tuple[Informer[Any], ...]:
         """The informers that must sync before devices are reconciled, besides those of the policy and the devices."""
-        return self.nodes, self.leases, self.pods, self.deployments, self.accounts, self.rollouts, self.upgrades
+        workers = (self.pods, self.deployments, self.accounts, self.packed_default)
+        return self.nodes, self.leases, *workers, self.rollouts, self.upgrades
 
     @property
     def is_needed(self) -> bool:

@@ -210,6 +210,7 @@ class ManagedTopologyController(ManagedController):
         caches = self.caches
         devices = self.queues["ciscodevice"]
         caches.policies.add_handler(self._on_policy)
+        caches.packed_default.add_handler(self._on_packed_default)
         caches.devices.add_handler(self._on_device, on_error=devices.add)
         caches.nodes.add_handler(self._on_node)
         caches.add_secret_handler(self._on_secret)
@@ -239,6 +240,11 @@ class ManagedTopologyController(ManagedController):
     def _on_policy(self, change: CacheChange[JsonObject]) -> None:
         if change.key == NamespacedName(self.options.namespace, self.options.policy):
             self.queues["fleetpolicy"].add(change.key)
+
+    def _on_packed_default(self, _change: CacheChange[JsonObject]) -> None:
+        for key in list(self.caches.devices.cache):
+            self._deployments.forget(key.namespace)
+        self._enqueue_devices()
 
     def _on_device(self, change: CacheChange[CachedDevice]) -> None:
         old, new = change.values

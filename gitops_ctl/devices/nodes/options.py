@@ -42,7 +42,8 @@ class ManagedTopologyOptions:
         unsaved_blocks: an unsaved device configuration blocks the upgrade instead of causing a warning.
         drivers: those of other packages that the manager has enabled, which the workers then need too.
         history, history_sessions: the options of the network workers with these names.
-        packed_storage: the network workers ask for their configurations to be stored packed.
+        packed_storage: the network workers ask for their configurations to be stored packed. None leaves it to
+            the ConfigMap `PACKED_DEFAULT`.
         resync_s: maximum time until anything that is not ready is reconciled again.
         worker_poll_s: the same for the waits of a device worker.
         preflight_s: interval at which a worker repeats its preflight checks.
@@ -67,7 +68,7 @@ class ManagedTopologyOptions:
     drivers: tuple[str, ...] = ()
     history: str = ""
     history_sessions: int = DEFAULT_HISTORY_SESSIONS
-    packed_storage: bool = False
+    packed_storage: bool | None = None
     resync_s: float = 15.0
     worker_poll_s: float = 15.0
     preflight_s: float = 3600.0

@@ -32,6 +32,8 @@ class LiveState:
     """What a cluster already has in the namespace of `onboard`. Empty if it is not running yet.
 
     `has_workers` tells whether it runs the workers for what is onboarded: devices, or network controllers.
+    `is_storage_unset` tells whether their manager has no option for packed storage, and `is_new` whether no namespace
+    has a GitSource or a device.
     """
 
     host: str = ""
@@ -39,6 +41,8 @@ class LiveState:
     secrets: Mapping[str, JsonObject] = field(default_factory=dict, repr=False)
     has_workers: bool = False
     has_manager_deployment: bool = False
+    is_storage_unset: bool = False
+    is_new: bool = True
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_STORAGE_UNSET
 from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.devices.model.policy.local_default import build_local_policy, is_default_policy
 from gitops_ctl.server.managed_topology import load_topology_objects
@@ -52,3 +53,13 @@ def test_no_object_names_the_default_namespace_or_creates_that_of_the_release(na
     objects = chart_objects(values, namespace=namespace)
     assert "gitops-ctl-system" not in json.dumps(objects)
     assert find(objects, "Namespace", namespace) == []
+
+
+@pytest.mark.parametrize("setting", [None, False, True])
+def test_onboard_may_choose_packed_storage_only_without_the_option(setting):
+    options = {} if setting is None else {"packed-storage": setting}
+    objects = chart_objects({"devices": "network", "managedTopology": {"options": options}})
+    [role] = find(objects, "Role", "gitops-ctl-device-workers")
+
+    assert read_flags(objects)["packed_storage"] is setting
+    assert (ANNOTATION_STORAGE_UNSET in role["metadata"].get("annotations", {})) is (setting is None)

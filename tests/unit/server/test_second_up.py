@@ -102,3 +102,10 @@ async def test_a_system_that_has_all_that_is_asked_for_or_more_is_given_back(up_
         == state
     )
     assert await up_runs.up() == state
+
+
+async def test_a_system_in_which_onboard_may_have_chosen_packed_storage_is_not_mistaken_for_a_plain_one(up_runs):
+    state = up_runs.runs(replace(BARE, is_storage_unset=True))
+    assert await up_runs.up() == state
+    with pytest.raises(BlockedError, match="--no-packed-storage"):
+        await up_runs.up(replace(up_runs.request, packed_storage=False))

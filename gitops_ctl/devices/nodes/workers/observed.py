@@ -25,6 +25,7 @@ def build_worker_namespace(
         network_workers=count_workers(
             obj for key, obj in caches.deployments.cache.items() if key.namespace == namespace
         ),
+        packs_by_default=bool(caches.packed_default.cache),
     )
 
 

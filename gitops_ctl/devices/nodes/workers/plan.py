@@ -86,6 +86,7 @@ class WorkerNamespace:
         is_growing: a device was added a short time ago.
         undoable_commit: a commit that its devices may be about to take back.
         needs_node_worker: False while a node worker that runs on demand has nothing to do.
+        packs_by_default: the first `onboard` has chosen packed storage.
     """
 
     namespace: str
@@ -100,6 +101,7 @@ class WorkerNamespace:
     is_growing: bool = False
     undoable_commit: str = ""
     needs_node_worker: bool = True
+    packs_by_default: bool = False
 
     @property
     def app_nodes_role(self) -> str:
@@ -430,8 +432,8 @@ def _build_storage(
 
 def _build_env(tenant: WorkerNamespace, plane: Plane, digest: str, options: ManagedTopologyOptions) -> list[JsonValue]:
     drivers = [{"name": ENV_DRIVERS, "value": ",".join(options.drivers)}] if options.drivers else []
-    packs = options.packed_storage and plane is Plane.NETWORK
-    packing = [{"name": ENV_PACKED_STORAGE, "value": "true"}] if packs else []
+    packs = tenant.packs_by_default if options.packed_storage is None else options.packed_storage
+    packing = [{"name": ENV_PACKED_STORAGE, "value": "true"}] if packs and plane is Plane.NETWORK else []
     carried = [{"name": names.ENV_WORKER_TEMPLATE_DIGEST, "value": digest}] if digest else []
     return [
         {"name": names.ENV_MANAGED_TOPOLOGY, "value": "true"},

@@ -5,8 +5,10 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.names import ENV_PACKED_STORAGE
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.nodes.options import WorkerAccess
+from gitops_ctl.workflows.onboarding.storage import is_installation_new, make_packing_default
 from tests.support.api.rollouts import an_upgrade
 from tests.support.api.upgrades import a_claim, an_admission
 from tests.support.devices.nodes.harness import DEPLOYMENTS, OPTIONS, UPGRADES, DeviceHarness, with_device_harness
@@ -154,5 +156,27 @@ def test_a_claim_without_a_class_gets_the_named_one_and_then_keeps_it() -> None:
             assert claim["spec"]["storageClassName"] == "fast"
             assert await image(harness, NETWORK_ACCOUNT) == f"gitops-ctl:{name}"
             assert any(entry[1] == "StorageClassKept" for entry in harness.told) is (name == "other")
+
+    with_device_harness(scenario)
+
+
+@pytest.mark.parametrize(("option", "packs"), [(None, True), (False, False)])
+def test_a_running_manager_follows_the_default_of_packed_storage_unless_it_has_the_option(option, packs):
+    async def is_packing(harness):
+        return ENV_PACKED_STORAGE in str(await harness.get(f"{DEPLOYMENTS}/{NETWORK_ACCOUNT}"))
+
+    async def scenario(harness):
+        assert await is_installation_new(harness.admin)
+        await harness.policy()
+        await harness.device()
+        await harness.start(replace(OPTIONS, packed_storage=option))
+        await harness.ready()
+        assert not await is_installation_new(harness.admin)
+        assert not await is_packing(harness)
+
+        await make_packing_default(harness.admin)
+        await harness.clock.sleep(5.0)
+        await harness.ready()
+        assert await is_packing(harness) is packs
 
     with_device_harness(scenario)

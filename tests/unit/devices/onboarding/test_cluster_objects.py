@@ -67,15 +67,10 @@ def test_a_cluster_without_workers_or_with_another_source_is_refused(live, image
         require_usable(TargetSystem(Path("kubeconfig"), "", None), live, TENANT, LAYOUT, image)
 
 
-@pytest.mark.parametrize("packs", [False, True])
-def test_the_installed_manager_is_that_of_the_chart_with_device_workers(packs):
+def test_the_installed_manager_is_that_of_the_chart_with_device_workers():
     def get_pod(objects):
         (pod,) = (obj["spec"]["template"]["spec"] for obj in objects if obj["kind"] == "Deployment")
         return {**pod, "containers": [{**item, "args": sorted(item["args"])} for item in pod["containers"]]}
 
-    topology = {**QUARANTINE_VALUES["managedTopology"]}
-    topology["options"] = {**topology.get("options", {}), "packed-storage": packs}
-    values = {"managedTopology": topology, "image": {"repository": "registry.example.net/gitops-ctl", "tag": "1"}}
-    assert get_pod(build_manager_objects("registry.example.net/gitops-ctl:1", packs=packs)) == get_pod(
-        chart_objects(values)
-    )
+    values = {**QUARANTINE_VALUES, "image": {"repository": "registry.example.net/gitops-ctl", "tag": "1"}}
+    assert get_pod(build_manager_objects("registry.example.net/gitops-ctl:1")) == get_pod(chart_objects(values))
