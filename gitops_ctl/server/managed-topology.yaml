@@ -891,6 +891,8 @@ metadata:
     app.kubernetes.io/version: 0.6.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
+  annotations:
+    gitops-ctl.dev/packed-storage-unset: 'true'
 rules:
 - apiGroups:
   - ''
