@@ -16,6 +16,7 @@ from gitops_ctl.cli.output import OutputFormat, echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import sort_names
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.text import DiffForm
@@ -86,6 +87,7 @@ def command(  # noqa: PLR0913 - one parameter per option
     return EXIT_DIFFERENT if diffs or stale else 0
 
 
+@pause_gc()
 def _compare_revisions(
     directory: Path, old: str | None = None, new: str | None = None, *, device: str | None = None, namespace: str = ""
 ) -> list[DeviceDiff]:

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 import click
 
-from gitops_ctl.cli.nac.options import load_project, path_argument, select_device, show_path
+from gitops_ctl.cli.nac.options import load_device, path_argument, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.driver import build_profile
@@ -33,7 +33,7 @@ def command(path: Path, pointer: str, device: str, output: str | None) -> None:
     POINTER is a key as `nac diff` shows it, such as vlan.vlans[id=10].name, or a JSON pointer into the device's
     configuration, such as /vlan/vlans/0/name. For a mapping or a list, every value below it is explained.
     """
-    resolved = select_device(load_project(path, validate=False), device)
+    resolved = load_device(path, device, validate=False)
     checkout = find_checkout(path)
     tables = build_profile(resolved.driver).dialect.tables
     secret = {leaf.pointer for leaf in find_secret_leaves(tables, resolved.configuration)}

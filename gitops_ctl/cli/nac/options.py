@@ -19,8 +19,10 @@ from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 from gitops_ctl.documents.nac.resolve import DeviceSelection
+from gitops_ctl.workflows.projects.named_devices import find_result, resolve_changed
 from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
 from gitops_ctl.workflows.projects.resolve import resolve_files
+from gitops_ctl.workflows.projects.resolve_cache import KnownResult, open_resolve_cache
 
 MAX_SHOWN_PROBLEMS: Final = 100
 
@@ -35,16 +37,30 @@ product_option = click.option(
 
 
 def load_project(
-    path: Path, *, validate: bool = True, files: ProjectFiles | None = None, selection: DeviceSelection | None = None
+    path: Path, *, files: ProjectFiles | None = None, selection: DeviceSelection | None = None
 ) -> ResolvedProject:
     """Resolve the Network as Code project at `path`, and print its problems. An error ends the command.
 
-    With `validate`, the data is also checked against the drivers' mapping tables. `files` stand in for those on disk.
+    The data is also checked against the drivers' mapping tables. `files` stand in for those on disk.
     """
     checkout = find_checkout(path)
     project = resolve_files(files or DirectoryFiles(checkout), find_root(path), selection=selection)
-    report_problems(validate_project(project) if validate else project.problems, checkout)
+    report_problems(validate_project(project), checkout)
     return project
+
+
+def load_device(path: Path, name: str, *, validate: bool, files: ProjectFiles | None = None) -> ResolvedDevice:
+    """Return one device as `load_project` and `select_device` would. Of the others, only changed ones are read."""
+    checkout = find_checkout(path)
+    root = find_root(path)
+    with open_resolve_cache(checkout) as cache:
+        known = find_result(cache, root)
+
+    # The hint for an unknown name needs all devices.
+    named = [own for own, file in known.files.items() if name in (own, file.name)]
+    project, _ = resolve_changed(files or DirectoryFiles(checkout), root, known if named else KnownResult(), also=named)
+    report_problems(validate_project(project) if validate else project.problems, checkout)
+    return select_device(project, name)
 
 
 def show_path(base: Path, path: str) -> str:

@@ -8,7 +8,7 @@ import click
 from lxml import etree
 
 from gitops_ctl.api import patterns
-from gitops_ctl.cli.nac.options import load_project, path_argument, select_device
+from gitops_ctl.cli.nac.options import load_device, path_argument
 from gitops_ctl.cli.output import echo
 from gitops_ctl.devices.config.driver import add_declared_nodes, read_profile
 from gitops_ctl.devices.drivers.iosxe.config.facts import PLATFORMS
@@ -59,7 +59,7 @@ def command(path: Path, device: str, release: str, platform: str | None) -> None
     PATH is what `nac resolve` takes. Secrets are redacted, and CLI blocks are only named. The root is <native>
     for IOS-XE. For IOS-XR, and with telemetry subscriptions, <config> holds several roots.
     """
-    resolved = select_device(load_project(path), device)
+    resolved = load_device(path, device, validate=True)
     profile = override_profile(read_profile(resolved.driver, resolved.declared_profile), release, platform)
     tree = render_configuration(resolved.configuration, profile, secret_pointers=resolved.secret_pointers)
     sys.stdout.write(etree.tostring(split_roots(build_xml(tree)), pretty_print=True, encoding="unicode"))

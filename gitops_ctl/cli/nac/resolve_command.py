@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
-from gitops_ctl.cli.nac.options import load_project, report_problems, select_device, show_path
+from gitops_ctl.cli.nac.options import load_device, load_project, report_problems, select_device, show_path
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.codes import ErrorCode
@@ -244,13 +244,16 @@ def _resolve_devices(request: _ResolveRequest, staged: "StagedFiles | None") -> 
     path = request.path
     output = request.output
     directory = request.directory
-    selection = ChangedDevices(InputDigests())
-    project = load_project(path, validate=request.device is None, files=_get_files(staged), selection=selection)
     if request.device is not None:
-        configuration = sort_keys(select_device(project, request.device).configuration)
+        device = load_device(path, request.device, validate=False, files=_get_files(staged))
+        configuration = sort_keys(device.configuration)
         text = format_json(configuration) if output == "json" else format_yaml(configuration)
         sys.stdout.buffer.write(text.encode())  # JSON and YAML are UTF-8 in every locale
-    elif directory is None:
+        return
+
+    selection = ChangedDevices(InputDigests())
+    project = load_project(path, files=_get_files(staged), selection=selection)
+    if directory is None:
         write_result(_list_devices(project, find_checkout(path)), form=OutputFormat(output or "table"))
     else:
         group = {} if request.group is None else _select_group(project, request.group)

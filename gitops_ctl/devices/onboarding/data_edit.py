@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from functools import reduce
+from functools import partial, reduce
 from typing import Any, Final, TypeAlias
 
 from gitops_ctl.api.object_names import build_object_name
@@ -13,6 +13,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import get_list, get_object
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.driver import build_profile, read_profile
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.yang.data.tree import DataNode, build_data_tree
@@ -23,10 +24,11 @@ from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.device_inputs import list_device_inputs
 from gitops_ctl.documents.nac.files import EditedFiles, ProjectFiles
+from gitops_ctl.documents.nac.incremental import InputDigests, NamedDevices
 from gitops_ctl.documents.nac.inventory import DataInventory
 from gitops_ctl.documents.nac.model import KEPT_SECRET, Node, ResolvedDevice, ResolvedProject, is_secret_type_key
 from gitops_ctl.documents.nac.project_inventory import load_inventory
-from gitops_ctl.documents.nac.resolve import DeviceSelection, resolve_project
+from gitops_ctl.documents.nac.resolve import resolve_project
 from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 
@@ -53,22 +55,15 @@ class _Entry:
     value: Mapping[str, Any]
 
 
-class _NamedDevices(DeviceSelection):
-    def __init__(self, names: Collection[str]) -> None:
-        self._names = names
-
-    def includes(self, name: str, /) -> bool:
-        return build_object_name(name) in self._names
-
-
 class ProjectEditor:
     """Edits the devices of one project in memory, and collects the new file contents in `edits`.
 
     A device is named by its object name. Each method raises Refused if the data is invalid, or cannot be edited in
-    place.
+    place. `known` are the inputs of an earlier resolve, which spare parsing the files of other devices.
     """
 
-    def __init__(self, files: ProjectFiles, root: str, edits: FileEdits) -> None:
+    def __init__(self, files: ProjectFiles, root: str, edits: FileEdits, known: InputDigests = InputDigests()) -> None:
+        self._selection = NamedDevices(known)
         self._files = files
         self._root = root
         self._edits = edits
@@ -208,13 +203,17 @@ class ProjectEditor:
                 count += sum(node.is_value and not node.is_name for node in (copy, *copy.walk())) or 1
         return count
 
+    @pause_gc()
     def _resolve(self, names: Collection[str], overrides: FileEdits | None = None) -> ResolvedProject:
         files = EditedFiles(self._files, {**self._edits, **(overrides or {})})
-        return resolve_project(files, self._root, load_model=load_product_model, selection=_NamedDevices(names))
+        resolve = partial(resolve_project, files, self._root, load_model=load_product_model)
+        return self._selection.resolve(resolve, names)
 
     def _load_inventory(self, device: ResolvedDevice) -> DataInventory:
         files = EditedFiles(self._files, self._edits)
-        return load_inventory(files, list_device_inputs(files, self._root)[device.product], device.product)
+        inputs = list_device_inputs(files, self._root)[device.product]
+        self._selection.wanted = {device.object_name}
+        return load_inventory(files, inputs, device.product, self._selection)
 
     def _read(self, file: str) -> bytes:
         return (self._edits[file] or b"") if file in self._edits else self._files.read_file(file)

@@ -6,7 +6,7 @@ project whose devices can see each other, such as through `GLOBAL`, or that has 
 """
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from typing import Any, Final
@@ -15,7 +15,7 @@ from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.documents.nac.inventory import DataInventory, read_name
-from gitops_ctl.documents.nac.model import NacError, Node, Origin
+from gitops_ctl.documents.nac.model import NacError, Node, Origin, ResolvedProject
 from gitops_ctl.documents.nac.resolve import DeviceSelection, load_data
 from gitops_ctl.documents.nac.sections import DataSection, list_sections
 from gitops_ctl.documents.nac.terraform import ProjectInputs
@@ -188,6 +188,14 @@ class NamedDevices(ChangedDevices):
         self.wanted: Collection[str] | None = None
         self.sections: dict[str, list[DataSection]] = {}
 
+    def resolve(
+        self, resolve_project: Callable[..., ResolvedProject], names: Collection[str] | None
+    ) -> ResolvedProject:
+        """Return the devices with these object names, or all. `resolve_project` lacks only its argument `selection`."""
+        self.wanted = names
+        project = resolve_project(selection=self)
+        return project if self.is_valid else resolve_project(selection=self.widen())
+
     def widen(self) -> DeviceSelection:
         """Read all files from now on."""
         self._before = InputDigests()
@@ -208,7 +216,8 @@ class NamedDevices(ChangedDevices):
         if not self._has_compared:
             self._changed = super()._select(files)
             self._has_compared = True
-        if self._changed is None or self._before.is_connected:
+        is_connected = self._before.is_connected or self._current.is_connected
+        if self._changed is None or is_connected or not self._current.devices:
             return None
         return self._changed.union(filter(self.includes, self._current.devices))
 
@@ -252,11 +261,14 @@ def _combine(
     for summary in ordered:
         for name, digest in summary.devices.items():
             devices[name] = devices.get(name, "") + digest
+
+    # Whether such a name is an error depends on `managed`, which only the device's own entries say.
+    has_unusable_names = len(set(map(build_object_name, devices)) - {""}) < len(devices)
     return InputDigests(
         files=dict(summaries),
         shared=_digest_values((product, inputs.base, inputs.is_terraform, inputs.version, filters, shared)),
         devices=devices,
-        is_connected=any(summary.has_unnamed for summary in ordered),
+        is_connected=has_unusable_names or any(summary.has_unnamed for summary in ordered),
     )
 
 

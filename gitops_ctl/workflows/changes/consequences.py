@@ -99,7 +99,7 @@ class NetworkPreviewer:
         answers += self._list_unjudged([item for answer in answers for item in answer.consequences])
         if not any(answer.consequences or answer.waits or answer.list_edits for answer in answers):
             return None
-        return NetworkReport(self.files, self.commit, answers, self.updates)
+        return NetworkReport(self.files, self.commit, answers, self.updates, self.checkout)
 
     @cached_property
     def _replaced(self) -> set[NamespacedName]:

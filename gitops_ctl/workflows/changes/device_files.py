@@ -23,6 +23,8 @@ from gitops_ctl.documents.edit.fields import splice_field
 from gitops_ctl.documents.edit.location import DocumentLocation, list_documents
 from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.workflows.projects.named_devices import find_result
+from gitops_ctl.workflows.projects.resolve_cache import open_resolve_cache
 from gitops_ctl.workflows.projects.trees import RepositoryTree, find_resolved_files, open_work_tree
 
 _DOCUMENT_START: Final = re.compile(rb"^(?=---(?:\s|$))", re.MULTILINE)
@@ -74,7 +76,10 @@ class DeviceFiles:
         self.resolved = find_resolved_files(self.tree)
         self.edits: FileEdits = {}
         roots = sorted({target.root for target in self.resolved.devices})
-        self._projects = [ProjectEditor(self.tree.files, root, self.edits) for root in roots]
+        with open_resolve_cache(checkout.path) as cache:
+            self._projects = [
+                ProjectEditor(self.tree.files, root, self.edits, find_result(cache, root).inputs) for root in roots
+            ]
 
     def list_errors(self) -> list[Diagnostic]:
         """Return the errors that the Network as Code projects had before the edits."""

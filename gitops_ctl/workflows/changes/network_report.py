@@ -4,6 +4,7 @@ import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
+from pathlib import Path
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
@@ -42,11 +43,14 @@ class NetworkReport:
         commit: str,
         answers: Sequence[NetworkAnswer],
         updates: Sequence[DirectoryUpdate] = (),
+        checkout: Path | None = None,
     ) -> None:
         self._files = files
         self._answers = answers
         self._list_edits = [edit for answer in answers for edit in answer.list_edits]
-        self._places = PlaceFinder(files, commit, (item for answer in answers for item in answer.versions), updates)
+        self._places = PlaceFinder(
+            files, commit, (item for answer in answers for item in answer.versions), updates, checkout
+        )
         self.consequences = sort_consequences(item for answer in answers for item in answer.consequences)
         self.held = [item for answer in answers for item in answer.held]
         self.added = [item for answer in answers for item in answer.held if item.name not in answer.inherited]

@@ -1,9 +1,10 @@
 """Find the file and the line behind the cause of a consequence: in the data, or else in the configuration's own file."""
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import nullcontext
 from functools import cached_property
+from pathlib import Path
 
-from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.devices.config.objects import get_inline, view_config
 from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.versions import ConfigVersion
@@ -12,29 +13,29 @@ from gitops_ctl.devices.consequences.text import find_pointer
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.nac.model import ResolvedDevice
-from gitops_ctl.documents.nac.resolve import DeviceSelection
 from gitops_ctl.documents.pointer import parse_pointer
-from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, resolve_files
+from gitops_ctl.workflows.projects.named_devices import NamedResolver
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache, open_resolve_cache
 from gitops_ctl.workflows.projects.stale import is_in_repository
 from gitops_ctl.workflows.projects.trees import open_commit_tree
 
 
-class _NamedDevices(DeviceSelection):
-    """Resolves only the devices with these object names."""
-
-    def __init__(self, names: Collection[str]) -> None:
-        self._names = names
-
-    def includes(self, name: str, /) -> bool:
-        return build_object_name(name) in self._names
-
-
 class PlaceFinder:
-    """Finds the places of causes in one commit. A device that `updates` has not resolved is resolved when needed."""
+    """Finds the places of causes in one commit. A device that `updates` has not resolved is resolved when needed.
+
+    The cache of a `checkout` then spares parsing the data of the other devices.
+    """
 
     def __init__(
-        self, files: NetworkFiles, commit: str, versions: Iterable[ConfigVersion], updates: Sequence[DirectoryUpdate]
+        self,
+        files: NetworkFiles,
+        commit: str,
+        versions: Iterable[ConfigVersion],
+        updates: Sequence[DirectoryUpdate],
+        checkout: Path | None,
     ) -> None:
+        self._checkout = checkout
         self._files = files
         self._commit = commit
         self._versions: dict[str, list[ConfigVersion]] = {}
@@ -70,7 +71,9 @@ class PlaceFinder:
         versions = (version for own in self._versions.values() for version in own)
         documents = [document for version in versions if (document := self._files.find_document(version))]
         roots = {root for item in documents if (root := find_source(item.file, item.tree)) is not None}
-        selection = _NamedDevices({item.id.name for item in documents})
+        names = {item.id.name for item in documents}
         files = open_commit_tree(self._files.store, self._commit).files
-        projects = (resolve_files(files, root, selection=selection) for root in filter(is_in_repository, sorted(roots)))
+        with open_resolve_cache(self._checkout) if self._checkout else nullcontext(ResolveCache()) as cache:
+            resolvers = [NamedResolver(root, cache) for root in filter(is_in_repository, sorted(roots))]
+        projects = (resolver.resolve(files, names) for resolver in resolvers)
         return {(project.root, device.object_name): device for project in projects for device in project.devices}

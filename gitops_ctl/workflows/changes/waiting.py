@@ -151,7 +151,7 @@ class WaitingWork:
                 checkout=self._checkout.path,
             )
             answers.append(judge.judge_commit(self._fleet.statuses[namespace], root=self._fleet.root))
-        return NetworkReport(self.files, self._head, answers)
+        return NetworkReport(self.files, self._head, answers, checkout=self._checkout.path)
 
     def _is_enforced(self, version: ConfigVersion) -> bool:
         return get_str(self.files.read_object(version), "spec", "driftPolicy") == "revert"

@@ -2,6 +2,7 @@
 
 import functools
 import stat
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,12 +16,15 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet, FileReader, assemble_set
 from gitops_ctl.documents.files.selection import TreeFile
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
-from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.nac.controllers.products import select_device_files
+from gitops_ctl.documents.nac.export import find_source
 from gitops_ctl.documents.nac.files import DirectoryFiles, ListedFiles, ProjectFiles
+from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.revision_cache import load_per_sync
 from gitops_ctl.trust.checkout import Checkout
-from gitops_ctl.workflows.projects.resolve import resolve_files
+from gitops_ctl.workflows.projects.named_devices import find_result, resolve_changed
+from gitops_ctl.workflows.projects.resolve_cache import KnownResult, ResolveCache, is_file_intact, open_resolve_cache
 
 
 def load_commit(checkout: Checkout, revision: str) -> tuple[list[DeclaredSpec], list[Diagnostic]]:
@@ -33,7 +37,7 @@ def load_commit(checkout: Checkout, revision: str) -> tuple[list[DeclaredSpec], 
     documents = load_per_sync(store, tree=tree, root="")
     blobs = {file.path: file.id for file in walk_tree(store, tree) if stat.S_ISREG(file.mode)}
     files = ListedFiles(blobs, lambda path: store.blob(blobs[path]))
-    specs, problems = _read_specs(documents, files, prefers_resolved=True)
+    specs, problems = _read_specs(documents, files, ResolveCache(), prefers_resolved=True)
     return specs, [replace(item, message=f"in {revision}: {item.message}") for item in problems]
 
 
@@ -50,11 +54,12 @@ def load_documents(root: Path) -> DocumentSet:
 
 def load_work_tree(root: Path) -> tuple[list[DeclaredSpec], list[Diagnostic]]:
     """Return each device's desired configuration in the working tree, as after `nac resolve`, and the errors."""
-    return _read_specs(load_documents(root), DirectoryFiles(root), prefers_resolved=False)
+    with open_resolve_cache(root) as cache:
+        return _read_specs(load_documents(root), DirectoryFiles(root), cache, prefers_resolved=False)
 
 
 def _read_specs(
-    documents: DocumentSet, files: ProjectFiles, *, prefers_resolved: bool
+    documents: DocumentSet, files: ProjectFiles, cache: ResolveCache, *, prefers_resolved: bool
 ) -> tuple[list[DeclaredSpec], list[Diagnostic]]:
     """Return the desired configuration of each device, and the errors in the files.
 
@@ -66,10 +71,27 @@ def _read_specs(
         return specs, problems
     configs = (*documents.documents, *documents.duplicates)
     data_files = select_device_files(files, documents.data_files)
-    for discovered in find_projects(files, documents=configs, data_files=data_files, resolve=resolve_files):
+    resolve = functools.cache(functools.partial(_resolve_outdated, files, configs, cache))
+    for discovered in find_projects(
+        files, documents=configs, data_files=data_files, resolve=lambda _, root: resolve(root)[0]
+    ):
         problems += [problem for problem in validate_project(discovered.project) if problem.is_error]
-        specs = apply_raw_data(specs, discovered)
+        _, current = resolve(discovered.project.root)
+        outdated = tuple(document for document in discovered.documents if document.file not in current)
+        specs = apply_raw_data(specs, replace(discovered, documents=outdated))
     return specs, problems
+
+
+def _resolve_outdated(
+    files: ProjectFiles, configs: Sequence[Document], cache: ResolveCache, root: str
+) -> tuple[ResolvedProject, set[str]]:
+    """Resolve the devices whose resolved files may be out of date, and return the paths of the other files too."""
+    known = find_result(cache, root)
+    paths = {document.file for document in configs if find_source(document.file, document.tree) == root}
+    if paths != {file.path for file in known.files.values()}:
+        known = KnownResult()
+    edited = [name for name, file in known.files.items() if not is_file_intact(files, file)]
+    return resolve_changed(files, root, known, also=edited)
 
 
 def _find_broken_configs(documents: DocumentSet, files: ProjectFiles) -> list[Diagnostic]:
