@@ -13,7 +13,7 @@ from contextlib import closing
 import pytest
 import yaml
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import ANNOTATION_STORAGE_UNSET, POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.progress import stderr_progress
@@ -249,3 +249,17 @@ def test_in_another_namespace_commands_find_the_manager_and_the_uninstall_names_
     site.run("sh", "-ec", f'kubectl() {{ "{kubectl}" "$@"; }}\n{script}')
     left = {secret["metadata"]["name"] for secret in site.api.get("/api/v1/secrets").body["items"]}
     assert left == {"shared", "unrelated"}
+
+
+@pytest.mark.parametrize("is_earlier", [False, True])
+def test_an_upgrade_leaves_packed_storage_to_onboard_only_if_the_installation_did(site, is_earlier):
+    template = site.chart / "templates/managed-topology.yaml"
+    current = template.read_text()
+    if is_earlier:
+        template.write_text(current.replace(ANNOTATION_STORAGE_UNSET, "example.net/other"))
+    site.install("--set", "devices=network")
+
+    template.write_text(current)
+    site.install("--reuse-values")
+    role = site.api.get("/apis/rbac.authorization.k8s.io/v1/namespaces/network/roles/gitops-ctl-device-workers").body
+    assert (ANNOTATION_STORAGE_UNSET in role["metadata"]["annotations"]) is not is_earlier
