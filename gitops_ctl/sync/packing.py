@@ -12,7 +12,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.api.names import CONDITION_PACKED_STORAGE, CONFIG_GROUP, MAX_SETTLE_S, PACKED_KEY
-from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.canonical import digest, is_same_json
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_fields import get_time
@@ -118,7 +118,7 @@ def choose_form(body: JsonObject, source: StoredSource) -> JsonObject:
 
     if source.text:
         kept = replace_source(body, {PACKED_KEY: source.text})
-        is_unchanged = digest(_get_inline(unpack_config(kept))) == digest(_get_inline(body))
+        is_unchanged = is_same_json(_get_inline(unpack_config(kept)), _get_inline(body))
     else:
         kept = body
         is_unchanged = source.plain_digest == digest(_get_inline(body))
