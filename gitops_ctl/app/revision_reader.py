@@ -1,6 +1,6 @@
 """Read the documents and files of accepted revisions, protecting the clone from removal during each read."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from threading import Lock
@@ -86,6 +86,12 @@ class RevisionReader:
         """Return for each gap the commits that its device lacks, and whether Git keeps their changes. Thread-safe."""
         with self.open_store(revision) as store:
             return list(map(EarlierCommits(store, self.documents, self._commits).judge, gaps))
+
+    def find_network_edit(self, revision: AcceptedRevision, holder: str, changes: Collection[str]) -> str:
+        """Return `EarlierCommits.find_network_edit` up to a revision. Thread-safe."""
+        with self.open_store(revision) as store:
+            reader = EarlierCommits(store, self.documents, self._commits)
+            return reader.find_network_edit(holder, revision.commit, changes)
 
     def read_file(self, revision: AcceptedRevision, path: str) -> bytes:
         """Return the content of a file in a revision, or b"" if it does not exist. Thread-safe."""

@@ -73,7 +73,7 @@ ConsentType = Literal["MassRemoval", "ManagementChange"]
 GrantState = Literal["Granted", "Waiting", "Halted", "Denied", "ReadOnly"]
 RestoreState = Literal["Held", "Released"]
 OutcomeResult = Literal["Applied", "Unchanged", "Blocked", "Failed", "RolledBack"]
-CommitResult = Literal["Current", "Applied", "Unchanged", "Replaced", "Compared"]
+CommitResult = Literal["Current", "Applied", "Unchanged", "Unverified", "Replaced", "Compared", "Unknown"]
 ResendCause = Literal["VrfChange", "SpanningTreeRange", "WholeEntry"]
 
 RESEND_CAUSES: Final[Mapping[str, str]] = {
@@ -213,6 +213,7 @@ class CommitRecord(Model):
 
     `Unchanged`: the device needed no write. `Replaced`: a later commit took a part of it back before the device had it.
     `Compared`: it was replaced too, but only described a device that was not enforced yet.
+    `Unverified`: the device did not show a written value. `Unknown`: it may have had the change, as before a restore.
     """
     by: CommitId | None = None
     """The later commit whose write carried the change, or that replaced it."""
@@ -239,7 +240,7 @@ class Grant(Model):
     commits: Annotated[tuple[CommitRecord, ...], Field(max_length=MAX_COMMIT_RECORDS)] | None = None
     """What became of the last 20 commits that changed the spec, newest first. Absent until there is a second one."""
     released_by: CommitId | None = None
-    """The commit that ended the last hold of this spec: a consent, or a fix or a revert on another device."""
+    """The commit that ended the last hold of this spec: a consent, a fix or a revert elsewhere, or declared cables."""
     earlier_commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)] | None = None
     """After `commit` has failed: the earlier commits, newest first, that one of its devices still lacks."""
     base_commit: CommitId | None = None

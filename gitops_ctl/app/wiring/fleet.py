@@ -124,6 +124,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         read=shared.reader,
         list_unproposable=shared.reader.list_unproposable,
         list_earlier_commits=shared.reader.list_earlier_commits,
+        find_network_edit=shared.reader.find_network_edit,
         read_outage_holds=guard.read_holds,
         get_expected_routes=guard.get_expected_routes,
         inventory=TopologyInventory(topology.caches, topology.options),

@@ -32,11 +32,11 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.explain.verdict import REFUSALS
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, read_hostname
 from gitops_ctl.devices.config.objects import SILENCE_LIMIT_S, get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.reasons import NO_ANSWER_REASONS, ConfigReason
+from gitops_ctl.devices.config.wait_reasons import REFUSALS
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner
 
 _SLOT_REQUESTS: Final = frozenset({ConfigReason.SLOT_PENDING, ConfigReason.PROGRESSING, *HOLD_REASONS})
@@ -89,7 +89,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         spec_digest = previous.spec_digest
 
     return CachedConfig(
-        state=_add_status(state, config),
+        state=add_status(state, config),
         marked=OwnedObject(uid, parse_owner(obj)),
         spec_digest=spec_digest,
         phase=config.status.phase or "Pending",
@@ -100,7 +100,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
 def read_state(obj: JsonObject) -> ConfigState:
     """Return the state of a live object, without the digest of its spec."""
     config = view_config(obj)
-    return _add_status(_read_spec(config), config)
+    return add_status(_read_spec(config), config)
 
 
 def _read_spec(config: IOSXEConfig) -> ConfigState:
@@ -125,7 +125,7 @@ def _read_spec(config: IOSXEConfig) -> ConfigState:
     )
 
 
-def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
+def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     """Return `state` with all its fields from the status replaced. They are parsed, so that the JSON can be freed."""
     generation = state.generation
     status = config.status
@@ -161,6 +161,7 @@ def _add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         changed_at=changed_at,
         applied_commit=status.last_applied_commit or "",
         written_commits=tuple(applied)[:2],
+        has_unverified=status.drift is not None and any(entry.unverified for entry in status.drift.entries),
         missed_specs=_count_missed_specs(status, generation),
         secret_values=tuple(filter(None, (parse_or_none(SecretValue, get_json(item)) for item in values))),
         unready_since=_find_unready_time(status) if plan is not None and plan.new_secrets else "",

@@ -1,13 +1,20 @@
-"""Reads the cables that the topology graph of the fleet policy declares. No I/O."""
+"""Reads the cables that the topology graph of the fleet policy declares."""
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from gitops_ctl.api.names import ANNOTATION_FACTS
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange
+from gitops_ctl.core.repository.tree_entries import TreeEntry
 from gitops_ctl.devices.consequences.cabling import Cable
 from gitops_ctl.devices.model.graph import GRAPH_KEY, parse_graph
 from gitops_ctl.devices.model.names import DEVICE_KIND, POLICY_KEY
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.documents.tree_documents import load_documents
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE
 
 
 def list_cables(documents: Sequence[Document]) -> list[Cable]:
@@ -26,6 +33,17 @@ def read_graph_text(documents: Iterable[Document]) -> str:
     """Return the topology graph of the fleet policy among `documents`, or ""."""
     policies = (item for item in documents if item.id.kind == "ConfigMap" and get_str(item.tree, "data", POLICY_KEY))
     return next((get_str(item.tree, "data", GRAPH_KEY) for item in policies), "")
+
+
+def edits_network(store: ObjectStore, files: Iterable[PathChange], cache: DocumentCache) -> bool:
+    """Return True if these changes edit the declared cables or the facts of a device, which can end a hold."""
+
+    def read(path: str, entry: TreeEntry | None) -> set[str]:
+        documents = list(load_documents(store, path, entry, (DEVICE, CONFIG_MAP), cache))
+        facts = (get_str(item.tree, "metadata", "annotations", ANNOTATION_FACTS) for item in documents)
+        return {read_graph_text(documents), *facts}
+
+    return any(read(file.path, file.old) != read(file.path, file.new) for file in files)
 
 
 def list_declared_cables(graph: str, identities: Mapping[str, str]) -> list[Cable]:

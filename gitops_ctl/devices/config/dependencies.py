@@ -1,6 +1,6 @@
 """The dependencies that the manager injects into the IOSXEConfig controller."""
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
@@ -54,7 +54,7 @@ class ConfigDependencies:
     Attributes:
         read: loads the documents of an accepted revision.
         list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
-        list_earlier_commits: is called in a thread too.
+        list_earlier_commits, find_network_edit: are called in a thread too.
         get_expected_routes: `OutageGuard.get_expected_routes`.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
@@ -65,6 +65,7 @@ class ConfigDependencies:
     read: ReadDocuments
     list_unproposable: Callable[[AcceptedRevision, str, str], list[str]]
     list_earlier_commits: ListEarlierCommits
+    find_network_edit: Callable[[AcceptedRevision, str, Collection[str]], str]
     read_outage_holds: ReadOutageHolds
     inventory: DeviceInventory
     emit: Emit

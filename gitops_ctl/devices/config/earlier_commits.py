@@ -1,18 +1,20 @@
 """Finds the earlier commits that a device lacks, and whether the spec in Git still has their changes."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import islice
 from typing import Final
 
 import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_COMMIT_RECORDS, CommitResult
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.lru import LruCache
-from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import diff_trees, find_entry
+from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry
+from gitops_ctl.devices.config.declared_cables import edits_network
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.tree_documents import load_documents
@@ -21,7 +23,7 @@ from gitops_ctl.kube.resources import DEVICE_CONFIGS
 _MAX_COMMITS_READ: Final = 1000
 _MAX_BEFORE_CREATION: Final = 3
 """A new object may have a long history in Git, which is not parsed only to fill its record."""
-_CONTENT: Final = ("deviceRef", "source", "secretRefs", "cli")
+_CONTENT: Final = ("deviceRef", "source", "secretRefs", "cli", "removals")
 """The fields of a spec that say what its device gets."""
 _ENTRY_KEYS: Final = (("id",), ("type", "id"), ("name",), ("sequence",), ("pointer",))
 """The keys that tell the entries of most lists apart."""
@@ -52,6 +54,16 @@ class EarlierCommits:
         except Refused:  # a commit that a recovery skipped may be malformed, and no write waits for the record
             return {}
 
+    def find_network_edit(self, holder: str, tip: str, changes: Collection[str]) -> str:
+        """Return the newest commit after `holder` that changes cables or facts; "" if one of `changes` is newer."""
+        with suppress(NotFound, Refused):  # no write waits for the record
+            for commit in reversed(list_commits_between(self._store, holder, tip)):
+                if edits_network(self._store, self._list_changes(commit), self._documents):
+                    return commit
+                if commit in changes:
+                    break
+        return ""
+
     def _list_between(self, gap: RecordGap) -> Iterator[str]:
         """Yield the commits after `old` and before `new` that changed the spec. A mere consent is no part of a write."""
         has_old = bool(gap.old) and self._store.contains(gap.old)
@@ -77,7 +89,7 @@ class EarlierCommits:
         key = (commit, gap.file, gap.name)
         if (edit := self._cache.edits.get(key)) is None:
             if not self._store.contains(commit) or not (after := self._read(gap, commit)):
-                return "Replaced"
+                return "Unknown"
             before = self._read(gap, self._find_parent(commit))
             edit = msgspec.json.encode(_drop_equal(_get_content(before), _get_content(after)))
             self._cache.edits.put(key, edit, weight=len(edit))
@@ -90,11 +102,14 @@ class EarlierCommits:
         parents = self._store.links(commit).parents
         return parents[0] if parents and self._store.contains(parents[0]) else ""
 
+    def _list_changes(self, commit: str) -> Sequence[PathChange]:
+        parent = self._find_parent(commit)
+        old_tree = self._store.links(parent).tree if parent else None
+        return diff_trees(self._store, old_tree, self._store.links(commit).tree)
+
     def _list_paths(self, commit: str) -> frozenset[str]:
         if (paths := self._cache.paths.get(commit)) is None:
-            parent = self._find_parent(commit)
-            old_tree = self._store.links(parent).tree if parent else None
-            paths = frozenset(item.path for item in diff_trees(self._store, old_tree, self._store.links(commit).tree))
+            paths = frozenset(item.path for item in self._list_changes(commit))
             self._cache.paths.put(commit, paths, weight=len(paths) + 1)
         return paths
 
@@ -116,7 +131,8 @@ class EarlierCommits:
 
 def _get_content(config: JsonObject) -> JsonObject:
     spec = get_object(config, "spec")
-    return {name: spec[name] for name in _CONTENT if name in spec}
+    content = {name: spec[name] for name in _CONTENT if name in spec}
+    return {**content, "isEnforced": True} if spec.get("driftPolicy") == "revert" else content
 
 
 def _drop_equal(before: object, after: object) -> tuple[object, object]:

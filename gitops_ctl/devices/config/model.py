@@ -76,6 +76,7 @@ class ConfigState:
         changed_at: when the current generation was written, if `checks.mode` is `undo-fleet` and it has no group.
         is_checked: its `checks.mode` takes back a change that loses something.
         applied_commit: of the last spec that the device has had.
+        has_unverified: a value was written, and the device does not show it.
         missed_specs: how many specs in a row were replaced before they had an outcome.
         unready_since: while the plan has a new value of a secret: since when the device has not been ready.
         lacks_timer: the device was read and offers no confirmed commit.
@@ -109,6 +110,7 @@ class ConfigState:
     is_checked: bool = False
     applied_commit: str = ""
     written_commits: tuple[str, ...] = ()
+    has_unverified: bool = False
     missed_specs: int = 0
     secret_values: tuple[SecretValue, ...] = ()
     unready_since: str = ""

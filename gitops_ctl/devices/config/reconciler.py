@@ -27,6 +27,7 @@ from gitops_ctl.devices.config.objects import OVERDUE_AFTER_S, view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
+from gitops_ctl.devices.config.plan.records import list_ended_holds, list_last_changes
 from gitops_ctl.devices.config.plan.seen_plans import SeenPlans
 from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
 from gitops_ctl.devices.config.revert import RevertProposer
@@ -233,7 +234,17 @@ class GrantReconciler:
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
         )
         outages = await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph())
-        return replace(fleet, outages=outages, expected_routes=self._deps.get_expected_routes())
+        fleet = replace(fleet, outages=outages, expected_routes=self._deps.get_expected_routes())
+        return replace(fleet, network_edits=await self._read_network_edits(fleet))
+
+    async def _read_network_edits(self, fleet: FleetState) -> dict[str, str]:
+        """Ask Git whether declared cables or facts have ended a hold. That happens once, when the hold ends."""
+        edits = {}
+        for holder, source in list_ended_holds(fleet).items():
+            if revision := self._deps.revisions.get(source):
+                changes = {change.commit for change in list_last_changes(fleet, (holder,))}
+                edits[holder] = await asyncio.to_thread(self._deps.find_network_edit, revision, holder, changes)
+        return edits
 
     async def _read_devices(self) -> dict[NamespacedName, DeviceState]:
         """Return the state of each device, with `allows_unconfirmed_writes` cleared unless Git sets it too."""

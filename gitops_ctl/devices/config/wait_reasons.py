@@ -125,6 +125,33 @@ WAITS: Final[dict[str, WaitRow]] = {
 GRANT_WAITS: Final = frozenset({*GrantReason, ConfigReason.GRANT_PENDING, ConfigReason.SLOT_PENDING})
 """The reasons of Ready for a device that waits for its grant. The worker copies them, so one may be of an earlier grant."""
 
+REFUSALS: Final[dict[str, str]] = {
+    TransactionReason.UNREACHABLE: "no",
+    ErrorCode.DEVICE_CREDENTIAL_REFUSED.reason: "login refused",
+    ErrorCode.DEVICE_HOST_KEY_REFUSED.reason: "wrong host key",
+    ErrorCode.DEVICE_CHASSIS_DIFFERS.reason: "wrong serial",
+    ErrorCode.SSH_SHA1_REQUIRED.reason: "SSH refused",
+    ErrorCode.NETCONF_ANSWER_UNUSABLE.reason: "no NETCONF",
+}
+"""The reasons for which the worker gets no usable session, each with a short answer to "is it reachable?"."""
+
+NOT_CONTACTED: Final = {
+    ConfigReason.ATTEMPT_UNREADABLE,
+    ConfigReason.CONFIGURATION_INVALID,
+    ConfigReason.CREDENTIALS_UNUSABLE,
+    ConfigReason.DEVICE_NOT_FOUND,
+    ConfigReason.PAUSED,
+    ConfigReason.SECRET_FORBIDDEN,
+    ConfigReason.SECRET_INVALID,
+    ConfigReason.SECRET_MISSING,
+    ConfigReason.UPGRADE_IN_PROGRESS,
+    ConfigReason.VOLUME_UNUSABLE,
+}
+"""The worker may stop with these before it connects."""
+
+COMPARED_WAITS: Final = (GRANT_WAITS - NOT_CONTACTED) | {GrantReason.PAUSED}
+"""The waits that the worker reports only after a comparison. Unless the spec pauses, `Paused` is of an earlier grant."""
+
 
 def ends_by_itself(reason: str) -> bool:
     """Return True for a wait that is over in time, without a person."""
@@ -134,6 +161,11 @@ def ends_by_itself(reason: str) -> bool:
 def needs_attention(reason: str) -> bool:
     """Return True for a wait that a person has to end, or may have to."""
     return reason in WAITS and WAITS[reason].ending is not Ending.ALWAYS
+
+
+def needs_person(reason: str) -> bool:
+    """Return True for a wait that never ends by itself."""
+    return reason in WAITS and WAITS[reason].ending is Ending.NEVER
 
 
 def is_ended_by(reason: str, ender: Ender) -> bool:

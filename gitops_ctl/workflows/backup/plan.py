@@ -209,8 +209,8 @@ def _select(obj: JsonObject, *names: str) -> JsonObject:
 def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
     """Return the status to restore for a device configuration, with a waiting grant that blocks writes to the device.
 
-    Ownership, CLI blocks, failures and active halts are kept. A success is dropped, so the device must be compared
-    again.
+    Ownership, CLI blocks, failures, active halts and the record of commits are kept. A success is dropped, so the
+    device must be compared again.
     """
     kept = _omit(status, "phase", "plan", "drift", "families", "lastDeviceCheck", "attempt", "outcome", "undo")
     outcome = get_object(status, "outcome")
@@ -227,6 +227,7 @@ def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
     kept["grant"] = {
         "generation": 0,
         **_select(grant, "generation", "commit", "signer", "secrets", *(() if has_halt_ended else ("halt",))),
+        **_select(grant, "commits", "releasedBy", "baseCommit"),
         "state": "Waiting",
         "reason": (GrantReason.CONFLICT if has_lost else GrantReason.PLAN_PENDING).value,
         "restore": "Held",

@@ -21,7 +21,8 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 
 def list_group_members(spec: DeclaredSpec) -> tuple[str, ...]:
     """Return the names in a spec's `checks.group`; none if it has no group."""
-    return tuple(map(str, get_list(json.loads(spec.settings.get("checks.group", "{}")), "members")))
+    group = spec.settings.get("checks.group")
+    return tuple(map(str, get_list(json.loads(group), "members"))) if group else ()
 
 
 def list_group_obstacles(store: ObjectStore, changed: ChangedSpecs, spec: DeclaredSpec) -> Iterator[WriteObstacle]:

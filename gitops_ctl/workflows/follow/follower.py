@@ -32,6 +32,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.declared_cables import edits_network
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, has_secret_request
 from gitops_ctl.devices.config.explain.progress import assess_secret_progress
@@ -172,7 +173,8 @@ class CommitFollower:
         def may_clear(steps: Sequence[FollowStep]) -> bool:
             is_applied = any(step.is_device and step.stage is CommitStage.APPLIED for step in steps)
             may_undo = is_applied and any(step.reason in HARM_REASONS for step in steps)
-            return may_undo or any(is_doubtful(step) or not step.stage.is_final for step in steps)
+            may_release = any(scope.edits_network for scope in scopes)
+            return may_undo or may_release or any(is_doubtful(step) or not step.stage.is_final for step in steps)
 
         async def read() -> list[FollowStep]:
             steps = [step for scope in scopes for step in await self._read_scope(scope)]
@@ -320,6 +322,8 @@ class CommitFollower:
         syncs = [view_as(Sync, obj) for obj in (await self._client.list_all(SYNC.path(key.namespace))).items]
         scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit)
         scope = add_objects(scope, self._store, changed, syncs, documents)
+        if self._request.follows_devices:
+            scope = replace(scope, edits_network=edits_network(self._store, changed.files, documents))
         if any(name.kind == TALOS_CLUSTER.gvk.kind for name in scope.objects.declared):
             self._steered |= find_only_steered(self._store, changed.files, documents)
         if self._request.base:
@@ -341,9 +345,10 @@ class CommitFollower:
     async def _add_released(self, scope: CommitScope) -> CommitScope:
         """Add the configurations whose hold the commit has ended. The fleet is listed only if it may have ended one."""
         own = (self._configs.get(NamespacedName(key.namespace, key.name), EMPTY) for key in scope.configs)
-        if not any(scope.configs.values()) and not any(map(_has_lacked_commit, own)):
+        if not (scope.edits_network or any(scope.configs.values()) or any(map(_has_lacked_commit, own))):
             return scope
-        for namespace, resource in product(sorted({key.namespace for key in scope.configs}), DEVICE_CONFIGS.values()):
+        namespaces = {key.namespace for key in scope.configs} or {self._request.namespace or scope.source.namespace}
+        for namespace, resource in product(sorted(namespaces), DEVICE_CONFIGS.values()):
             with suppress(Forbidden, NotFound):  # these are not part of the commit
                 listed = await self._client.collect(resource.path(namespace), keep=_trim, page_size=100)
                 scope = add_released_configs(scope, listed.items)

@@ -46,6 +46,7 @@ class CommitScope:
         devices: the CiscoDevices in modified files.
         unread: the steps of the changed configurations if no Sync reads any, and of devices that the user cannot read.
         objects: all else that it changes.
+        edits_network: it changes declared cables or facts, which can end the hold of any device.
     """
 
     source: NamespacedName
@@ -56,6 +57,7 @@ class CommitScope:
     devices: frozenset[NamespacedName]
     unread: tuple[FollowStep, ...]
     objects: ChangedObjects = field(default_factory=ChangedObjects)
+    edits_network: bool = False
 
 
 def find_base(store: ObjectStore, source: GitSource, commit: str) -> str:

@@ -16,7 +16,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason, format_consent_command
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
-from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by
+from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by, needs_person
 
 
 class LoginResult(StrEnum):
@@ -166,7 +166,7 @@ def _find_obstacle(config: RotationConfigSummary, *, is_opted_in: bool) -> Login
         if outcome.result == "Blocked" and not is_passing:
             result = LoginResult.UNREACHABLE if outcome.reason == TransactionReason.UNREACHABLE else LoginResult.BLOCKED
             return LoginState(result, outcome.message)
-    if grant.reason in (GrantReason.COMMIT_FAILED, GrantReason.RESTORED):
+    if needs_person(grant.reason) and grant.reason != GrantReason.CONSENT_REQUIRED:
         return LoginState(LoginResult.BLOCKED, grant.message)
     return None
 

@@ -24,8 +24,7 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_st
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.objects import list_configs
-from gitops_ctl.devices.config.reasons import ConfigReason
-from gitops_ctl.devices.config.wait_reasons import GRANT_WAITS
+from gitops_ctl.devices.config.wait_reasons import COMPARED_WAITS
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER_CONFIG, ROLLOUT, SYNC, Resource
 from gitops_ctl.workflows.pause.scope import PauseScope
@@ -39,8 +38,6 @@ _PATIENCE_S: Final = 30.0
 """How long to wait for the next device to be compared."""
 _MANAGER_PATIENCE_S: Final = 15.0
 _COMPARED: Final = frozenset({"InSync", "Drifted", "Failed"})
-_NOT_READ: Final = frozenset({ConfigReason.DEVICE_NOT_FOUND, ConfigReason.UPGRADE_IN_PROGRESS})
-"""The reasons of a grant that the worker also reports by itself, when it stops before reading the device."""
 
 IsReleased = Callable[[NamespacedName | None, NamespacedName], bool]
 """Tells from its Sync and its name whether a device or a controller is no longer held afterwards."""
@@ -166,8 +163,7 @@ def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool
     phase = live.status.phase
     if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
         return
-    awaits_grant = ready.reason in GRANT_WAITS or ready.reason == live.last_grant.reason
-    is_compared = phase in _COMPARED or (awaits_grant and ready.reason not in _NOT_READ)
+    is_compared = phase in _COMPARED or ready.reason in COMPARED_WAITS
     if not (is_answered and is_compared):
         cause = ready.message if is_answered else "the network worker did not answer"
         preview.lines.append(f"{device}: not compared, so any change by hand would be reverted unseen: {cause}")

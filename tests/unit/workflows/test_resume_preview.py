@@ -4,6 +4,7 @@ import pytest
 
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.wait_reasons import COMPARED_WAITS
 from gitops_ctl.workflows.pause import preview
 from tests.support.devices.config.configs import a_config
 
@@ -36,4 +37,4 @@ def test_a_device_that_the_worker_did_not_read_is_named_even_if_its_grant_has_th
 
 def test_each_reason_that_the_worker_shares_with_grants_is_classified():
     shared = set(GrantReason) & set(ConfigReason)
-    assert shared - preview._NOT_READ == {"ConsentRequired", "Paused"}
+    assert shared & COMPARED_WAITS == {"ConsentRequired", "Paused"}

@@ -27,7 +27,6 @@ from gitops_ctl.devices.config.driver import read_status_profile
 from gitops_ctl.devices.config.explain.device_diff import UNKNOWN_WRITE_NOTE, DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
-from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.objects import (
     CHECK_TIME_REFRESH_S,
     get_inline,
@@ -36,22 +35,17 @@ from gitops_ctl.devices.config.objects import (
     view_config,
 )
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.wait_reasons import COMPARED_WAITS
 from gitops_ctl.devices.yang.data.diff import add_note
 from gitops_ctl.devices.yang.data.tree import format_key
 from gitops_ctl.devices.yang.plan.model import Change
 
-_WAITING_REASONS: Final = frozenset(
-    {
-        ConfigReason.PROGRESSING,
-        ConfigReason.SLOT_PENDING,
-        ConfigReason.GRANT_PENDING,
-        ConfigReason.CONSENT_REQUIRED,
-        ConfigReason.REPAIR_BACKOFF,
-        TransactionReason.RETRY_LIMIT,
-        ConfigReason.WORKER_READ_ONLY,
-        GrantReason.RESTORED,
-    }
-)
+_WAITING_REASONS: Final = COMPARED_WAITS | {
+    ConfigReason.PROGRESSING,
+    ConfigReason.REPAIR_BACKOFF,
+    ConfigReason.WORKER_READ_ONLY,
+    TransactionReason.RETRY_LIMIT,
+}
 """With these the condition Ready is False after a successful comparison."""
 SAVE_NOTE: Final = "the last write is not saved to startup yet, so it is saved too"
 _FOREIGN_NOTE: Final = "not in Git; it stays until it is adopted, or its removal is signed"

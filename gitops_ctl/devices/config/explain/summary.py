@@ -6,15 +6,9 @@ from typing import Final
 from gitops_ctl.api.view import get_json
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
-from gitops_ctl.devices.config.explain.verdict import (
-    DRIFTED,
-    PARTIAL,
-    REFUSALS,
-    DeviceVerdict,
-    is_stale,
-    judge_device,
-)
-from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.explain.verdict import DRIFTED, PARTIAL, DeviceVerdict, is_stale, judge_device
+from gitops_ctl.devices.config.reasons import TransactionReason
+from gitops_ctl.devices.config.wait_reasons import NOT_CONTACTED, REFUSALS
 
 UNKNOWN_REACHABILITY: Final[JsonObject] = {"ready": "neutral", "text": "unknown"}
 _SHOWN_FIELDS: Final = {
@@ -26,19 +20,6 @@ _SHOWN_FIELDS: Final = {
     "outcome",
     "history",
 }
-_NOT_CONTACTED: Final = {
-    ConfigReason.ATTEMPT_UNREADABLE,
-    ConfigReason.CONFIGURATION_INVALID,
-    ConfigReason.CREDENTIALS_UNUSABLE,
-    ConfigReason.DEVICE_NOT_FOUND,
-    ConfigReason.PAUSED,
-    ConfigReason.SECRET_FORBIDDEN,
-    ConfigReason.SECRET_INVALID,
-    ConfigReason.SECRET_MISSING,
-    ConfigReason.UPGRADE_IN_PROGRESS,
-    ConfigReason.VOLUME_UNUSABLE,
-}
-"""The worker may stop with these before it connects."""
 
 
 def summarize_config_state(obj: JsonObject, verdict: DeviceVerdict) -> JsonObject:
@@ -99,7 +80,7 @@ def _assess_reachability(live: LiveConfig) -> JsonObject:
     if answer and not (is_failed and live.last_outcome.result == "RolledBack"):
         return {"ready": "False", "text": answer}
     is_compared = any(blocker.reason == reason for blocker in live.plan.blockers or ())
-    if not live.status.last_device_check or (reason in _NOT_CONTACTED and not is_compared):
+    if not live.status.last_device_check or (reason in NOT_CONTACTED and not is_compared):
         return UNKNOWN_REACHABILITY
     # The status goes on reporting a failed write, whatever later connections find.
     return {"ready": "neutral", "text": "at last check"} if is_failed else {"ready": "True", "text": "yes"}

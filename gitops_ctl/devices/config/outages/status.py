@@ -4,7 +4,7 @@ from msgspec import Struct, structs
 
 from gitops_ctl.devices.config.model import ConfigState, WriteWindow
 from gitops_ctl.devices.config.reasons import ConfigReason
-from gitops_ctl.devices.config.wait_reasons import WAITS, Ending, is_about_device
+from gitops_ctl.devices.config.wait_reasons import is_about_device, needs_person
 
 
 class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
@@ -38,7 +38,7 @@ def read_status(config: ConfigState) -> SwitchStatus:
     # A wait that is about the device holds whichever commit is judged.
     reason = grant.reason if grant and is_about_device(grant.reason) else ""
     wait = f"it waits with {reason}" if reason else ""
-    is_lasting = bool(reason) and WAITS[reason].ending is Ending.NEVER
+    is_lasting = needs_person(reason)
     return SwitchStatus(
         base=live_commit if has_live_spec and live_commit else config.base_commit,
         written=config.written_commits,

@@ -49,6 +49,7 @@ class FleetState:
         disruptive_commits: those whose plans so far could all disturb traffic.
         outages: by object, if its write waits for a consent to an outage.
         expected_routes: by object, if its write was judged for outages.
+        network_edits: by a commit whose hold has just ended, the one whose declared cables or facts have ended it.
     """
 
     configs: Collection[ConfigState]
@@ -64,6 +65,7 @@ class FleetState:
     disruptive_commits: Collection[str] = ()
     outages: Mapping[NamespacedName, OutageHold] = field(default_factory=dict)
     expected_routes: Mapping[NamespacedName, tuple[ExpectedRoute, ...]] = field(default_factory=dict)
+    network_edits: Mapping[str, str] = field(default_factory=dict)
 
     def build_cabling(self, *, remembers: bool = False) -> Cabling:
         """Return the links between the devices. If it `remembers`, a device that is down keeps those that it had."""

@@ -163,6 +163,14 @@ class CampusSystem:
         self.loop.run_until_complete(asyncio.sleep(seconds))
         self._require_processes()
 
+    def stop_manager(self) -> None:
+        manager = self._processes.pop(0)
+        manager.cancel()
+        self.loop.run_until_complete(asyncio.wait([manager]))
+
+    def start_manager(self) -> None:
+        self._processes.insert(0, self.loop.create_task(self._run_manager()))
+
     def _require_processes(self) -> None:
         for process in self._processes:
             assert not process.done(), process.result()

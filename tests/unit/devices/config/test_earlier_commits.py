@@ -4,9 +4,11 @@ import json
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_FACTS
 from gitops_ctl.devices.config.earlier_commits import CommitCache, EarlierCommits, keeps_change
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.trust.checkout import open_checkout
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.devices.config.configs import a_config
@@ -55,7 +57,39 @@ def test_commits_that_were_pushed_together_are_found_without_consents_and_other_
 
     assert list(judge(repo, had, new).items()) == [(kept, "Current"), (revert, "Current"), (dropped, "Replaced")]
     assert judge(repo, kept, new) == {}
-    assert judge(repo, "f" * 40, new, ("f" * 40,)) == {"f" * 40: "Replaced"}
+    assert judge(repo, "f" * 40, new, ("f" * 40,)) == {"f" * 40: "Unknown"}
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [({"driftPolicy": "report"}, {}), ({}, {"removals": [{"inline": {"vlan": {"vlans": [{"id": 9}]}}}]})],
+    ids=["enforcing", "a signed removal"],
+)
+def test_a_write_that_changes_no_data_is_replaced_by_its_revert(tmp_path, before, after):
+    repo = RepoBuilder(tmp_path / "repo")
+    texts = (json.dumps(a_config("sw1", **{"driftPolicy": "revert", **spec})) for spec in (before, after, before))
+    _, held, revert = (repo.commit({"sw1.yaml": text}) for text in texts)
+    assert judge(repo, held, revert, (held,)) == {held: "Replaced"}
+
+
+def test_declared_facts_end_a_hold_unless_a_fix_came_after_them(tmp_path):
+    def declare(**annotations):
+        metadata = {"name": "sw1", "annotations": annotations}
+        return {
+            "device.yaml": json.dumps(
+                {"apiVersion": DEVICE.gvk.api_version, "kind": "CiscoDevice", "metadata": metadata}
+            )
+        }
+
+    repo = RepoBuilder(tmp_path / "repo")
+    held = repo.commit({"sw1.yaml": write(1), **declare()})
+    renamed = repo.commit(declare(note="rack 4"))
+    facts = repo.commit(declare(**{ANNOTATION_FACTS: "{}"}))
+    tip = repo.commit({"sw1.yaml": write(1, 2)})
+    with open_checkout(repo.path) as checkout:
+        find = EarlierCommits(checkout.store, DocumentCache(), CommitCache()).find_network_edit
+        assert [find(held, renamed, ()), find(held, tip, ()), find(held, tip, {tip})] == ["", facts, ""]
+        assert find("f" * 40, tip, ()) == ""
 
 
 def test_an_unwritten_change_is_followed_into_a_moved_file(tmp_path):

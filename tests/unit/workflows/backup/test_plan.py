@@ -86,6 +86,13 @@ def test_a_config_keeps_its_records_and_loses_its_permission():
     assert status.grant.halt.digest == saved["grant"]["halt"]["digest"]
 
 
+def test_a_config_keeps_what_became_of_its_commits():
+    commits = [{"commit": "b" * 40, "result": "Current"}, {"commit": "a" * 40, "result": "Replaced", "by": "b" * 40}]
+    record = {"commits": commits, "releasedBy": "c" * 40, "baseCommit": "d" * 40}
+    _, status = restore_config(grant={**a_full_config()["status"]["grant"], **record})
+    assert record.items() <= status.grant.to_dict().items()
+
+
 @pytest.mark.parametrize(("saved", "restored"), [("Conflict", "Conflict"), ("Completed", "PlanPending")])
 def test_a_config_that_lost_a_key_to_another_does_not_win_it_by_a_restore(saved, restored):
     _, status = restore_config(grant={**a_full_config()["status"]["grant"], "reason": saved})

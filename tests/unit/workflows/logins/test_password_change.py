@@ -249,6 +249,19 @@ def test_a_consent_is_given_only_for_a_plan_that_changes_nothing_but_the_passwor
 
 
 @pytest.mark.parametrize(
+    ("reason", "result"),
+    [
+        ("BudgetExhausted", "Writing"),
+        ("Conflict", "Blocked"),
+        ("OtherWriteBlocked", "Blocked"),
+        ("Restored", "Blocked"),
+    ],
+)
+def test_a_password_change_does_not_wait_for_what_only_a_person_ends(reason, result):
+    assert evaluate(PASSWORD_CHANGE, consented=DIGEST, grant={"reason": reason}) == result
+
+
+@pytest.mark.parametrize(
     ("more", "result"),
     [
         ({}, "Written"),

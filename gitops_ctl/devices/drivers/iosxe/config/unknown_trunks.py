@@ -24,6 +24,8 @@ def mark_partial_lists(configuration: dict[str, Any]) -> None:
 
 def describe_trunk_edits(before: JsonObject, after: JsonObject) -> Iterator[str]:
     """Yield a note for each edit of a trunk whose effect depends on a list that Git does not have."""
+    if before.get("interfaces") == after.get("interfaces"):
+        return
     earlier = dict(_list_trunks(before))
     for port, new in _list_trunks(after):
         old = earlier.get(port, {})

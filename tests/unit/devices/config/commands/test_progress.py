@@ -125,6 +125,22 @@ CASES = {
         CommitStage.ROLLED_BACK,
         "ManagementPathLost",
     ),
+    "perhaps written before a restore": (
+        build(**record("Unknown"), outcome=an_outcome("Applied")),
+        CommitStage.NOT_ASSESSED,
+        "",
+    ),
+    "unverified before a later one": (
+        build(**record("Unverified"), history=[write("Applied")]),
+        CommitStage.UNVERIFIED,
+        "ValueUnverified",
+    ),
+    "unverified, and the next spec has no grant yet": (
+        build(ready="ValueUnverified", lastAppliedCommit=COMMIT, history=[write("Applied")])
+        | a_config(metadata={"generation": 2}),
+        CommitStage.UNVERIFIED,
+        "ValueUnverified",
+    ),
     "needed no write": (build("Halted CommitFailed", **record("Unchanged")), CommitStage.UNCHANGED, ""),
     "carried and written": (build(**record("Current"), outcome=an_outcome("Applied")), CommitStage.APPLIED, ""),
     "carried and paused": (build("Waiting WritesPaused", **record("Current")), CommitStage.BLOCKED, "WritesPaused"),
@@ -161,6 +177,8 @@ PLAN = {"generation": 1, "digest": DIGEST, "consentsNeeded": ["MassRemoval"]}
     ],
 )
 def test_a_consent_that_the_manager_has_yet_to_see_is_waited_for_and_another_is_not(config, annotation, stage):
+    config["status"]["grant"]["dueConsents"] = [{"annotation": f"config.cisco.vk/{annotation}", "value": DIGEST}]
+
     def follow(digest):
         metadata = {**config["metadata"], "annotations": {f"config.cisco.vk/{annotation}": digest}}
         return assess_progress({**config, "metadata": metadata}, commits={LATER}, keeps_spec=True).stage

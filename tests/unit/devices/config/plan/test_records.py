@@ -71,6 +71,46 @@ def test_an_edit_in_the_cluster_loses_no_record(fleet):
     assert (fleet.reconcile()[0], read(fleet, "a")) == ("NotDeclared", before)
 
 
+def test_a_change_that_arrives_with_its_revert_needs_no_write_and_leaves_the_last_one_open(fleet):
+    fleet.declare("a", commit=THIRD, lacked_commits={SECOND: "Replaced", FIRST: "Current"})
+    fleet.reconcile()
+    assert read(fleet, "a") == [(THIRD, "Unchanged", None), (SECOND, "Replaced", THIRD), (FIRST, "Current", None)]
+
+    commit(fleet, "a", FOURTH)
+    fleet.reconcile()
+    assert [result for _, result, _ in read(fleet, "a")] == ["Current", "Unchanged", "Replaced", "Applied"]
+
+
+def test_such_a_revert_waits_for_a_spec_that_the_device_lacks(fleet):
+    commit(fleet, "a", SECOND)
+    fleet.reconcile()
+    fleet.declare("a", commit=FOURTH, lacked_commits={THIRD: "Replaced", SECOND: "Current"})
+    fleet.reconcile()
+    assert read(fleet, "a")[0] == (FOURTH, "Current", None)
+
+
+def test_a_value_that_did_not_come_back_does_not_count_as_applied_after_the_next_commit(fleet):
+    entry = {"operation": "update", "path": "/native/hostname", "unverified": True}
+    fleet.observe("a", generation=2, lastAppliedCommit=FIRST, drift={"total": 1, "entries": [entry]})
+    fleet.declare("a", commit=SECOND)
+    fleet.reconcile()
+    assert read(fleet, "a")[1] == (FIRST, "Unverified", None)
+
+
+def test_after_a_restore_no_commit_is_said_to_have_missed_the_device(fleet):
+    commit(fleet, "a", FOURTH, {THIRD: "Current", SECOND: "Replaced"})
+    fleet.declare("a", predates_restore=True)
+    fleet.reconcile()
+    assert [result for _, result, _ in read(fleet, "a")] == ["Current", "Current", "Unknown", "Applied"]
+
+
+def test_a_commit_that_git_says_nothing_of_is_unknown(fleet):
+    for new in (SECOND, THIRD):
+        commit(fleet, "a", new)
+        fleet.reconcile()
+    assert read(fleet, "a")[1] == (SECOND, "Unknown", None)
+
+
 def test_a_failure_names_the_commits_that_its_write_carried(fleet):
     commit(fleet, "a", THIRD, {SECOND: "Current"})
     fleet.reconcile()
