@@ -1175,13 +1175,18 @@ spec:
                             `Unchanged`: the device needed no write. `Replaced`: a later commit took a part of it back before
                             the device had it.
 
-                            `Compared`: it was replaced too, but only described a device that was not enforced yet.'
+                            `Compared`: it was replaced too, but only described a device that was not enforced yet.
+
+                            `Unverified`: the device did not show a written value. `Unknown`: it may have had the change,
+                            as before a restore.'
                           enum:
                           - Current
                           - Applied
                           - Unchanged
+                          - Unverified
                           - Replaced
                           - Compared
+                          - Unknown
                           type: string
                         by:
                           maxLength: 40
@@ -1208,8 +1213,8 @@ spec:
                     minLength: 40
                     pattern: ^[0-9a-f]{40}$
                     type: string
-                    description: 'The commit that ended the last hold of this spec: a consent, or a fix or a revert on another
-                      device.'
+                    description: 'The commit that ended the last hold of this spec: a consent, a fix or a revert elsewhere,
+                      or declared cables.'
                   earlierCommits:
                     items:
                       maxLength: 40

@@ -14,12 +14,12 @@ from gitops_ctl.core.ids import NamespacedName, sort_names, split_numbers
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
-from gitops_ctl.devices.config.explain.verdict import REFUSALS
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.config.outages.versions import ConfigVersion
+from gitops_ctl.devices.config.wait_reasons import REFUSALS
 from gitops_ctl.devices.consequences.cabling import DeviceSample
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.checkout import Checkout

@@ -12,6 +12,7 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
 from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_BLOCKERS,
     ChangeCounts,
     Grant,
     GrantedConsent,
@@ -24,11 +25,12 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
-from gitops_ctl.devices.config.cached import read_state
+from gitops_ctl.devices.config.cached import add_status
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
 from gitops_ctl.devices.config.explain.waves import PendingChange
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, OutageHold, WriteWindow
+from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.messages import find_blocker
 from gitops_ctl.devices.config.plan.state import FleetState
@@ -133,8 +135,20 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
     """Return the state of a configuration once its worker has read the draft, and what Git then declares for it."""
     spec = item.write.new
 
-    # The draft replaces the live spec, whose digest would cost most of the time.
-    live = read_state({**item.write.config, "kind": spec.id.kind, "spec": {}})
+    # The draft replaces the live spec, so only the status is read.
+    view = view_config(item.write.config)
+    drafted = ConfigState(
+        key=item.key,
+        kind=spec.id.kind,
+        driver=spec.driver,
+        generation=view.metadata.generation,
+        created=view.metadata.creation_timestamp or "",
+        device=item.device,
+        drift_policy="revert",
+        keys=frozenset(spec.configuration),
+        group=_select_group(item, touched),
+    )
+    live = add_status(drafted, view)
     grant = live.current_grant
     live_commit = grant.commit if grant else None
 
@@ -145,12 +159,7 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
 
     config = replace(
         live,
-        key=item.key,
-        device=item.device,
         generation=generation,
-        drift_policy="revert",
-        keys=frozenset(spec.configuration),
-        group=_select_group(item, touched),
         plan=_forecast_plan(item, live, generation),
         outcome=live.outcome if item.keeps_spec and live.has_failed else None,
         is_writing=live.is_lost,  # any other write ends before this one
@@ -193,12 +202,13 @@ def _forecast_plan(item: DraftWrite, live: ConfigState, generation: int) -> Publ
         reasons += (blocker.reason for blocker in live.plan.blockers or ())
         reasons += live.plan.consents_needed
 
-    return PublishedPlan.model_construct(
+    blockers = [reason for reason in dict.fromkeys(reasons) if reason not in CONSENT_ANNOTATION_BY_TYPE]
+    return PublishedPlan(
         generation=generation,
         digest=live.plan.digest if live.plan and item.keeps_spec else _NEW_PLAN,
         counts=ChangeCounts(update=1 if item.change else 0),
         consents_needed=tuple(kind for kind in CONSENT_ANNOTATION_BY_TYPE if kind in reasons),
-        blockers=tuple(PlanBlocker(reason=reason) for reason in reasons if reason not in CONSENT_ANNOTATION_BY_TYPE),
+        blockers=tuple(PlanBlocker(reason=reason) for reason in blockers[:MAX_BLOCKERS]),
     )
 
 

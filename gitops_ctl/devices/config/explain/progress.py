@@ -10,10 +10,8 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
 from gitops_ctl.api.cisco.iosxe_config_status import CommitRecord, Grant, Halt, Phase
 from gitops_ctl.api.fields import ConditionEntry
-from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.json_value import JsonObject
@@ -184,18 +182,9 @@ def _add_hold(live: LiveConfig, finding: _Finding, commits: Collection[str]) -> 
 
 
 def _has_unseen_consent(live: LiveConfig) -> bool:
-    """Return True if the object has each consent that its grant still asks for."""
-    grant = live.grant
-    plan = live.plan
-    given = live.metadata.annotations
-    if grant.reason == GrantReason.COMMIT_FAILED and grant.halt:
-        return given.get(ANNOTATION_ALLOW_HALTED_CHANGE) == grant.halt.digest
-    if grant.reason == GrantReason.RESTORED:
-        return given.get(ANNOTATION_ALLOW_HALTED_CHANGE) == plan.digest
-    if grant.reason != GrantReason.CONSENT_REQUIRED or grant.outage_commits:
-        return False
-    missing = set(plan.consents_needed) - {item.type for item in grant.consents if item.digest == plan.digest}
-    return bool(missing) and all(given.get(CONSENT_ANNOTATION_BY_TYPE[consent]) == plan.digest for consent in missing)
+    """Return True if the object has a consent that its grant still asks for. That to an outage may be void."""
+    due = () if live.grant.outage_commits else live.grant.due_consents or ()
+    return any(live.metadata.annotations.get(consent.annotation) == consent.value for consent in due)
 
 
 def _is_lost_in_earlier_write(live: LiveConfig) -> bool:
@@ -355,14 +344,17 @@ def _assess_comparison(live: LiveConfig, ready: ConditionEntry, phase: Phase | N
 def _find_result(live: LiveConfig, commits: Collection[str], record: CommitRecord | None) -> _Finding | None:
     """Return what became of commits whose spec the object no longer has; None if the status does not tell yet."""
     applied = live.status.last_applied_commit or ""
-    if record is not None and record.result in _BY_RESULT:
+    if record is not None and record.result in ("Applied", "Unchanged", "Unverified"):
         write = _find_write(live, (record.by or record.commit,))
-        return _Finding(_BY_RESULT[record.result], message=_describe_carrier(record.by), at=write.at if write else "")
+        reason = ConfigReason.VALUE_UNVERIFIED.value if record.result == "Unverified" else ""
+        return _Finding(CommitStage(record.result), reason, _describe_carrier(record.by), write.at if write else "")
 
     # Of a range, the newest commit counts, even if an older one was written.
     own = (record.commit,) if record is not None else commits
     if record is not None and record.result == "Current" and applied and applied == live.last_grant.commit:
         own = (applied,)
+    if applied in own and live.last_ready.reason == ConfigReason.VALUE_UNVERIFIED:
+        return _quote_ready(CommitStage.UNVERIFIED, live.last_ready)
     if (write := _find_write(live, own)) is not None:
         return write
     halt = live.last_grant.halt or view_as(Halt, None)
@@ -371,7 +363,7 @@ def _find_result(live: LiveConfig, commits: Collection[str], record: CommitRecor
         return _Finding(CommitStage.HALTED, GrantReason.COMMIT_FAILED.value, message, halt.at)
     if applied in own:
         return _Finding(CommitStage.UNCHANGED)
-    return _describe_replaced(record) if record is not None and record.result != "Current" else None
+    return _describe_replaced(record) if record is not None and record.result in ("Replaced", "Compared") else None
 
 
 def _describe_replaced(record: CommitRecord) -> _Finding:

@@ -14,7 +14,6 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.api.names import RESOLVED_FILES_STALE, VERDICT_FIELD
 from gitops_ctl.api.view import get_json, view_as
-from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, get_condition, get_ready_condition, is_true
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
@@ -26,21 +25,12 @@ from gitops_ctl.devices.config.explain.progress import WRITING_PHASES, DerivedRe
 from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, OVERDUE_AFTER_S
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
-from gitops_ctl.devices.config.wait_reasons import GRANT_WAITS, ends_by_itself, needs_attention
+from gitops_ctl.devices.config.wait_reasons import GRANT_WAITS, REFUSALS, ends_by_itself, needs_attention
 
 DRIFTED: Final = "Drifted"
 """A value of `ready`: the device differs from Git, and is not enforced."""
 PARTIAL: Final = "Partial"
 """A value of `ready`: what is compared is in sync, and nobody has to act on this device."""
-REFUSALS: Final[dict[str, str]] = {
-    TransactionReason.UNREACHABLE: "no",
-    ErrorCode.DEVICE_CREDENTIAL_REFUSED.reason: "login refused",
-    ErrorCode.DEVICE_HOST_KEY_REFUSED.reason: "wrong host key",
-    ErrorCode.DEVICE_CHASSIS_DIFFERS.reason: "wrong serial",
-    ErrorCode.SSH_SHA1_REQUIRED.reason: "SSH refused",
-    ErrorCode.NETCONF_ANSWER_UNUSABLE.reason: "no NETCONF",
-}
-"""The reasons for which the worker gets no usable session, each with a short answer to "is it reachable?"."""
 
 _AWAITS_WORKER: Final = (GrantReason.PLAN_PENDING, DerivedReason.PENDING, "LatestGenerationNotObserved")
 _BEING_WRITTEN: Final = "the device is being written"
