@@ -109,13 +109,22 @@ def plan_resolved_files(
     def enforces(name: str, policy: str) -> bool:
         return enforced is not None and (name in names if names else policy == "report")
 
+    options = ExportOptions(enforces=enforces)
+    uncommitted = _list_uncommitted(checkout)
     with open_resolve_cache(checkout.path) as cache:
         targets = [target for target in sorted(resolved.devices) if is_in_repository(target.root)]
-        updates = [plan_update(tree.files, target, cache, ExportOptions(enforces=enforces)) for target in targets]
+        updates = [plan_update(tree.files, target, cache, options, uncommitted=uncommitted) for target in targets]
 
     for update in updates:
         _cache_documents(checkout.documents, update.plan)
     return updates
+
+
+def _list_uncommitted(checkout: Checkout) -> set[str]:
+    """Return the files that differ from HEAD in the index or the working tree, or that are new."""
+    options = ("--porcelain", "--branch", "--no-renames", "--untracked-files=all", "-z")
+    _branch, *entries = run_git("--no-optional-locks", "status", *options, directory=checkout.path).split("\0")
+    return {entry[len("XY ") :] for entry in entries if entry}
 
 
 def _cache_documents(cache: DocumentCache, plan: ExportPlan) -> None:

@@ -7,6 +7,7 @@ be created or removed, it starts again with all devices. Only a result without e
 
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from gitops_ctl.core.json_value import get_str
@@ -71,15 +72,21 @@ class DirectoryUpdate:
 
 
 def plan_update(
-    files: ProjectFiles, target: ResolveTarget, cache: ResolveCache, options: ExportOptions = ExportOptions()
+    files: ProjectFiles,
+    target: ResolveTarget,
+    cache: ResolveCache,
+    options: ExportOptions = ExportOptions(),
+    *,
+    uncommitted: Collection[str] = (),
 ) -> DirectoryUpdate:
     """Return the changes that bring the resolved files of a project up to date, and update `cache`. Nothing is written.
 
     The changes are those of a full resolve, whatever `cache` holds. Of `options`, only `enforces` may be set.
+    The cache has no warnings, so the devices of the `uncommitted` files are resolved in any case.
     """
     key = target.cache_key
-    result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options, validates=cache.validates)
-    result = result or _plan_changed(files, target, KnownResult(), options, validates=cache.validates)
+    plan = partial(_plan_changed, files, target, options=options, uncommitted=uncommitted, validates=cache.validates)
+    result = plan(cache.results.get(key, KnownResult())) or plan(KnownResult())
     assert result is not None  # without an earlier result, all devices are resolved
     update, known = result
     if known is not None:
@@ -88,17 +95,26 @@ def plan_update(
 
 
 def _plan_changed(
-    files: ProjectFiles, target: ResolveTarget, known: KnownResult, options: ExportOptions, *, validates: bool
+    files: ProjectFiles,
+    target: ResolveTarget,
+    known: KnownResult,
+    *,
+    options: ExportOptions,
+    uncommitted: Collection[str],
+    validates: bool,
 ) -> tuple[DirectoryUpdate, KnownResult | None] | None:
     """Plan the update by resolving only the devices that changed since `known`.
 
     Return the update and the new cache entry, which is None after an error. Return None if all devices must be
     resolved.
     """
+    edited = {name for path, summary in known.inputs.files.items() if path in uncommitted for name in summary.devices}
     intact = {
         name: file
         for name, file in known.files.items()
-        if is_file_intact(files, file)
+        if name not in edited
+        and file.path not in uncommitted
+        and is_file_intact(files, file)
         and (file.drift_policy == "revert" or not options.enforces(file.name, file.drift_policy))
     }
     selection = ChangedDevices(known.inputs, also=known.files.keys() - intact.keys())

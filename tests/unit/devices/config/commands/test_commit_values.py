@@ -64,6 +64,19 @@ def test_a_new_one_is_refused_and_an_old_one_blocks_no_edit_of_its_file(site, pa
     assert site.run("plan").code == 2
 
 
+@pytest.mark.parametrize("location", ["Hall #12", pytest.param("Rack #12", marks=pytest.mark.ci)])
+def test_a_cut_value_is_refused_although_nac_resolve_has_written_it(site, location):
+    site.write({"nac/data/new.yaml": PORT.format("Rack")})
+    site.resolve()
+    site.commit()
+
+    site.write({"nac/data/new.yaml": PORT.format(location)})
+    site.resolve()
+    for command in (("plan",), ("commit", "--yes")):
+        refused = site.run(*command)
+        assert (refused.code, ErrorCode.VALUE_CUT.label in refused.err) == (1, True)
+
+
 @pytest.mark.ci
 @pytest.mark.parametrize(
     ("path", "text"),
