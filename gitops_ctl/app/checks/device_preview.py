@@ -26,6 +26,7 @@ from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDevic
 from gitops_ctl.git.source.checks.previews import MAX_PICTURE_LINKS, NetworkImpact, limit_lines
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
+from gitops_ctl.workflows.changes.deleted_values import list_missing_answers
 from gitops_ctl.workflows.changes.groups import list_broken_groups
 from gitops_ctl.workflows.changes.network_report import NetworkReport
 from gitops_ctl.workflows.changes.new_secrets import list_new_secrets
@@ -71,6 +72,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
             *problems,
             *list_new_secrets(change.store, changed),
             *list_unsafe_edits(changed),
+            *list_missing_answers(change.store, changed, change.history.tip),
             *list_broken_groups(change.store, changed),
             *list_unauthorized_data(change.store, change.history, changed),
         ],

@@ -8,6 +8,7 @@ import click
 
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
+from gitops_ctl.cli.commit.late_answer import plan_late_answer
 from gitops_ctl.cli.commit.outages import allow_outage_option
 from gitops_ctl.cli.commit.removals import deleted_values_option
 from gitops_ctl.cli.connection import cluster_options
@@ -62,4 +63,5 @@ def commit(
         raise click.UsageError("DEVICE needs --enforce; the commit always has the edits of all devices")
     with open_checkout(directory) as checkout, pause_gc():
         enforced = devices if enforce else None
-        commit_change(checkout, request, edits={}, enforced=enforced, unconfirmed=unconfirmed)
+        edits = plan_late_answer(checkout, devices, request.deleted_values, request.target)
+        commit_change(checkout, request, edits=edits, enforced=enforced, unconfirmed=unconfirmed)

@@ -44,10 +44,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, require_git_identity
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
@@ -62,6 +63,7 @@ from gitops_ctl.workflows.changes.cluster_view import (
     get_accepted_commit,
 )
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
+from gitops_ctl.workflows.changes.deleted_values import find_unanswered, is_unanswered, list_newly_enforced
 from gitops_ctl.workflows.changes.device_files import plan_opt_ins
 from gitops_ctl.workflows.changes.draft import (
     CommitDraft,
@@ -165,19 +167,20 @@ def commit_change(
         return _commit_draft(checkout, previewed, request) if previewed else ""
 
 
-def preview_change(
+def preview_change(  # noqa: PLR0913 - the options of `plan`
     checkout: Checkout,
     target: ClusterTarget,
     *,
     policy_path: str,
     enforced: Collection[str] | None,
     unconfirmed: Collection[str],
+    edits: Mapping[str, bytes | None],
     deleted_values: str | None = None,
 ) -> ChangePreview | None:
     """Do what `commit_change` does before it asks. Return the preview, or None if there is nothing to commit."""
     open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=None)
     choose = partial(choose_removal, choice=deleted_values or "leave", may_ask=False)
-    with _open_previewed(checkout, open_draft, {}, target, choose) as previewed:
+    with _open_previewed(checkout, open_draft, edits, target, choose) as previewed:
         if previewed is None:
             return None
 
@@ -208,16 +211,37 @@ def _open_previewed(
     with open_draft(edits=edits) as (draft, updates):
         previewed = _check_and_preview(checkout, draft, updates, target, is_quiet)
         lists = _choose_removal_lists(previewed, target.namespace, choose) if previewed else {}
-        if previewed is None or not lists:
+        left = _list_left(checkout, previewed, lists, target.namespace) if previewed else []
+        if previewed is None or not (lists or left):
             yield previewed
             return
 
-    from gitops_ctl.workflows.changes.removals import plan_removals  # noqa: PLC0415 - few commits need the YAML editor
+    from gitops_ctl.workflows.changes.removals import plan_leaving, plan_removals  # noqa: PLC0415 - few commits need the YAML editor
 
     files = apply_edits(open_work_tree(checkout.path), edits).files
-    removals = plan_removals(files, previewed.changed, lists)
-    with open_draft(edits={**edits, **removals}) as (draft, updates):
+    answers = plan_leaving(files, left, draft.parent, plan_removals(files, previewed.changed.after, lists))
+    with open_draft(edits={**edits, **answers}) as (draft, updates):
         yield _check_and_preview(checkout, draft, updates, target, is_quiet)
+
+
+def _list_left(
+    checkout: Checkout, previewed: _PreviewedDraft, lists: Mapping[tuple[str, str], list[JsonObject]], namespace: str
+) -> list[DeclaredSpec]:
+    """Return the configurations for which the commit must record that deleted values stay, or the manager would ask.
+
+    The user has chosen that, or was not asked because the device is known to lack the values.
+    """
+    specs = {spec.id: spec for spec in list_newly_enforced(previewed.changed)}
+    asked = {(diff.namespace, diff.name) for diff in previewed.preview.diffs if diff.removable}
+    for key, spec in list_enforced(previewed.changed, namespace).items():
+        # A held device also has earlier values, which this commit has not shown.
+        if (spec.namespace, spec.name) in asked and not is_unanswered(previewed.view.configs.get(key, EMPTY)):
+            specs[spec.id] = spec
+
+    chosen = [
+        replace(spec, removals=tuple(lists.get((spec.namespace, spec.name), spec.removals))) for spec in specs.values()
+    ]
+    return [specs[key] for key in find_unanswered(checkout.store, previewed.draft.commit, chosen)]
 
 
 def _choose_removal_lists(

@@ -12,6 +12,7 @@ from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.checks import hold_back_output
 from gitops_ctl.cli.commit.command import enforce_option, unconfirmed_option
 from gitops_ctl.cli.commit.flow import preview_change
+from gitops_ctl.cli.commit.late_answer import plan_late_answer
 from gitops_ctl.cli.commit.removals import deleted_values_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.nac.diff_output import encode_diff
@@ -84,6 +85,7 @@ def plan_commit(  # noqa: PLR0913 - one for each option
                 policy_path=policy_path,
                 enforced=enforced,
                 unconfirmed=unconfirmed,
+                edits=plan_late_answer(checkout, devices, deleted_values, target),
                 deleted_values=deleted_values,
             )
         if not output.is_table:

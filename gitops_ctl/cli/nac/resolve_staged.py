@@ -43,7 +43,9 @@ def write_plans(staged: StagedFiles, plans: Sequence[ExportPlan], *, stages: boo
 
     if commit := staged.build_enforcing_commit(STAND_IN_IDENTITY):
         from gitops_ctl.cli.commit.removals import choose_removal  # noqa: PLC0415 - few commits enforce a device
-        from gitops_ctl.workflows.changes.spec_history import judge_newly_enforced  # noqa: PLC0415
+        from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs  # noqa: PLC0415
+        from gitops_ctl.workflows.changes.deleted_values import find_unanswered, list_newly_enforced  # noqa: PLC0415
 
-        checkout = staged.checkout
-        choose_removal(judge_newly_enforced(checkout.store, checkout.commit("HEAD"), commit), None, may_ask=False)
+        store = staged.checkout.store
+        specs = list_newly_enforced(load_changed_specs(store, staged.checkout.commit("HEAD"), commit))
+        choose_removal([*find_unanswered(store, commit, specs).values()], None, may_ask=False)

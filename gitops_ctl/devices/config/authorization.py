@@ -29,11 +29,11 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import CachedConfig
-from gitops_ctl.devices.config.dependencies import ListEarlierCommits
-from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, DeclaredConfig, SeenCommit
+from gitops_ctl.devices.config.dependencies import Enforcement, ListDeletedValues, ListEarlierCommits
+from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, ConfigState, DeclaredConfig, SeenCommit
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.outages.consent import is_guarded
-from gitops_ctl.devices.config.plan.records import RecordGap, find_gap
+from gitops_ctl.devices.config.plan.records import RecordGap, build_records, find_gap
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, OwnedObject, check_spec
@@ -53,8 +53,12 @@ class _CheckedSpec(NamedTuple):
     marked: OwnedObject
     spec_digest: str
     declaration: DeclaredConfig | None
+    applied_commit: str
 
     def is_about(self, config: CachedConfig) -> bool:
+        # A write that was under way can make Git the owner of the deleted values.
+        if self.declaration and self.declaration.deleted_values and self.applied_commit != config.state.applied_commit:
+            return False
         return self.marked == config.marked and self.spec_digest == config.spec_digest
 
 
@@ -71,9 +75,15 @@ class ConfigAuthorizer:
     the caller sees that it must not act on that result.
     """
 
-    def __init__(self, reader: DeclarationReader, list_earlier_commits: ListEarlierCommits) -> None:
+    def __init__(
+        self,
+        reader: DeclarationReader,
+        list_earlier_commits: ListEarlierCommits,
+        list_deleted_values: ListDeletedValues,
+    ) -> None:
         self._reader = reader
         self._list_earlier_commits = list_earlier_commits
+        self._list_deleted_values = list_deleted_values
         self._declarations: dict[NamespacedName, _CheckedSpec] = {}
         self._opt_ins: dict[tuple[NamespacedName, OwnedObject], bool] = {}
         self._spec_digests: dict[NamespacedName, _SpecDigest] = {}
@@ -104,7 +114,8 @@ class ConfigAuthorizer:
         }
         if stale:
             for key, declaration in (await self._check_all(stale)).items():
-                known[key] = _CheckedSpec(configs[key].marked, configs[key].spec_digest, declaration)
+                config = configs[key]
+                known[key] = _CheckedSpec(config.marked, config.spec_digest, declaration, config.state.applied_commit)
 
         for key in self._spec_digests.keys() - configs.keys():
             del self._spec_digests[key]
@@ -153,7 +164,37 @@ class ConfigAuthorizer:
             answers = await asyncio.to_thread(self._list_earlier_commits, revisions[source], [*own.values()])
             for key, lacked in zip(own, answers, strict=True):
                 declarations[key] = replace(declarations[key] or DeclaredConfig(), lacked_commits=lacked)
+
+        await self._add_deleted_values(declarations, configs, declared)
         return declarations
+
+    async def _add_deleted_values(
+        self,
+        declarations: dict[NamespacedName, DeclaredConfig | None],
+        configs: Mapping[ObjectId, CachedConfig],
+        declared: Mapping[ObjectId, GitDeclaration],
+    ) -> None:
+        """Put into `declarations` the values that were deleted before enforcing, and for which Git has no answer."""
+        revisions = {}
+        enforced: dict[tuple[NamespacedName, str], dict[NamespacedName, Enforcement]] = defaultdict(dict)
+        for identity, config in configs.items():
+            declaration = declarations[config.state.key]
+            document = declared[identity].document
+            revision = declared[identity].revision
+            if (
+                declaration
+                and document
+                and revision
+                and (found := _find_enforcement(config.state, declaration, document))
+            ):
+                revisions[revision.source, revision.commit] = revision
+                enforced[revision.source, revision.commit][config.state.key] = found
+
+        for source, own in enforced.items():
+            answers = await asyncio.to_thread(self._list_deleted_values, revisions[source], [*own.values()])
+            for key, enforcement in own.items():
+                if keys := answers.get(enforcement.document.id):
+                    declarations[key] = replace(declarations[key] or DeclaredConfig(), deleted_values=keys)
 
     async def _compare(self, config: CachedConfig, declared: GitDeclaration) -> DeclaredConfig | None:
         """Return what Git declares for a live configuration; None if Git has not been read yet.
@@ -189,6 +230,18 @@ class ConfigAuthorizer:
             spec_digest = await asyncio.to_thread(digest_spec, CONFIG_SPECS[config.state.kind], document.tree)
             known = self._spec_digests[config.state.key] = _SpecDigest(document.digest, spec_digest)
         return known.spec_digest
+
+
+def _find_enforcement(config: ConfigState, declaration: DeclaredConfig, document: Document) -> Enforcement | None:
+    """Return what Git is asked about deleted values; None unless the next write may be the first since `report`."""
+    if declaration.problem or declaration.drift_policy != "revert" or not declaration.commit:
+        return None
+
+    # The usual commit costs no read: the device has had this spec, or the one before it.
+    earlier = (item.commit for item in (build_records(config, declaration) or ())[:2])
+    if config.applied_commit in (declaration.commit, *earlier):
+        return None
+    return Enforcement(document, config.base_commit or declaration.commit, is_applied=bool(config.applied_commit))
 
 
 def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> DeclaredConfig:

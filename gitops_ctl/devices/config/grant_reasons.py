@@ -1,8 +1,11 @@
 """The reasons that the manager gives in the grant of a device configuration, and the command for a consent."""
 
 import enum
-from collections.abc import Collection
+import shlex
+from collections.abc import Collection, Sequence
 from typing import Final
+
+from gitops_ctl.core.conditions import format_list
 
 
 class GrantReason(enum.StrEnum):
@@ -20,6 +23,7 @@ class GrantReason(enum.StrEnum):
     BUDGET_EXHAUSTED = "BudgetExhausted"
     CONSENT_REQUIRED = "ConsentRequired"
     RESTORED = "Restored"
+    DELETED_VALUES_UNANSWERED = "DeletedValuesUnanswered"
     WINDOW_CLOSED = "WindowClosed"
     WRITES_PAUSED = "WritesPaused"
     SUSPENDED = "Suspended"
@@ -65,3 +69,12 @@ def format_consent_command(consents: Collection[str]) -> str:
     """Return the command that gives these types of consent to the waiting plans of all devices."""
     options = (f"--only {word}" for consent, word in _PLAN_CONSENTS.items() if consent in consents)
     return f"gitops-ctl consent waiting {' '.join(options)}"
+
+
+def describe_unanswered(names: Collection[str], keys: Sequence[str]) -> str:
+    """Name the values that were deleted before these configurations were enforced, and the commands that answer."""
+    command = shlex.join(("gitops-ctl", "commit", "--enforce", *names, "--deleted-values"))
+    return (
+        f"nothing says what becomes of values that were deleted from the data before enforcing: {format_list(keys)}. "
+        f"To remove them from the device, run `{command} remove`; to leave them there, `{command} leave`"
+    )

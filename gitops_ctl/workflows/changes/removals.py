@@ -1,11 +1,12 @@
 """Plan the edits of `spec.removals`: the values that a commit chooses to remove, and the items that are done."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Final
 
 import structlog
 
+from gitops_ctl.api.names import ANNOTATION_LEAVE_DELETED
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
@@ -16,6 +17,7 @@ from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, re
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
 from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.workflows.changes.annotations import ConfigAnnotation, annotate_configs
 
 _POINTER: Final = "/spec/removals"
 
@@ -23,7 +25,7 @@ log = structlog.get_logger(__name__)
 
 
 def plan_removals(
-    files: ProjectFiles, changed: ChangedSpecs, lists: Mapping[tuple[str, str], Sequence[JsonObject]]
+    files: ProjectFiles, specs: Sequence[DeclaredSpec], lists: Mapping[tuple[str, str], Sequence[JsonObject]]
 ) -> Mapping[str, bytes]:
     """Return the new content of the `files` that get another `spec.removals`; raises SpliceRefused.
 
@@ -31,7 +33,7 @@ def plan_removals(
         lists: the new items, by the namespace and name of the configuration. Without any, the field is deleted.
     """
     edited: dict[str, bytes] = {}
-    for spec in changed.after:
+    for spec in specs:
         if (removals := lists.get((spec.namespace, spec.name))) is None:
             continue
 
@@ -48,6 +50,14 @@ def plan_removals(
             error.subject = spec.file
             raise
     return edited
+
+
+def plan_leaving(
+    files: ProjectFiles, specs: Iterable[DeclaredSpec], parent: str, edited: Mapping[str, bytes]
+) -> dict[str, bytes]:
+    """Return the `edited` files, and those of `specs` with the answer that their deleted values stay."""
+    answers = (ConfigAnnotation(spec.file, spec.name, ANNOTATION_LEAVE_DELETED, parent) for spec in specs)
+    return {**edited, **annotate_configs(answers, lambda path: edited.get(path) or files.read_file(path))}
 
 
 def find_done_removals(

@@ -1,16 +1,17 @@
 """Read the versions that device configurations had in Git since they were last enforced."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import dropwhile
+from typing import TypeAlias
 
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import EMPTY
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_changed_specs, load_configs
-from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_specs
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_configs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
-from gitops_ctl.devices.config.explain.removals import judge_removals
+
+_Continues: TypeAlias = Callable[[Sequence[EarlierSpec]], bool]
 
 
 def load_histories(
@@ -26,27 +27,44 @@ def load_histories(
         old = _find_predecessor(spec, before)
         histories[spec.id] = [EarlierSpec(changed.parent, old)] if old else []
 
-    unfinished = [history for history in histories.values() if _continues(history)]
-    commits = _walk_changes(store, changed.parent)
-    while unfinished and (step := next(commits, None)):
-        unfinished = _add_versions(store, unfinished, *step)
+    _extend(store, changed.parent, list(histories.values()), _continues)
     return histories
 
 
-def judge_newly_enforced(store: ObjectStore, parent: str, commit: str) -> list[DeviceDiff]:
-    """Return the diff of each device that a commit starts to enforce, with what it loses and keeps as Git tells it."""
-    changed = load_changed_specs(store, parent, commit)
-    enforced = [spec for spec in changed.after if spec.settings["driftPolicy"] == "revert"]
-    histories = load_histories(store, changed, enforced)
-    return [
-        judge_removals(compare_specs(history[0].spec, spec), spec, history, EMPTY)
-        for spec in enforced
-        if _continues((history := histories[spec.id])[:1])
-    ]
+def load_unenforced(
+    store: ObjectStore, commit: str, specs: Iterable[DeclaredSpec], is_recent: Callable[[EarlierSpec], bool] = bool
+) -> dict[ObjectId, list[EarlierSpec]]:
+    """Return the history of each of `specs`, which `commit` enforces, from before the commit that enforced it.
+
+    It is empty if the configuration was enforced from its start, since its device was renamed or replaced, or already
+    in a version that is not `is_recent`.
+    """
+
+    def continues(history: Sequence[EarlierSpec]) -> bool:
+        if not all(map(_is_enforced, history)):
+            return _continues(history)
+        devices = {(item.spec.device, item.spec.settings.get("replacement")) for item in history}
+        return len(devices) == 1 and is_recent(history[-1])
+
+    histories = {spec.id: [EarlierSpec(commit, spec)] for spec in specs}
+    _extend(store, commit, list(histories.values()), continues)
+    return {key: list(dropwhile(_is_enforced, history)) for key, history in histories.items()}
+
+
+def _extend(store: ObjectStore, commit: str, histories: Sequence[list[EarlierSpec]], continues: _Continues) -> None:
+    """Add the versions from before `commit` to each history, for as long as it `continues`."""
+    unfinished = list(filter(continues, histories))
+    commits = _walk_changes(store, commit)
+    while unfinished and (step := next(commits, None)):
+        unfinished = list(filter(continues, _add_versions(store, unfinished, *step)))
+
+
+def _is_enforced(version: EarlierSpec) -> bool:
+    return version.spec.settings["driftPolicy"] == "revert"
 
 
 def _continues(history: Sequence[EarlierSpec]) -> bool:
-    return bool(history) and history[-1].spec.settings["driftPolicy"] != "revert"
+    return bool(history) and not _is_enforced(history[-1])
 
 
 def _find_predecessor(spec: DeclaredSpec, before: dict[ObjectId, DeclaredSpec]) -> DeclaredSpec | None:
@@ -67,10 +85,10 @@ def _walk_changes(store: ObjectStore, commit: str) -> Iterator[tuple[str, Sequen
 def _add_versions(
     store: ObjectStore, histories: Sequence[list[EarlierSpec]], parent: str, files: Sequence[PathChange]
 ) -> list[list[EarlierSpec]]:
-    """Add the version in `parent` to each history whose file is among `files`. Return those that go further back."""
+    """Add the version in `parent` to each history whose file is among `files`. Return those that may have more."""
     touched = {file.path for file in files} & {history[-1].spec.file for history in histories}
     if not touched:
-        return [history for history in histories if _continues(history)]
+        return list(histories)
 
     before = {
         document.id: read_device_spec(document.tree, file=document.file)
@@ -86,6 +104,5 @@ def _add_versions(
             if (old := _find_predecessor(spec, before)) is None:
                 continue
             history.append(EarlierSpec(parent, old))
-        if _continues(history):
-            unfinished.append(history)
+        unfinished.append(history)
     return unfinished

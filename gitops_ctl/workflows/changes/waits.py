@@ -21,7 +21,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
-from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_LEAVE_DELETED
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
@@ -224,6 +224,12 @@ def _find_lasting_reason(item: DraftWrite, last_grant: Grant | None) -> str:
         GrantReason.DEVICE_DIFFERS,
     )
     if is_lasting and not item.edits_device:
+        return grant
+
+    old = write.old or write.new
+    leaves = old.settings.get(ANNOTATION_LEAVE_DELETED) != write.new.settings.get(ANNOTATION_LEAVE_DELETED)
+    has_answer = leaves or old.removals != write.new.removals
+    if grant == GrantReason.DELETED_VALUES_UNANSWERED and not has_answer:
         return grant
 
     # The worker also repeats the reason of its grant.

@@ -74,6 +74,7 @@ OURS = {
     "LeadershipLost",
     "CrdForeign",
     "WouldFail",
+    "DeletedValuesUnanswered",
     "WouldBeRejected",
     "CrdOutdated",
     "StatusRefused",

@@ -10,6 +10,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MASS_REMOVAL,
     ANNOTATION_ALLOW_OUTAGE,
     ANNOTATION_ALLOW_OUTSIDE_WINDOW,
+    ANNOTATION_LEAVE_DELETED,
     ANNOTATION_TAKES_OVER,
     CONFIG_GROUP,
     DRIVER_BY_CONFIG_KIND,
@@ -96,7 +97,9 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeclaredSpec:
         values["acceptUnverified"] = ", ".join(map(str, accepted))
     for name, value in get_object(spec, "checks").items():
         values[f"checks.{name}"] = value if isinstance(value, str) else canonical_json(value).decode()
-    values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
+    values |= {
+        name: get_str(annotations, name) for name in (*_CONSENTS, ANNOTATION_LEAVE_DELETED) if name in annotations
+    }
     return DeclaredSpec(
         id=ObjectId(CONFIG_GROUP, config.kind, *NamespacedName.from_object(obj)),
         device=config.spec.device_ref.name,

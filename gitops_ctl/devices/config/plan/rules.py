@@ -11,7 +11,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Halt,
     Outcome,
 )
-from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason, describe_unanswered
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
@@ -77,7 +77,7 @@ class GrantRules:
 
     def _decide_write(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
         """Decide for a configuration that Git declares and enforces: by its plan, or by its outcome once it has one."""
-        if problem := self._check_restore(config, declaration):
+        if problem := _check_deleted_values(config, declaration) or self._check_restore(config, declaration):
             return problem
         if config.outcome is None:
             return self._decide_by_plan(config, declaration)
@@ -265,6 +265,17 @@ class GrantRules:
     def _decide_halted(self, halt: Halt, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision:
         message = describe_halt(halt, config, declaration, self._commits.get(config).retried)
         return GrantDecision("Halted", GrantReason.COMMIT_FAILED, message)
+
+
+def _check_deleted_values(config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
+    """Return the decision to wait if Git does not say what becomes of values deleted before enforcing, or None.
+
+    It also holds a device that needs no write: with a grant, its worker would report that it is in sync.
+    """
+    if not declaration.deleted_values:
+        return None
+    message = describe_unanswered([config.key.name], declaration.deleted_values)
+    return GrantDecision("Waiting", GrantReason.DELETED_VALUES_UNANSWERED, message)
 
 
 def decide_plan_wait(fleet: FleetState) -> GrantDecision:

@@ -11,7 +11,7 @@ from gitops_ctl.api.cisco.network_checks import ExpectedRoute
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.grant_reasons import SETTLED_REASONS, SLOT_REASONS, UNDO_REASONS, GrantReason
-from gitops_ctl.devices.config.model import ConfigState, GrantDecision
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.commits import FleetCommits
 from gitops_ctl.devices.config.plan.consents import find_wait_reason, list_due_consents
@@ -59,7 +59,7 @@ class GrantBuilder:
             commits=build_records(config, declaration),
             released_by=self._releases.find(config, decision),
             earlier_commits=None if config.is_settled else self._earlier_commits.get(commit),
-            base_commit=_choose_base_commit(config, commit),
+            base_commit=_choose_base_commit(config, declaration, commit),
             signer=self._commits.find_signer(config),
             consents=declaration.consents,
             secrets=declaration.secrets,
@@ -119,11 +119,13 @@ class GrantBuilder:
         return None
 
 
-def _choose_base_commit(config: ConfigState, commit: str | None) -> str | None:
+def _choose_base_commit(config: ConfigState, declaration: DeclaredConfig, commit: str | None) -> str | None:
     """Return the commit from which outages are judged while no write has recorded what the device has.
 
     Edits that were committed while the device was only compared are sent with its first write, so they must count.
     """
     if config.applied_commit:
         return None
-    return commit if commit and (config.is_in_sync or not config.base_commit) else config.base_commit or None
+    # A plan without changes says nothing of values that were deleted, and which the device still has.
+    has_data = config.is_in_sync and not declaration.deleted_values
+    return commit if commit and (has_data or not config.base_commit) else config.base_commit or None

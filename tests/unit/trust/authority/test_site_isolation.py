@@ -94,7 +94,7 @@ async def grant_and_write(sites):
         fleet = FleetState(
             configs=[config.state for config in cached.values()],
             declarations=await ConfigAuthorizer(
-                sites.build_reader(), lambda _revision, gaps: [{} for _ in gaps]
+                sites.build_reader(), lambda _revision, gaps: [{} for _ in gaps], lambda *_: {}
             ).read_declarations(cached),
             devices={
                 NamespacedName(NAMESPACE, "sw2"): DeviceState(

@@ -1,10 +1,19 @@
 """`commit --enforce` asks about values that were deleted from the data while Git did not own them."""
 
+import re
+
 import pytest
 import yaml
 
-from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
+from gitops_ctl.api.names import ANNOTATION_LEAVE_DELETED, ANNOTATION_TAKES_OVER
+from gitops_ctl.cli.commit import late_answer
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import LEFT_NOTE, REMOVED_NOTE
+from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.changes.deleted_values import list_missing_answers
 from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 from tests.unit.devices.config.commands.test_commit import repo  # noqa: F401
@@ -100,3 +109,48 @@ def test_an_owned_value_is_removed_without_a_question(repo):  # noqa: F811
     repo.checkout.edit(GROUP, "ids: [20]", "ids: [30]")
     done = repo.commit("--deleted-values", "remove")
     assert (list_signs(done), read_removals(repo)) == ({"-"}, [])
+
+
+def enforce_with_plain_git(made):
+    made.checkout.resolve()
+    made.checkout.edit("site/sw1.yaml", "driftPolicy: report", "driftPolicy: revert")
+    made.checkout.commit()
+
+
+def list_problems(made, base):
+    """The errors that the check of a pull request from `base` to HEAD gives for deleted values."""
+    with open_checkout(made.checkout.root) as checkout:
+        head = checkout.commit("HEAD")
+        return list(list_missing_answers(checkout.store, load_changed_specs(checkout.store, base, head), head))
+
+
+@pytest.mark.parametrize("answer", ["remove", "leave"])
+def test_each_answer_is_in_git(edited, answer):
+    base = edited.git("rev-parse", "HEAD")
+    edited.commit("--enforce", "--deleted-values", answer)
+    assert list_problems(edited, base) == []
+    assert (ANNOTATION_LEAVE_DELETED in edited.git("show", "HEAD:site/sw1.yaml")) == (answer == "leave")
+    assert (edited.git("status", "-s"), find_stale_in_commit(edited.checkout.root, "HEAD")) == ("", [])
+
+
+@pytest.mark.parametrize(("position", "removals"), [(0, [DELETED]), (1, [])])
+def test_the_commands_in_the_error_answer_for_plain_git(edited, position, removals):
+    base = edited.git("rev-parse", "HEAD")
+    enforce_with_plain_git(edited)
+    (problem,) = list_problems(edited, base)
+    assert (problem.code, VLAN in problem.message) == (ErrorCode.DELETED_VALUES_UNANSWERED, True)
+
+    options = re.findall("`gitops-ctl commit (.*?)`", problem.message)[position].split()
+    assert edited.checkout.run("plan", *options).code == 2
+    edited.commit(*options)
+    assert (read_removals(edited), list_problems(edited, base), edited.git("status", "-s")) == (removals, [], "")
+    assert edited.checkout.run("plan", *options).code == 0
+
+
+def test_a_device_that_is_being_enforced_gets_no_late_answer(edited, monkeypatch):
+    enforce_with_plain_git(edited)
+    live = {"spec": {"driftPolicy": "revert"}, "status": {"lastAppliedCommit": edited.git("rev-parse", "HEAD")}}
+    view = ClusterView(configs={NamespacedName("net", "sw1"): live})
+    monkeypatch.setattr(late_answer, "read_cluster", lambda *_: view)
+    edited.commit("--enforce", "sw1", "--deleted-values", "remove")
+    assert read_removals(edited) == []
