@@ -39,6 +39,8 @@ ANNOTATION_ALLOW_MANAGEMENT_CHANGE: Final = f"{CONFIG_GROUP}/allow-management-ch
 
 The value is the digest of the plan. For the first write of an object, it can be the digest of the spec.
 """
+ANNOTATION_LEAVE_DELETED: Final = f"{CONFIG_GROUP}/leave-deleted-values"
+"""On an IOSXEConfig: the values that were deleted before it was enforced stay on the device. Each answer has a new value."""
 ANNOTATION_TAKES_OVER: Final = f"{CONFIG_GROUP}/takes-over"
 """On the IOSXEConfig of a renamed device: `NAME/UID` of the former object, whose record of the device it continues."""
 ANNOTATION_ALLOW_OUTSIDE_WINDOW: Final = f"{CONFIG_GROUP}/allow-outside-window"

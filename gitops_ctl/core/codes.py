@@ -160,6 +160,7 @@ class ErrorCode(enum.Enum):
     WOULD_FAIL = ErrorSpec(2210, "would-fail", "WouldFail", "correct what the message names, and push again")
 
     # 219x: the Cilium Helm Job
+    DELETED_VALUES_UNANSWERED = ErrorSpec(2230, "deleted-values-unanswered", "DeletedValuesUnanswered", "commit whether the device loses or keeps the values")
     RESTORE_UNREVIEWED = ErrorSpec(2180, "restore-unreviewed", "RestoreUnreviewed", "commit mode: report, review the differences, then commit mode: apply")
     HELM_VALUES_REFUSED = ErrorSpec(2190, "helm-values-refused", "HelmValuesRefused", "remove or correct the value that the message names")
     MACHINE_PATCH_REFUSED = ErrorSpec(2195, "machine-patch-refused", "MachinePatchRefused", "correct the patch that the message names")

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 
 from gitops_ctl.api.cisco.config_kinds import CONFIG_MODELS
 from gitops_ctl.app.fleet_view import ManagedFleet
@@ -20,6 +21,7 @@ from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.bootstrap import bind_policy
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ManagedController
+from gitops_ctl.workflows.changes.deleted_values import list_deleted_keys
 from gitops_ctl.workflows.crds import require_crd
 
 
@@ -125,6 +127,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         list_unproposable=shared.reader.list_unproposable,
         list_earlier_commits=shared.reader.list_earlier_commits,
         find_network_edit=shared.reader.find_network_edit,
+        list_deleted_values=partial(list_deleted_keys, shared.reader.open_store),
         read_outage_holds=guard.read_holds,
         get_expected_routes=guard.get_expected_routes,
         inventory=TopologyInventory(topology.caches, topology.options),

@@ -2,21 +2,37 @@
 
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Protocol, TypeAlias
+from typing import NamedTuple, Protocol, TypeAlias
 
 from gitops_ctl.api.cisco.iosxe_config_status import CommitResult
 from gitops_ctl.api.cisco.network_checks import ExpectedRoute
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.model import DeviceState, OutageHold
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
+
+class Enforcement(NamedTuple):
+    """An enforced configuration in Git, and how far its live object has got.
+
+    `base` is `ConfigState.base_commit`, or for a new object the commit of its spec. `is_applied` says that the device
+    has had that commit, and was not only compared with it.
+    """
+
+    document: Document
+    base: str
+    is_applied: bool
+
+
+ListDeletedValues: TypeAlias = Callable[[AcceptedRevision, Sequence[Enforcement]], Mapping[ObjectId, tuple[str, ...]]]
+"""Returns `DeclaredConfig.deleted_values` by the ID of each document that has some."""
 ListEarlierCommits: TypeAlias = Callable[[AcceptedRevision, Sequence[RecordGap]], Sequence[Mapping[str, CommitResult]]]
 """Returns `EarlierCommits.judge` of each gap."""
 AddVerdict: TypeAlias = Callable[[str, NamespacedName, str, JsonObject], JsonObject]
@@ -54,7 +70,7 @@ class ConfigDependencies:
     Attributes:
         read: loads the documents of an accepted revision.
         list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
-        list_earlier_commits, find_network_edit: are called in a thread too.
+        list_earlier_commits, find_network_edit, list_deleted_values: are called in a thread too.
         get_expected_routes: `OutageGuard.get_expected_routes`.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
@@ -66,6 +82,7 @@ class ConfigDependencies:
     list_unproposable: Callable[[AcceptedRevision, str, str], list[str]]
     list_earlier_commits: ListEarlierCommits
     find_network_edit: Callable[[AcceptedRevision, str, Collection[str]], str]
+    list_deleted_values: ListDeletedValues
     read_outage_holds: ReadOutageHolds
     inventory: DeviceInventory
     emit: Emit

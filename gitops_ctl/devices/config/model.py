@@ -235,6 +235,7 @@ class DeclaredConfig:
         allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
         ignores_window: a signed consent lets this spec be written while the windows of its Sync are closed.
         predates_restore: the installation of a restored backup may have written this spec.
+        deleted_values: the keys that were deleted before enforcing, while Git does not say what becomes of them.
         device, drift_policy, keys, secrets: of the declared spec.
         device_access: the `access` of each CiscoDevice in Git that may be its device; empty if Git does not decide.
         source, blob: the GitSource that declares it, and the blob of `file` there; unset if the spec is invalid.
@@ -263,6 +264,7 @@ class DeclaredConfig:
     allowed_halt: str = ""
     ignores_window: bool = False
     predates_restore: bool = False
+    deleted_values: tuple[str, ...] = ()
     source: NamespacedName | None = None
     blob: str = ""
     has_default_check_mode: bool = False

@@ -62,7 +62,7 @@ class GrantReconciler:
         self._deps = deps
         self._informer = informer
         reader = DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read)
-        self.authorizer = ConfigAuthorizer(reader, deps.list_earlier_commits)
+        self.authorizer = ConfigAuthorizer(reader, deps.list_earlier_commits, deps.list_deleted_values)
         self._expectations: Expectations[NamespacedName] = Expectations()
         self._notices = NoticeDelay()
         self._seen_plans = SeenPlans()

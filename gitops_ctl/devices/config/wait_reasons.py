@@ -78,6 +78,7 @@ WAITS: Final[dict[str, WaitRow]] = {
     GrantReason.CONSENT_REQUIRED: WaitRow(_NEVER, Ender.APPROVER, _WRITE, "a signed consent"),
     GrantReason.RESTORED: WaitRow(_NEVER, Ender.APPROVER, _DEVICE, "a signed consent after a restore"),
     GrantReason.HELD_REPAIR: WaitRow(_NEVER, Ender.AUTHOR, _WRITE, "the end of a hold, while drift is repaired"),
+    GrantReason.DELETED_VALUES_UNANSWERED: WaitRow(_NEVER, Ender.AUTHOR, _DEVICE, "an answer about deleted values"),
     # Failures of this commit.
     GrantReason.COMMIT_FAILED: WaitRow(_NEVER, Ender.AUTHOR, _WRITE, "a fix of the commit that failed elsewhere"),
     GrantReason.UNDO: WaitRow(_NEVER, Ender.AUTHOR, _WRITE, "a revert of the commit that is being undone"),

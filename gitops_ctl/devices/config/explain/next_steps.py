@@ -67,7 +67,7 @@ class DeviceSteps:
             steps.append(self._build_consent_step("write it here anyway", "halted-change", halt.digest))
         return tuple(steps)
 
-    def list_for_decision(self, reason: str) -> tuple[NextStep, ...]:
+    def list_for_decision(self, reason: str) -> tuple[NextStep, ...]:  # noqa: PLR0911 - one for each decision
         """Return the commands to suggest if a write waits for a person: to resume it, or to give a consent.
 
         `reason` is why the configuration is not ready. The result is empty if no such decision is due.
@@ -81,6 +81,12 @@ class DeviceSteps:
         digest = plan.digest
         if reason == GrantReason.RESTORED:
             return (self._build_diff_step(), self._build_consent_step("write exactly this", "after-restore", digest))
+        if reason == GrantReason.DELETED_VALUES_UNANSWERED:
+            words = ("commit", "--enforce", self._name, "--deleted-values")
+            return (
+                build_checkout_step("To remove the values from the device:", *words, "remove"),
+                build_checkout_step("To leave them there:", *words, "leave"),
+            )
         if grant.outage_commits or reason == GrantReason.OTHER_WRITE_BLOCKED:
             return self._list_for_outage(grant.outage_commits or ())
         missing = set(plan.consents_needed) - {item.type for item in grant.consents if item.digest == digest}

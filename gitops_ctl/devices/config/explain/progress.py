@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config_status import CommitRecord, Grant, Halt, Phase
 from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.api.names import ANNOTATION_LEAVE_DELETED
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.json_value import JsonObject
@@ -183,6 +184,8 @@ def _add_hold(live: LiveConfig, finding: _Finding, commits: Collection[str]) -> 
 
 def _has_unseen_consent(live: LiveConfig) -> bool:
     """Return True if the object has a consent that its grant still asks for. That to an outage may be void."""
+    if live.grant.reason == GrantReason.DELETED_VALUES_UNANSWERED:
+        return ANNOTATION_LEAVE_DELETED in live.metadata.annotations
     due = () if live.grant.outage_commits else live.grant.due_consents or ()
     return any(live.metadata.annotations.get(consent.annotation) == consent.value for consent in due)
 

@@ -36,6 +36,7 @@ def build_controller(client, inventory):
         list_unproposable=None,
         list_earlier_commits=lambda _revision, gaps: [{} for _ in gaps],
         find_network_edit=lambda *_: "",
+        list_deleted_values=lambda _revision, _enforcements: {},
         read_outage_holds=lambda *_: asyncio.sleep(0, {}),
         inventory=inventory,
         emit=discard_event,
